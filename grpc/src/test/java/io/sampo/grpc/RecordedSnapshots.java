@@ -2,6 +2,7 @@ package io.sampo.grpc;
 
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.api.RestoresApi;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.api.ShardManifest;
 import io.sampo.cluster.operations.snapshot.api.SnapshotEntry;
@@ -73,6 +74,11 @@ final class RecordedSnapshots implements SnapshotsApi {
 
   @Override
   public BackupsApi backups() {
+    throw new UnsupportedOperationException("there is no call for them");
+  }
+
+  @Override
+  public RestoresApi restores() {
     throw new UnsupportedOperationException("there is no call for them");
   }
 

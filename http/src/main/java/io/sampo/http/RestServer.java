@@ -15,6 +15,7 @@ import io.sampo.http.routes.LocalShardRoutes;
 import io.sampo.http.routes.PointRoutes;
 import io.sampo.http.routes.QuotaAndIssueRoutes;
 import io.sampo.http.routes.ReplicaPromotionRoutes;
+import io.sampo.http.routes.RestoreRoutes;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
 import io.sampo.http.routes.ShardRoutes;
@@ -70,6 +71,7 @@ public final class RestServer {
     routes.addAll(ReplicaPromotionRoutes.of(apis.promotions()));
     routes.addAll(SnapshotRoutes.of(apis.snapshots()));
     routes.addAll(BackupRoutes.of(apis.snapshots()));
+    routes.addAll(RestoreRoutes.of(apis.snapshots()));
     routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));
     routes.addAll(TelemetryRoutes.of(telemetry, settings.metricsPrefix()));
     routes.addAll(DiagnosticRoutes.of(apis.diagnostics(), telemetry.rest().slowRequests()));

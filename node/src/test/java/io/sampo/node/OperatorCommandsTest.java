@@ -81,6 +81,10 @@ class OperatorCommandsTest {
     run("restore", backup, "other", "--yes").assertExit(1, "It contains: " + NAME);
     assertThat(points()).isEqualTo(2);
     run("restore", backup, "--yes").assertExit(0);
+    assertThat(run("restore", "--status", "--json").assertExit(0).out()).isEqualTo("[]\n");
+    assertThat(run("restore", "--abort", NAME, "--yes").assertExit(0).out())
+        .contains("is not being restored");
+    run("restore", backup, "--status").assertExit(2, "Pass one of");
     assertThat(points()).isEqualTo(1);
 
     assertThat(run("backup", "verify", backup).assertExit(0).out())

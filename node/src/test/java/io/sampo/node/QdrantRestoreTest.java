@@ -58,7 +58,7 @@ class QdrantRestoreTest {
     var file = Files.createDirectories(folder.resolve("snapshots")).resolve("given");
     var body = "{'location': '" + Files.write(file, archive).toUri() + "'" + options + "}";
     var status = call("PUT /collections/" + target + "/snapshots/recover", body).get("status");
-    assertThat(folder.resolve("snapshots/tmp/unfinished")).isEmptyDirectory();
+    assertThat(folder.resolve("snapshots/tmp/restores")).isEmptyDirectory();
     return status.path("error").asText(status.asText());
   }
 

@@ -8,7 +8,6 @@ import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.RelayingCoordinatorClient;
-import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.formation.ControlPlane;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.HeartbeatExchange;
@@ -98,9 +97,9 @@ final class ClusterMetadataServices implements MetadataServices {
   private final ClusterMembershipView peers;
   private final PeerShardRequestClient remote;
   private final RecoveryAndBalancerWiring care;
+  private final SupervisedWork supervised = new SupervisedWork();
   private volatile boolean removed;
   private volatile boolean cold;
-  private volatile ScheduledWork scheduled = ScheduledWork.NONE;
 
   /**
    * Starts heartbeats, membership and the coordinator's Pekko cluster on a running Raft group.
@@ -295,8 +294,8 @@ final class ClusterMetadataServices implements MetadataServices {
   }
 
   @Override
-  public void supervise(ScheduledWork work, Executor executor) {
-    scheduled = work;
+  public SupervisedWork supervised() {
+    return supervised;
   }
 
   @Override
@@ -451,7 +450,7 @@ final class ClusterMetadataServices implements MetadataServices {
             peers,
             care.recoveries(),
             care::balance,
-            () -> scheduled,
+            supervised,
             readers,
             settings)
         .start(system);

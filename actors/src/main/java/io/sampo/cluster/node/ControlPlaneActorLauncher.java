@@ -5,7 +5,6 @@ import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
-import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -17,7 +16,6 @@ import io.sampo.cluster.operations.recovery.RecoveryScheduler;
 import io.sampo.cluster.operations.recovery.RecoveryWorkflow;
 import io.sampo.cluster.operations.resharding.ReshardingWorkflow;
 import io.sampo.shard.replication.ClusterMembershipView;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -41,11 +39,9 @@ record ControlPlaneActorLauncher(
     ClusterMembershipView peers,
     RecoveryScheduler.Dependencies recoveries,
     Supplier<CompletionStage<Void>> balance,
-    Supplier<ScheduledWork> scheduled,
+    SupervisedWork supervised,
     ProtocolVersionCheck readers,
     LocalNode.Settings settings) {
-  /** How long an idle collection supervisor lives; enough to outlast a coordinator failover. */
-  private static final Duration SUPERVISOR_IDLE_TIMEOUT = Duration.ofSeconds(5);
 
   /** Starts the singletons and Cluster Sharding here, and returns the coordinator's proxy. */
   ActorRef<Coordinator.Command> start(ActorSystem<Void> system) {
@@ -59,10 +55,10 @@ record ControlPlaneActorLauncher(
             system,
             new CollectionSupervisor.Dependencies(
                 metadata.catalog(),
-                () -> List.of(new RecoveryWorkflow(recoveries), reshardings),
-                scheduled,
+                () -> List.of(new RecoveryWorkflow(recoveries), reshardings, supervised),
+                supervised::scheduled,
                 recoveries.nanoTime(),
-                SUPERVISOR_IDLE_TIMEOUT));
+                SupervisedWork.IDLE_TIMEOUT));
     var singletons = ClusterSingleton.get(system);
     singletons.init(SingletonActor.of(BalancerActor.create(balance), "balancer"));
     return singletons.init(

@@ -118,7 +118,7 @@ public final class LocalNode {
     var positions = factory.positions();
     incarnations = factory.incarnations(apis.routes(), positions);
     snapshots = factory.snapshots(apis, incarnations, counts);
-    context.plane().pauseBalancingWhile(snapshots::isAnyPeerRestoring);
+
     health = factory.health(cluster, positions, snapshots.backups().schedules());
   }
 
@@ -192,7 +192,11 @@ public final class LocalNode {
     catalog.listenToCollections(_ -> keeper.schedule());
     loaded.whenComplete((_, _) -> keeper.schedule());
     loaded.whenComplete(
-        (_, _) -> context.plane().supervise(snapshots.newScheduler(), executors().gathers()));
+        (_, _) ->
+            context
+                .plane()
+                .supervised()
+                .start(snapshots.newScheduler(), snapshots.startRestores()));
   }
 
   /**

@@ -2,7 +2,6 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
@@ -90,8 +89,8 @@ interface MetadataServices {
   /** Tells the balancer how to find out whether any peer is running a restore. */
   default void pauseBalancingWhile(Supplier<CompletionStage<Boolean>> isRestoring) {}
 
-  /** Starts running the work whenever it is due, until {@code executor} is shut down. */
-  void supervise(ScheduledWork work, Executor executor);
+  /** Returns the work of the collection supervisors that this peer hosts. */
+  SupervisedWork supervised();
 
   /** Returns access to the files of remote replicas, or empty on a standalone node. */
   Optional<RemoteFileDownloader> files();

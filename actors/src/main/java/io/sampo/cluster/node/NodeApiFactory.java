@@ -31,7 +31,7 @@ import io.sampo.cluster.operations.overview.PeerResources;
 import io.sampo.cluster.operations.schedule.BackupSchedules;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
 import io.sampo.cluster.operations.snapshot.backup.BackupService;
-import io.sampo.cluster.operations.snapshot.restore.LostShardRecreator;
+import io.sampo.cluster.operations.snapshot.restore.RestoreService;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
@@ -205,16 +205,19 @@ final class NodeApiFactory {
             self,
             catalog,
             data.registry(),
-            apis.collections(),
-            apis.restoration(),
-            new LostShardRecreator(
+            new RestoreService.Dependencies(
                 self,
                 catalog,
                 plane.gateway(),
-                data.registry(),
                 plane.peers(),
-                settings.mode().recoveryMode().isEmpty()),
-            incarnations,
+                data.registry(),
+                apis.collections(),
+                apis.restoration(),
+                incarnations,
+                new TemporaryShardEngineFactory(
+                    executors.reads(), settings.clock(), settings.memory()),
+                settings.mode().recoveryMode().isEmpty(),
+                executors.restores()),
             data.files(),
             plane.files(),
             new BackupService.ClusterAccess(
@@ -222,7 +225,6 @@ final class NodeApiFactory {
                 plane.peers(),
                 plane.queries(self, executors.gathers()),
                 executors.backups()),
-            new TemporaryShardEngineFactory(executors.reads(), settings.clock(), settings.memory()),
             settings.memory(),
             counts,
             settings.clock(),

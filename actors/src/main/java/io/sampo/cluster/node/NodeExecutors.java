@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The node's thread pools, separated by workload so that none starves another: reads and searches,
  * management requests, applying updates, flushes, optimization, optimization on idle cores, short
- * chores, opening shards, joins, waiting for other peers, snapshot copies, backup files and
- * resharding.
+ * chores, opening shards, joins, waiting for other peers, snapshot copies, backup files, steps of
+ * restores and resharding.
  */
 record NodeExecutors(
     ThreadPoolExecutor reads,
@@ -29,6 +29,7 @@ record NodeExecutors(
     ExecutorService gathers,
     ExecutorService copies,
     ExecutorService backups,
+    ExecutorService restores,
     ExecutorService moves) {
 
   /** The limit on flush threads; the disk gains little from more concurrent fsyncs. */
@@ -76,6 +77,7 @@ record NodeExecutors(
         Executors.newVirtualThreadPerTaskExecutor(),
         pool("copies", COPY_THREADS, ThreadPriority.BULK),
         pool("backups", COPY_THREADS, ThreadPriority.BULK),
+        restorePool(),
         pool("moves", Math.max(1, readThreads / 2), ThreadPriority.BULK));
   }
 
@@ -99,6 +101,12 @@ record NodeExecutors(
     return pool;
   }
 
+  /** Has a thread for each running restore, because its steps may wait for a long time. */
+  private static ExecutorService restorePool() {
+    return Executors.newCachedThreadPool(
+        pool("restores", 1, ThreadPriority.BULK).getThreadFactory());
+  }
+
   int readsQueued() {
     return reads.getQueue().size();
   }
@@ -116,6 +124,7 @@ record NodeExecutors(
     var all =
         List.of(
             moves,
+            restores,
             copies,
             backups,
             gathers,

@@ -1,12 +1,12 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorClient;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
-import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.control.journal.RaftLeaderClient;
 import io.sampo.cluster.control.journal.RaftProposalClient;
@@ -26,6 +26,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,10 +46,10 @@ record StandaloneMetadataServices(
     MetadataCommandClient gateway,
     ClusterMembershipView peers,
     RemoteCallMetricsRecorder calls,
+    SupervisedWork supervised,
     CompletionStage<Void> recovered)
     implements MetadataServices {
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration SCHEDULE_POLL = Duration.ofSeconds(1);
 
   static StandaloneMetadataServices start(
       ActorSystem<?> system,
@@ -63,12 +64,17 @@ record StandaloneMetadataServices(
             new RaftProposalClient(group, nobody, settings.nanoTime(), settings.metrics().raft()),
             metadata,
             settings.uuids().get());
+    var supervised = new SupervisedWork();
     var coordinator =
         system.systemActorOf(
-            Coordinator.create(
+            Coordinator.standalone(
                 (moment, _) -> settings.clock().instant().isAfter(moment),
-                Optional.empty(),
-                ProtocolVersionCheck.alone(),
+                new CollectionSupervisor.Dependencies(
+                    metadata.catalog(),
+                    () -> List.of(supervised),
+                    supervised::scheduled,
+                    settings.nanoTime(),
+                    SupervisedWork.IDLE_TIMEOUT),
                 settings.maxCollections()),
             "coordinator",
             Props.empty());
@@ -88,6 +94,7 @@ record StandaloneMetadataServices(
             SystemClockScheduler.INSTANCE),
         ClusterMembershipView.alone(self),
         new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime()),
+        supervised,
         recovery(group));
   }
 
@@ -111,15 +118,6 @@ record StandaloneMetadataServices(
                     .execute(() -> check(group, done));
               }
             });
-  }
-
-  /** A standalone node has no supervisors, so a timer starts the work. */
-  @Override
-  public void supervise(ScheduledWork work, Executor executor) {
-    SystemClockScheduler.INSTANCE.repeat(
-        SCHEDULE_POLL,
-        executor,
-        () -> work.dueCollections(metadata.catalog().state()).forEach(work::startDue));
   }
 
   @Override

@@ -2,14 +2,13 @@ package io.sampo.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.cluster.operations.schedule.BackupSchedule;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
@@ -53,8 +52,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -268,19 +266,19 @@ class BackupsTest {
       var files = folder.resolve("peer-1/snapshots/backups/files").toFile();
       var hidden = folder.resolve("hidden").toFile();
       var staged = folder.resolve("peer-1/snapshots/tmp/unfinished");
-      deleteAndOnRecreation(
+      whenCopying(
           node,
           () -> {
             LocalDisk.INSTANCE
                 .list(staged)
                 .forEach(name -> LocalDisk.INSTANCE.delete(staged.resolve(name)));
-            return files.renameTo(hidden);
+            assertThat(files.renameTo(hidden)).isTrue();
           });
       assertThatThrownBy(() -> restore(node, backup)).isInstanceOf(CompletionException.class);
       assertThat(hidden.renameTo(files)).isTrue();
       restore(node, backup, "d");
-
-      assertThat(runSchedule(node, 1, false).lastError()).isNull();
+      assertThatThrownBy(() -> backup(node)).hasMessageContaining("c is incomplete");
+      assertThat(runSchedule(node, 1, false, "d").lastError()).isNull();
       restore(node, backup);
 
       assertThat(points(node, "c")).isEqualTo(before);
@@ -301,51 +299,6 @@ class BackupsTest {
 
       assertThat(runSchedule(node, ONCE, true).lastError()).contains("is damaged");
       assertThat(backups(node)).containsExactly(manual);
-    }
-  }
-
-  @Test
-  @Tag("long")
-  void aRestoreIsRejectedWhileAnotherPeerRunsOne() {
-    try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
-        var second =
-            TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
-      create(first, "c");
-      var ofFirst = backup(first);
-      var ofSecond = backup(second);
-      var rejection =
-          deleteAndOnRecreation(first, () -> catchThrowable(() -> restore(second, ofSecond)));
-
-      restore(first, ofFirst);
-
-      assertThat(TestNode.get(rejection)).hasMessageContaining("a backup is being restored");
-    }
-  }
-
-  @Test
-  @Tag("long")
-  void aRestoreFailsIfAReshardingStartsMeanwhile() {
-    try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
-      node.create(16, 1, null);
-      write(node, "c", 0, POINTS, 1);
-      var backup = backup(node);
-      TestNode.get(node.node().collections().delete("c", null));
-      catalog(node)
-          .await(
-              state ->
-                  state
-                      .resolve("c")
-                      .filter(entry -> entry.shardIds().stream().allMatch(entry::hasActive))
-                      .isPresent(),
-              Duration.ofMinutes(1))
-          .thenCompose(
-              _ ->
-                  node.node()
-                      .collections()
-                      .reshard("c", ReshardingControlRequest.Start.to(20, null), null));
-
-      assertThatThrownBy(() -> restore(node, backup))
-          .hasMessageFindingMatch("during its restore|changes just now");
     }
   }
 
@@ -372,20 +325,31 @@ class BackupsTest {
     }
   }
 
-  /** Deletes collection {@code c}. The restore that creates it again waits for the action. */
-  private static <T> CompletionStage<T> deleteAndOnRecreation(TestNode peer, Supplier<T> action) {
-    TestNode.get(peer.node().collections().delete("c", null));
-    var created = new CompletableFuture<CollectionEntry>();
-    catalog(peer).listenToCollections(state -> state.resolve("c").ifPresent(created::complete));
-    return created.thenApply(_ -> action.get());
+  /** Runs the action once, before a restore of collection {@code c} copies its first shard. */
+  private static void whenCopying(TestNode peer, Runnable action) {
+    var done = new AtomicBoolean();
+    catalog(peer)
+        .guardCollections(
+            state -> {
+              if (state
+                      .resolve("c")
+                      .flatMap(CollectionEntry::runningRestore)
+                      .filter(restore -> restore.stage() == RestoreStage.COPYING)
+                      .isPresent()
+                  && !done.getAndSet(true)) {
+                action.run();
+              }
+            });
   }
 
   /** Sets a schedule that keeps one backup, and waits for the end of its next run. */
-  private static ScheduleStatus runSchedule(TestNode peer, long intervalSec, boolean verify) {
+  private static ScheduleStatus runSchedule(
+      TestNode peer, long intervalSec, boolean verify, String... collections) {
     var schedules = peer.node().snapshots().backups().schedules();
     var lastRun = "sampo/backups/runs/s";
     var before = catalog(peer).state().keys().get(lastRun);
-    TestNode.get(schedules.put("s", new BackupSchedule(List.of(), intervalSec, 0, 1, verify)));
+    TestNode.get(
+        schedules.put("s", new BackupSchedule(List.of(collections), intervalSec, 0, 1, verify)));
     TestNode.get(
         catalog(peer)
             .await(
@@ -394,15 +358,15 @@ class BackupsTest {
     return schedules.list().getFirst();
   }
 
-  private static Catalog catalog(TestNode peer) {
+  static Catalog catalog(TestNode peer) {
     return peer.node().metadataPlane().metadata().catalog();
   }
 
-  private static CollectionEntry entry(TestNode peer) {
+  static CollectionEntry entry(TestNode peer) {
     return peer.node().catalog().resolve("c").orElseThrow();
   }
 
-  private static Backup backup(TestNode peer, String... collections) {
+  static Backup backup(TestNode peer, String... collections) {
     return TestNode.get(peer.node().snapshots().backups().create(List.of(collections)));
   }
 
@@ -410,7 +374,7 @@ class BackupsTest {
     return TestNode.get(peer.node().snapshots().backups().list());
   }
 
-  private static void restore(TestNode peer, Backup backup, String... collections) {
+  static void restore(TestNode peer, Backup backup, String... collections) {
     TestNode.get(peer.node().snapshots().backups().restore(backup.name(), List.of(collections)));
   }
 
@@ -462,7 +426,7 @@ class BackupsTest {
     TestNode.get(peer.node().collections().create(collection, settings, TestNode.PATIENCE));
   }
 
-  private static void write(TestNode peer, String collection, long from, long to, float x) {
+  static void write(TestNode peer, String collection, long from, long to, float x) {
     var points =
         LongStream.range(from, to)
             .mapToObj(
@@ -476,7 +440,7 @@ class BackupsTest {
     TestNode.get(peer.node().points().update(collection, upsert, WriteOptions.WAIT));
   }
 
-  private static List<String> points(TestNode peer, String collection) {
+  static List<String> points(TestNode peer, String collection) {
     var scroll =
         new ReadRequest.Scroll(
             null, 10_000, Filter.ALL, PayloadSelector.ALL, VectorSelector.ALL, null, null);

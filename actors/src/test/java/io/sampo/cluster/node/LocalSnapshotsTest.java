@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
@@ -61,12 +63,14 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -298,6 +302,74 @@ class LocalSnapshotsTest {
   }
 
   @Test
+  void aRestoreFinishesAfterARestartWithoutItsSnapshotFile() {
+    var before = points("c");
+    var snapshot = await(node().snapshots().create(C));
+    write("c", LongStream.range(500, 1500).mapToObj(id -> point(id, 2)).toList());
+    var halfway = new CompletableFuture<Void>();
+    var steps = node().executors().restores();
+    node()
+        .metadataPlane()
+        .metadata()
+        .catalog()
+        .guardCollections(
+            state -> {
+              if (state
+                  .resolve("c")
+                  .flatMap(CollectionEntry::runningRestore)
+                  .filter(restore -> restore.step().done() == 1)
+                  .isPresent()) {
+                steps.shutdown();
+                halfway.complete(null);
+              }
+            });
+    var _ =
+        node()
+            .snapshots()
+            .recover(
+                C,
+                new SnapshotSource.Stored(snapshot.name()),
+                new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null));
+    await(halfway);
+    await(node().snapshots().delete(C, snapshot.name()));
+    assertThat(points("c")).isNotEqualTo(before);
+
+    await(node().stop());
+    open(Optional.empty());
+
+    await(
+        node()
+            .metadataPlane()
+            .metadata()
+            .catalog()
+            .await(state -> state.busyCollections().isEmpty(), PATIENCE));
+    assertThat(node().snapshots().restores().get("c").restore().stage())
+        .isEqualTo(RestoreStage.FINISHED);
+    assertThat(points("c")).isEqualTo(before);
+  }
+
+  @Test
+  void snapshotsOfOneCollectionThatArriveAtOnceTakeTurns() {
+    var before = points("c");
+    var options = new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null);
+    var snapshots = new HashMap<ShardCollectionOrNodeRef, SnapshotSource>();
+    for (int shard = 0; shard < 2; shard++) {
+      var scope = new ShardCollectionOrNodeRef.OfShard("c", new ShardId(shard));
+      snapshots.put(
+          scope, new SnapshotSource.Stored(await(node().snapshots().create(scope)).name()));
+    }
+    write("c", LongStream.range(500, 1500).mapToObj(id -> point(id, 2)).toList());
+
+    snapshots.entrySet().stream()
+        .map(one -> node().snapshots().recover(one.getKey(), one.getValue(), options))
+        .toList()
+        .forEach(LocalSnapshotsTest::await);
+
+    assertThat(points("c")).isEqualTo(before);
+    assertThat(folder.resolve("snapshots/tmp/restores")).isEmptyDirectory();
+  }
+
+  @Test
   void aShardIsRestoredAndTheOthersStay() {
     var shard = new ShardCollectionOrNodeRef.OfShard("c", new ShardId(0));
     var snapshot = await(node().snapshots().create(shard));
@@ -518,7 +590,7 @@ class LocalSnapshotsTest {
         .hasMessageContaining("collection_name");
     assertThat(points("c")).isEqualTo(before);
     assertThat(node().collections().list()).containsExactly("c", "other", "single");
-    assertThat(folder.resolve("snapshots/tmp/unfinished")).isEmptyDirectory();
+    assertThat(folder.resolve("snapshots/tmp/restores")).isEmptyDirectory();
     assertThat(folder.resolve("storage/frozen")).isEmptyDirectory();
   }
 

@@ -3,11 +3,17 @@ package io.sampo.node.cli;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.AdminException.Kind;
 import io.sampo.node.admin.BackupClient;
+import io.sampo.node.admin.Poller;
+import io.sampo.node.admin.RestoreProgressClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code sampo restore} command, which restores collections from a backup. */
@@ -16,10 +22,11 @@ import picocli.CommandLine.Parameters;
     description = "Restore collections from a backup, replacing their points.")
 final class RestoreCommand extends ClientCommand {
   private static final String IF_UNFINISHED =
-      "The restore may be running or incomplete. Run the command again before clients write.";
+      "The restore may continue. Check with 'sampo restore --status' before clients write.";
 
   @Parameters(
       index = "0",
+      arity = "0..1",
       paramLabel = "BACKUP",
       converter = NonEmptyNameConverter.class,
       description = "A name from 'sampo backup list'.")
@@ -32,11 +39,69 @@ final class RestoreCommand extends ClientCommand {
       description = "Collections to restore. Default: all")
   private List<String> collections = new ArrayList<>();
 
+  @Option(names = "--status", description = "Show the running and failed restores instead.")
+  private boolean status;
+
+  @Option(
+      names = "--abort",
+      paramLabel = "COLLECTION",
+      converter = NonEmptyNameConverter.class,
+      description = "Abort the restore of a collection instead.")
+  private @Nullable String aborted;
+
   @Mixin private Confirmation confirmation = new Confirmation();
   @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   @Override
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    if (Stream.of(!name.isEmpty(), status, aborted != null).filter(given -> given).count() != 1) {
+      throw CommandFailure.usage(
+          "Pass one of BACKUP, --status and --abort", "Run 'sampo restore --help'.");
+    }
+    if (aborted != null) {
+      return abort(session, aborted);
+    }
+    return status ? status(session) : restore(session);
+  }
+
+  private static CommandExitCode status(Session session)
+      throws AdminException, InterruptedException {
+    var restores = new RestoreProgressClient(session.client()).list();
+    var table = new Table("COLLECTION", "SOURCE", "STAGE", "SHARDS", "COLLECTIONS", "ERROR");
+    for (var restore : restores) {
+      table.add(
+          restore.collection(),
+          restore.source() + (restore.name() == null ? "" : " " + restore.name()),
+          restore.stage(),
+          restore.shardsDone() + "/" + restore.shardsTotal(),
+          restore.collectionsDone() + "/" + restore.collectionsTotal(),
+          Objects.requireNonNullElse(restore.error(), "-"));
+    }
+    if (restores.isEmpty()) {
+      session.terminal().note("No restore is running or has failed.");
+    }
+    session.result(restores, table.lines());
+    return CommandExitCode.OK;
+  }
+
+  private CommandExitCode abort(Session session, String collection)
+      throws CommandFailure, AdminException, InterruptedException {
+    confirmation.require(
+        session,
+        List.of(
+            "Aborting the restore of '%s' leaves some shards restored and others not."
+                .formatted(collection),
+            "If a running restore has created the collection, it will be deleted."));
+    boolean found = new RestoreProgressClient(session.client()).abort(collection);
+    return session.succeed(
+        Map.of("collection", collection, "aborted", found),
+        found
+            ? "Aborted the restore of '" + collection + "'."
+            : "Collection '" + collection + "' is not being restored.");
+  }
+
+  private CommandExitCode restore(Session session)
+      throws CommandFailure, AdminException, InterruptedException {
     var backups = new BackupClient(session.client());
     var backup =
         backups
@@ -49,16 +114,22 @@ final class RestoreCommand extends ClientCommand {
     var selected = select(backup);
     confirmation.require(session, consequences(backup, selected, backups.restoreTargets()));
     var count = TerminalTextFormatter.count(selected.size(), "collection");
-    operation.run(session, "Restoring " + count, IF_UNFINISHED, _ -> restore(backups, selected));
+    operation.run(session, "Restoring " + count, IF_UNFINISHED, poller -> send(backups, poller));
     return session.succeed(
         Map.of("backup", name, "collections", selected),
         "Restored %s from backup %s.".formatted(count, name));
   }
 
-  private void restore(BackupClient backups, List<String> selected)
+  private void send(BackupClient backups, Poller poller)
       throws CommandFailure, AdminException, InterruptedException {
     try {
-      backups.restore(name, selected, operation.timeout());
+      new RestoreProgressClient(backups.client())
+          .follow(
+              () ->
+                  backups.restore(
+                      name, collections.stream().distinct().toList(), operation.timeout()),
+              restore -> name.equals(restore.name()),
+              poller);
     } catch (AdminException e) {
       if (e.kind() == Kind.REJECTED) {
         throw CommandFailure.failed(
@@ -68,7 +139,7 @@ final class RestoreCommand extends ClientCommand {
       if (e.kind() == Kind.UNAVAILABLE || e.kind() == Kind.THROTTLED) {
         throw CommandFailure.failed(
             e.getMessage(),
-            "The restore may be incomplete. Fix what 'sampo status' shows, and run it again.");
+            "The restore may be incomplete. See 'sampo restore --status', fix what 'sampo status' shows, and run it again.");
       }
       throw e;
     }

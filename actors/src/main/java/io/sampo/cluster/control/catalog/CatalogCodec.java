@@ -46,6 +46,7 @@ public final class CatalogCodec {
             .addMixIn(CatalogEvent.class, ByKind.class)
             .addMixIn(CatalogCommand.class, ByKind.class)
             .addMixIn(CatalogCommand.ReviveShard.Renewal.class, ByKind.class)
+            .addMixIn(RestoreEntry.Source.class, ByKind.class)
             .addMixIn(AliasAction.class, ByKind.class)
             .addMixIn(QuantizationConfig.class, ByKind.class)
             .addMixIn(QuantizationDiff.class, ByKind.class)
@@ -126,6 +127,7 @@ public final class CatalogCodec {
             CatalogEvent.MultiShardReshardingStarted.class, "multi_shard_resharding_started"),
         new NamedType(CatalogEvent.ReshardingAdvanced.class, "resharding_advanced"),
         new NamedType(CatalogEvent.ReshardingEnded.class, "resharding_ended"),
+        new NamedType(CatalogEvent.RestoreChanged.class, "restore_changed"),
         new NamedType(CatalogEvent.PeerRemoved.class, "peer_removed"),
         new NamedType(CatalogEvent.KeySet.class, "key_set"),
         new NamedType(CatalogEvent.KeyRemoved.class, "key_removed"));
@@ -161,6 +163,11 @@ public final class CatalogCodec {
         new NamedType(CatalogCommand.AdvanceResharding.class, "advance_resharding"),
         new NamedType(CatalogCommand.EndResharding.class, "end_resharding"),
         new NamedType(CatalogCommand.AbortResharding.class, "abort_resharding"),
+        new NamedType(CatalogCommand.StartRestore.class, "start_restore"),
+        new NamedType(CatalogCommand.AdvanceRestore.class, "advance_restore"),
+        new NamedType(CatalogCommand.AbortRestore.class, "abort_restore"),
+        new NamedType(RestoreEntry.Source.Backup.class, "backup"),
+        new NamedType(RestoreEntry.Source.Snapshot.class, "snapshot"),
         new NamedType(CatalogCommand.DropReplica.class, "drop_replica"),
         new NamedType(CatalogCommand.ReviveShard.class, "revive_shard"),
         new NamedType(CatalogCommand.ReviveShard.Renewal.Restore.class, "restore"),

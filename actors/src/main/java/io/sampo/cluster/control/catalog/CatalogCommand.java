@@ -4,6 +4,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
@@ -232,6 +233,33 @@ public sealed interface CatalogCommand {
 
   /** Aborts the resharding with id {@code number}. An id of 0 selects the running resharding. */
   record AbortResharding(UUID collection, long number, String why) implements CatalogCommand {}
+
+  /**
+   * Starts restoring a collection, unless it is being restored or resharded.
+   *
+   * @param creation creates the collection in the same change; {@code null} if it exists
+   * @param previous finishes the job's previous collection in the same change; nothing starts if
+   *     that is outdated
+   */
+  record StartRestore(
+      UUID collection,
+      @Nullable CreateCollection creation,
+      RestoreEntry.Job job,
+      RestoreEntry.Step step,
+      @Nullable AdvanceRestore previous)
+      implements CatalogCommand {}
+
+  /**
+   * Moves a restore to its next step, or reports why the current one is being repeated.
+   *
+   * @param since the catalog index at which the expected current step began
+   */
+  record AdvanceRestore(
+      UUID collection, long since, RestoreEntry.Step next, @Nullable Rejection error)
+      implements CatalogCommand {}
+
+  /** Aborts a collection's running or failed restore; yields false if it has none. */
+  record AbortRestore(UUID collection) implements CatalogCommand {}
 
   /** Removes a replica, unless it is the last Active one. */
   record DropReplica(UUID collection, ShardId shard, PeerId peer) implements Batchable {}

@@ -100,6 +100,10 @@ public sealed interface CatalogEvent {
   /** Resharding ended. The shards dropped by a scale-down or an aborted scale-up were removed. */
   record ReshardingEnded(long index, String collection) implements CatalogEvent {}
 
+  /** A restore started, advanced or ended. */
+  record RestoreChanged(long index, String collection, RestoreEntry restore)
+      implements CatalogEvent {}
+
   /** A peer was removed from the cluster with its replicas. */
   record PeerRemoved(long index, long peer) implements CatalogEvent {}
 

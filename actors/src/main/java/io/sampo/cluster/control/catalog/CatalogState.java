@@ -69,7 +69,7 @@ public record CatalogState(
     return collection(shard.collection()).flatMap(entry -> entry.stateAt(peer, shard.shard()));
   }
 
-  /** Returns the collections with a resharding, a transfer or a Dead replica, ordered by name. */
+  /** Returns the collections with {@linkplain CollectionEntry#hasPendingWork work}, by name. */
   public Collection<CollectionEntry> busyCollections() {
     return lookup.busy().values();
   }

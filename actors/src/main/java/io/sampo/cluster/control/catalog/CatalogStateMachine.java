@@ -67,7 +67,7 @@ public final class CatalogStateMachine {
    */
   public static CatalogCommandDecision decide(
       CatalogState state, CatalogCommand command, long maxCollections) {
-    var decision = follow(state, command, maxCollections);
+    var decision = RestoreRules.guard(state, follow(state, command, maxCollections));
     var illegal = ReplicaStateTransitionValidator.illegal(state, decision.events());
     if (illegal.isEmpty()) {
       return decision;
@@ -132,6 +132,10 @@ public final class CatalogStateMachine {
       case CatalogCommand.AdvanceResharding advance -> ReshardingRules.advance(state, advance);
       case CatalogCommand.EndResharding end -> ReshardingRules.end(state, end);
       case CatalogCommand.AbortResharding abort -> ReshardingRules.abort(state, abort);
+      case CatalogCommand.StartRestore start ->
+          RestoreRules.start(state, start, creation -> follow(state, creation, maxCollections));
+      case CatalogCommand.AdvanceRestore advance -> RestoreRules.advance(state, advance);
+      case CatalogCommand.AbortRestore abort -> RestoreRules.abort(state, abort);
       case CatalogCommand.ReviveShard revive -> ReplicaCommandRules.revive(state, revive);
       case DropReplica drop -> ReplicaCommandRules.drop(state, drop);
       case CatalogCommand.Batch batch ->
@@ -329,6 +333,8 @@ public final class CatalogStateMachine {
           state.with(ReshardingRules.advanced(entry(state, name), stage, index));
       case CatalogEvent.ReshardingEnded(_, var name) ->
           state.with(ReshardingRules.ended(entry(state, name)));
+      case CatalogEvent.RestoreChanged(_, var name, var restore) ->
+          state.with(entry(state, name).withRestore(restore));
       case PeerRemoved(_, var peer) -> state.withoutPeer(peer);
       case KeySet(_, var key, var json) -> state.withKey(key, json);
       case KeyRemoved(_, var key) -> state.withKey(key, null);

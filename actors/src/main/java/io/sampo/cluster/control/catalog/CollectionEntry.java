@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param resharding the running resharding, or {@code null}
  * @param ring the id of the resharding that produced the hash ring used for writes; 0 if none
  * @param lastResharding the id of the last resharding started, even if aborted; 0 if none
+ * @param restore the running or last restore, or {@code null}
  * @param epochs the fencing tokens by shard; shards without any are omitted
  * @param replicaIndex derived from {@code shards}, and not serialized
  */
@@ -48,6 +49,7 @@ public record CollectionEntry(
     @Nullable ReshardingEntry resharding,
     long ring,
     long lastResharding,
+    @Nullable RestoreEntry restore,
     PersistentMap<Integer, ShardEpochs> epochs,
     ReplicaIndex replicaIndex) {
 
@@ -72,6 +74,7 @@ public record CollectionEntry(
         null,
         0,
         0,
+        null,
         PersistentMap.empty(),
         ReplicaIndex.of(PersistentMap.copyOf(shards)));
   }
@@ -117,6 +120,7 @@ public record CollectionEntry(
         resharding,
         ring,
         lastResharding,
+        restore,
         PersistentMap.copyOf(newEpochs),
         ReplicaIndex.of(sorted));
   }
@@ -135,9 +139,12 @@ public record CollectionEntry(
     return replicaIndex.dead().keySet();
   }
 
-  /** Returns true if the collection has a resharding, a running transfer or a Dead replica. */
+  /** Returns true if the collection has a resharding, a restore, a transfer or a Dead replica. */
   public boolean hasPendingWork() {
-    return resharding != null || !transfers.isEmpty() || !replicaIndex.dead().isEmpty();
+    return resharding != null
+        || runningRestore().isPresent()
+        || !transfers.isEmpty()
+        || !replicaIndex.dead().isEmpty();
   }
 
   public List<ShardId> shardIds() {
@@ -272,8 +279,31 @@ public record CollectionEntry(
         changed,
         changedRing,
         changed == null ? lastResharding : changed.number(),
+        restore,
         epochs,
         replicaIndex);
+  }
+
+  CollectionEntry withRestore(RestoreEntry changed) {
+    return new CollectionEntry(
+        name,
+        uuid,
+        config,
+        indexes,
+        shards,
+        transfers,
+        keys,
+        lastKeyed,
+        resharding,
+        ring,
+        lastResharding,
+        changed,
+        epochs,
+        replicaIndex);
+  }
+
+  public Optional<RestoreEntry> runningRestore() {
+    return Optional.ofNullable(restore).filter(last -> last.stage().isRunning());
   }
 
   /** Returns true while resharding or {@code replicate_points} copies points between shards. */
@@ -324,6 +354,7 @@ public record CollectionEntry(
         resharding,
         ring,
         lastResharding,
+        restore,
         retainedEpochs,
         replicaIndex.after(changes));
   }

@@ -38,6 +38,10 @@ interface OmitUnsetCatalogFieldsMixin {
   @JsonInclude(Include.NON_NULL)
   @Nullable ReshardingEntry resharding();
 
+  /** A collection's running or last restore. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable RestoreEntry restore();
+
   /** The shards that a resharding adds or removes besides the first. */
   @JsonInclude(Include.NON_NULL)
   @Nullable List<Integer> furtherShards();

@@ -78,6 +78,7 @@ final class ReplicaStateTransitionValidator {
           CatalogEvent.AliasRemoved _,
           CatalogEvent.LeaderElected _,
           CatalogEvent.IncarnationRaised _,
+          CatalogEvent.RestoreChanged _,
           CatalogEvent.PeerRemoved _,
           CatalogEvent.KeySet _,
           CatalogEvent.KeyRemoved _ ->

@@ -15,10 +15,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The Cluster Sharding entity that runs the long workflows of one collection: resharding, scheduled
- * backups and the recovery of Dead replicas. It reads its peer's copy of the catalog and proposes
- * changes like any client, so it has no durable state. It passivates when the coordinator stops
- * waking it.
+ * The Cluster Sharding entity that runs the long workflows of one collection: resharding, restores,
+ * scheduled backups and the recovery of Dead replicas. It reads its peer's copy of the catalog and
+ * proposes changes like any client, so it has no durable state. It passivates when the coordinator
+ * stops waking it.
  */
 public final class CollectionSupervisor {
   /**

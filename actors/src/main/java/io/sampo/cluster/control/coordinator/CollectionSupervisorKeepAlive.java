@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -22,7 +23,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * <p>If a supervisor does not acknowledge, the coordinator runs a local substitute as a child
  * actor. This can happen if the catalog on the supervisor's peer lags, or if Cluster Sharding
  * routes to a region that is gone. Pekko may not notice the loss of a region, because untrusted
- * mode drops death watch messages. Used on the coordinator's thread only.
+ * mode drops death watch messages. A standalone node has no Cluster Sharding, and runs all
+ * supervisors that way. Used on the coordinator's thread only.
  */
 final class CollectionSupervisorKeepAlive {
   /**
@@ -38,7 +40,8 @@ final class CollectionSupervisorKeepAlive {
   private static final Duration BLOCKED_WRITES_DELAY = Duration.ofSeconds(2);
 
   private final ActorContext<?> context;
-  private final CollectionSupervisorShardRegion region;
+  private final Optional<CollectionSupervisorShardRegion> region;
+  private final CollectionSupervisor.Dependencies dependencies;
   private final LongSupplier nanoTime;
   private final Duration wakeInterval;
 
@@ -66,11 +69,20 @@ final class CollectionSupervisorKeepAlive {
   }
 
   CollectionSupervisorKeepAlive(ActorContext<?> context, CollectionSupervisorShardRegion region) {
+    this(context, Optional.of(region), region.dependencies());
+  }
+
+  /** Runs the supervisors as children of the coordinator if there is no region. */
+  CollectionSupervisorKeepAlive(
+      ActorContext<?> context,
+      Optional<CollectionSupervisorShardRegion> region,
+      CollectionSupervisor.Dependencies dependencies) {
     this.context = context;
     this.region = region;
-    this.nanoTime = region.dependencies().nanoTime();
-    this.wakeInterval = region.dependencies().idleTimeout().dividedBy(WAKES_PER_TIMEOUT);
-    this.fallbackDelay = region.dependencies().idleTimeout().multipliedBy(2);
+    this.dependencies = dependencies;
+    this.nanoTime = dependencies.nanoTime();
+    this.wakeInterval = dependencies.idleTimeout().dividedBy(WAKES_PER_TIMEOUT);
+    this.fallbackDelay = dependencies.idleTimeout().multipliedBy(2);
   }
 
   /**
@@ -82,7 +94,7 @@ final class CollectionSupervisorKeepAlive {
     var busy = new HashMap<UUID, Contact>();
     var entries = new LinkedHashMap<UUID, CollectionEntry>();
     state.busyCollections().forEach(entry -> entries.put(entry.uuid(), entry));
-    for (var due : region.dependencies().scheduled().get().dueCollections(state)) {
+    for (var due : dependencies.scheduled().get().dueCollections(state)) {
       state.collection(due).ifPresent(entry -> entries.put(due, entry));
     }
     for (var entry : entries.values()) {
@@ -118,10 +130,12 @@ final class CollectionSupervisorKeepAlive {
       contact.acknowledged = false;
       contact.silentSinceNanos = contact.wokenNanos;
     }
-    region.wake(collection, index).thenRun(() -> contact.acknowledged = true);
+    region.ifPresent(
+        sharded -> sharded.wake(collection, index).thenRun(() -> contact.acknowledged = true));
     var name = "supervisor-" + collection;
     var fallback = context.getChild(name).map(ActorRef::<Command>unsafeUpcast);
-    if (contact.wokenNanos - contact.silentSinceNanos < fallbackDelay(contact.entry).toNanos()) {
+    if (region.isPresent()
+        && contact.wokenNanos - contact.silentSinceNanos < fallbackDelay(contact.entry).toNanos()) {
       fallback.ifPresent(context::stop);
     } else {
       fallback
@@ -131,15 +145,17 @@ final class CollectionSupervisorKeepAlive {
   }
 
   private ActorRef<Command> spawnFallback(CollectionEntry entry, String name) {
-    context
-        .getLog()
-        .warn(
-            "The supervisor of collection {} has not responded for {} s; running its workflows here",
-            entry.name(),
-            fallbackDelay(entry).toSeconds());
+    if (region.isPresent()) {
+      context
+          .getLog()
+          .warn(
+              "The supervisor of collection {} has not responded for {} s; running its workflows here",
+              entry.name(),
+              fallbackDelay(entry).toSeconds());
+    }
     return context.spawn(
         CollectionSupervisor.create(
-            entry.uuid(), region.dependencies(), self -> self.tell(CollectionSupervisor.Stop.STOP)),
+            entry.uuid(), dependencies, self -> self.tell(CollectionSupervisor.Stop.STOP)),
         name);
   }
 }

@@ -70,6 +70,9 @@ public final class Coordinator
 
   private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(300);
 
+  /** Longer, because a standalone node has no transfers to restart, and is often idle. */
+  private static final Duration STANDALONE_RECONCILE_INTERVAL = Duration.ofSeconds(1);
+
   private static final BackoffSupervisorStrategy RESTART =
       SupervisorStrategy.restartWithBackoff(Duration.ofMillis(100), Duration.ofSeconds(1), 0.2);
 
@@ -89,10 +92,30 @@ public final class Coordinator
    * Creates the coordinator actor. On startup it becomes the journal's only writer, which fences
    * any previous coordinator.
    *
-   * @param helpers empty on a standalone node
+   * @param helpers empty for a coordinator that only commits changes
    */
   public static Behavior<Command> create(
       Clocks clocks, Optional<Helpers> helpers, ProtocolVersionCheck readers, long maxCollections) {
+    return create(clocks, helpers, Optional.empty(), readers, maxCollections);
+  }
+
+  /** Creates the coordinator of a standalone node, whose children are the supervisors. */
+  public static Behavior<Command> standalone(
+      Clocks clocks, CollectionSupervisor.Dependencies supervisors, long maxCollections) {
+    return create(
+        clocks,
+        Optional.empty(),
+        Optional.of(supervisors),
+        ProtocolVersionCheck.alone(),
+        maxCollections);
+  }
+
+  private static Behavior<Command> create(
+      Clocks clocks,
+      Optional<Helpers> helpers,
+      Optional<CollectionSupervisor.Dependencies> localSupervisors,
+      ProtocolVersionCheck readers,
+      long maxCollections) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context -> {
@@ -102,7 +125,13 @@ public final class Coordinator
                       Behaviors.setup(
                           inner ->
                               new Coordinator(
-                                  inner, timers, clocks, helpers, readers, maxCollections)));
+                                  inner,
+                                  timers,
+                                  clocks,
+                                  helpers,
+                                  localSupervisors,
+                                  readers,
+                                  maxCollections)));
             });
     // Pekko does not restart a singleton that has stopped.
     return Behaviors.supervise(behavior).onFailure(RuntimeException.class, RESTART);
@@ -113,6 +142,7 @@ public final class Coordinator
       TimerScheduler<Command> timers,
       Clocks clocks,
       Optional<Helpers> helpers,
+      Optional<CollectionSupervisor.Dependencies> localSupervisors,
       ProtocolVersionCheck readers,
       long maxCollections) {
     super(PersistenceId.ofUniqueId(PERSISTENCE_ID), RESTART);
@@ -121,7 +151,13 @@ public final class Coordinator
     this.clocks = clocks;
     this.transfers = helpers.map(found -> new TransferActorManager<>(context, found.transfers()));
     this.supervisors =
-        helpers.map(found -> new CollectionSupervisorKeepAlive(context, found.supervisors()));
+        helpers
+            .map(found -> new CollectionSupervisorKeepAlive(context, found.supervisors()))
+            .or(
+                () ->
+                    localSupervisors.map(
+                        local ->
+                            new CollectionSupervisorKeepAlive(context, Optional.empty(), local)));
     this.metrics = helpers.map(Helpers::metrics);
     this.readers = readers;
     this.maxCollections = maxCollections;
@@ -168,8 +204,9 @@ public final class Coordinator
    */
   private void begin(CatalogState state) {
     context.getLog().info("Coordinator started on this peer at catalog index {}", state.index());
-    if (transfers.isPresent()) {
-      timers.startTimerWithFixedDelay(Tend.TEND, RECONCILE_INTERVAL);
+    if (supervisors.isPresent()) {
+      timers.startTimerWithFixedDelay(
+          Tend.TEND, transfers.isPresent() ? RECONCILE_INTERVAL : STANDALONE_RECONCILE_INTERVAL);
     }
   }
 

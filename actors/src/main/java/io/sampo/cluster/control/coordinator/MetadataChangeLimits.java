@@ -43,10 +43,11 @@ final class MetadataChangeLimits {
 
   /** Returns an error if the command is too large, or some peer could not parse it. */
   static Optional<Rejection> rejection(CatalogCommand command, ProtocolVersionCheck readers) {
-    if (command instanceof CatalogCommand.Batch) {
+    if (command instanceof CatalogCommand.Batch || command instanceof CatalogCommand.StartRestore) {
       var older = readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_3);
       if (older.isPresent()) {
-        return Optional.of(unreadable(command, older.get(), "a batch of commands"));
+        var content = command instanceof CatalogCommand.Batch ? "a batch of commands" : "a restore";
+        return Optional.of(unreadable(command, older.get(), content));
       }
     }
     var json = CatalogCodec.write(command, CatalogCommand.class);
@@ -153,6 +154,7 @@ final class MetadataChangeLimits {
 
   private static boolean addsUserMetadata(CatalogCommand command) {
     return command instanceof CatalogCommand.CreateCollection
+        || command instanceof CatalogCommand.StartRestore
         || command instanceof CatalogCommand.UpdateCollection
         || command instanceof CatalogCommand.ChangeAliases
         || command instanceof CatalogCommand.SetKey;
@@ -200,6 +202,9 @@ final class MetadataChangeLimits {
           CatalogCommand.AdvanceResharding _,
           CatalogCommand.EndResharding _,
           CatalogCommand.AbortResharding _,
+          CatalogCommand.StartRestore _,
+          CatalogCommand.AdvanceRestore _,
+          CatalogCommand.AbortRestore _,
           CatalogCommand.DropReplica _,
           CatalogCommand.ReviveShard _,
           CatalogCommand.RemovePeer _ ->

@@ -1,6 +1,8 @@
 package io.sampo.cluster.data.collection;
 
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.cluster.data.collection.change.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
@@ -63,15 +65,32 @@ public final class RestoredPointWriter {
 
   private final CatalogBackedCollectionsApi collections;
   private final RoutingTable routes;
+  private final Runnable guard;
 
   RestoredPointWriter(CatalogBackedCollectionsApi collections, RoutingTable routes) {
-    this.collections = collections;
-    this.routes = routes;
+    this(collections, routes, () -> {});
   }
 
-  /** Creates a collection with a snapshot's configuration and waits for its replicas. */
-  public CompletionStage<Boolean> create(String collection, CollectionConfig config) {
-    return collections.create(collection, config, null);
+  private RestoredPointWriter(
+      CatalogBackedCollectionsApi collections, RoutingTable routes, Runnable guard) {
+    this.collections = collections;
+    this.routes = routes;
+    this.guard = guard;
+  }
+
+  /** Returns a writer that runs {@code check} before each batch, and stops if that throws. */
+  public RestoredPointWriter guardedBy(Runnable check) {
+    return new RestoredPointWriter(collections, routes, check);
+  }
+
+  /** Returns the command that creates a collection with a snapshot's configuration. */
+  public CatalogCommand.CreateCollection creation(String collection, CollectionConfig config) {
+    return collections.creation(collection, config);
+  }
+
+  /** Waits, for a limited time, until the new replicas of a collection have opened. */
+  public CompletionStage<Void> awaitReplicas(CollectionEntry entry) {
+    return collections.usable(entry.name(), entry.uuid(), MetadataCommandClient.DEFAULT_TIMEOUT);
   }
 
   /** Creates or replaces a payload index, bypassing strict mode, and waits for completion. */
@@ -82,11 +101,6 @@ public final class RestoredPointWriter {
 
   /** The points of a shard copy that {@code owned} accepts. */
   public record Source(LocalShardReader view, Predicate<PointId> owned) {}
-
-  /** Replaces the shard's points with those of {@code from}. Blocks. */
-  public void fill(CollectionEntry entry, ShardId shard, Source from) {
-    fill(entry, List.of(shard), List.of(from), true);
-  }
 
   /**
    * Distributes the points of the sources over the shards by hash. Blocks.
@@ -238,8 +252,9 @@ public final class RestoredPointWriter {
         whole ? VectorSelector.ALL : VectorSelector.NONE);
   }
 
-  private static CompletableFuture<UpdateResult> update(
+  private CompletableFuture<UpdateResult> update(
       ShardRouter router, long ring, UpdateRequest part) {
+    guard.run();
     return router.write(ShardWriteRequest.Points.of(part, ring, null), WriteOptions.WAIT);
   }
 

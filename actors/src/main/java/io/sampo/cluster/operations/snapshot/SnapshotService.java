@@ -2,13 +2,13 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.coordinator.CollectionWorkflow;
 import io.sampo.cluster.control.coordinator.ScheduledWork;
-import io.sampo.cluster.data.collection.RestoredPointWriter;
-import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.cluster.operations.incarnation.ShardIncarnations;
 import io.sampo.cluster.operations.schedule.BackupScheduler;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.api.RestoresApi;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.api.ShardManifest;
 import io.sampo.cluster.operations.snapshot.api.SnapshotEntry;
@@ -25,13 +25,14 @@ import io.sampo.cluster.operations.snapshot.backup.BackupService;
 import io.sampo.cluster.operations.snapshot.backup.ScheduledBackups;
 import io.sampo.cluster.operations.snapshot.download.HttpSnapshotDownloader;
 import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
-import io.sampo.cluster.operations.snapshot.restore.LostShardRecreator;
+import io.sampo.cluster.operations.snapshot.restore.CatalogRestoresApi;
 import io.sampo.cluster.operations.snapshot.restore.PartialSnapshotSynchronizer;
-import io.sampo.cluster.operations.snapshot.restore.QdrantSnapshotRestorer;
-import io.sampo.cluster.operations.snapshot.restore.RestoreLock;
 import io.sampo.cluster.operations.snapshot.restore.RestorePlan;
-import io.sampo.cluster.operations.snapshot.restore.SnapshotRestorer;
+import io.sampo.cluster.operations.snapshot.restore.RestoreService;
+import io.sampo.cluster.operations.snapshot.restore.RestoreSource;
+import io.sampo.cluster.operations.snapshot.restore.RestoreWorkflow;
 import io.sampo.cluster.operations.snapshot.restore.SoleReplicaFiles;
+import io.sampo.cluster.operations.snapshot.restore.StagedSnapshots;
 import io.sampo.cluster.operations.snapshot.store.FolderSnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.S3SnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.SnapshotDirectory;
@@ -41,7 +42,6 @@ import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
 import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
@@ -50,7 +50,6 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.Reservation;
 import io.sampo.storage.qdrant.QdrantStorageReader;
 import io.sampo.storage.snapshot.SnapshotWriter;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
@@ -74,7 +73,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +92,7 @@ public final class SnapshotService implements SnapshotsApi {
    *
    * @param files access to the files of local replicas
    * @param others access to the files of other peers; empty on a single node
-   * @param shards opens an extracted shard for reading
+   * @param restores what the steps of restores need
    * @param counts metrics for running and finished snapshots
    * @param shortTasks the executor for short tasks such as listing
    * @param longTasks the executor for long tasks that copy whole snapshots
@@ -104,14 +102,10 @@ public final class SnapshotService implements SnapshotsApi {
       PeerId self,
       Catalog catalog,
       ReplicaRegistry replicas,
-      CollectionsApi collections,
-      RestoredPointWriter restoration,
-      LostShardRecreator lost,
-      ShardIncarnations incarnations,
+      RestoreService.Dependencies restores,
       LocalReplicaFileStore files,
       Optional<RemoteFileDownloader> others,
       BackupService.ClusterAccess cluster,
-      EngineFactory shards,
       MemoryBudget memory,
       SnapshotOperationCounters counts,
       InstantSource clock,
@@ -124,15 +118,14 @@ public final class SnapshotService implements SnapshotsApi {
   private final SnapshotStore store;
   private final SnapshotNames names;
   private final SnapshotCreator creator;
-  private final SnapshotRestorer restorer;
+  private final StagedSnapshots staged;
+  private final RestoreService restores;
   private final HttpSnapshotDownloader download;
   private final PartialSnapshotSynchronizer partial;
   private final BackupService backups;
 
   /** Names reserved for snapshots that are being added to the store. */
   private final Set<String> claimed = new HashSet<>();
-
-  private final RestoreLock restoring = new RestoreLock();
 
   private SnapshotService(Dependencies dependencies, Path frozen) {
     this.dependencies = dependencies;
@@ -151,20 +144,23 @@ public final class SnapshotService implements SnapshotsApi {
     this.names = new SnapshotNames(dependencies.self(), bucket.isPresent());
     this.download = new HttpSnapshotDownloader(connector, DOWNLOAD_TIMEOUT);
     this.creator = new SnapshotCreator(dependencies.catalog(), dependencies.replicas(), frozen);
-    this.restorer =
-        new SnapshotRestorer(
+    var replicaFiles =
+        new SoleReplicaFiles(
             dependencies.self(),
             dependencies.catalog(),
-            dependencies.collections(),
-            dependencies.restoration(),
-            dependencies.lost(),
-            dependencies.incarnations(),
-            new SoleReplicaFiles(
+            dependencies.files(),
+            dependencies.restores().incarnations(),
+            dependencies.ids());
+    this.staged =
+        new StagedSnapshots(
+            new TemporaryFiles(
+                temporary.root().resolveSibling("restores"),
                 dependencies.self(),
-                dependencies.catalog(),
-                dependencies.files(),
-                dependencies.incarnations()),
-            dependencies.shards());
+                dependencies.ids()),
+            dependencies.catalog(),
+            replicaFiles,
+            dependencies.memory());
+    this.restores = new RestoreService(dependencies.restores(), staged, this::reopen);
     var holds =
         new ReplicaFilePinner(
             dependencies.self(),
@@ -194,8 +190,15 @@ public final class SnapshotService implements SnapshotsApi {
                 dependencies.longTasks()),
             new BackupRepository(store, temporary, dependencies.memory()),
             holds,
-            restorer,
-            restoring);
+            replicaFiles,
+            () -> restores);
+  }
+
+  private RestoreSource reopen(RestoreEntry.Job job) {
+    return switch (job.source()) {
+      case RestoreEntry.Source.Backup backup -> backups.open(job.id(), backup);
+      case RestoreEntry.Source.Snapshot() -> staged.reopen(job.id());
+    };
   }
 
   /** Opens the service and deletes temporary files left by a previous run. */
@@ -206,9 +209,16 @@ public final class SnapshotService implements SnapshotsApi {
     return snapshots;
   }
 
-  /** Completes with true if a peer that is up is restoring a backup or a snapshot. */
-  public CompletionStage<Boolean> isAnyPeerRestoring() {
-    return backups.isAnyPeerRestoring();
+  /** Starts running steps of restores, and returns the workflow for this peer's supervisors. */
+  public CollectionWorkflow startRestores() {
+    restores.start();
+    return new RestoreWorkflow(backups.restoreClient());
+  }
+
+  @Override
+  public RestoresApi restores() {
+    return new CatalogRestoresApi(
+        dependencies.catalog(), dependencies.cluster().gateway(), dependencies.cluster().members());
   }
 
   /** Creates the runner of the backup schedules. A node has one. */
@@ -438,8 +448,8 @@ public final class SnapshotService implements SnapshotsApi {
 
   private void restoreFile(Path file, ShardCollectionOrNodeRef scope, RestoreOptions recovery) {
     if (QdrantStorageReader.isSnapshot(file)) {
-      var qdrant = new QdrantSnapshotRestorer(restorer, restoring, scope, recovery);
-      runRestore(scope, (scratch, memory) -> qdrant.restore(file, scratch, memory));
+      runRestore(
+          scope, () -> staged.readQdrant(scope, file, file.startsWith(temporary.root()), recovery));
     } else {
       restore(scope, UnpackedSnapshot.open(file), recovery);
     }
@@ -479,31 +489,18 @@ public final class SnapshotService implements SnapshotsApi {
       RestoreOptions recovery,
       Supplier<PinnedReplicaFiles> own) {
     try (archive) {
-      runRestore(
-          scope,
-          (extracted, memory) -> {
-            var header = restorer.extract(scope, archive, extracted, recovery, own, memory);
-            restoring.restore(() -> restorer.restore(scope, header, extracted, recovery));
-          });
+      runRestore(scope, () -> staged.extract(scope, archive, recovery, own));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /**
-   * Runs a restore, providing it with a temporary folder and a memory reservation. The restore is
-   * counted in the metrics while it runs.
-   */
-  private void runRestore(ShardCollectionOrNodeRef scope, BiConsumer<Path, Reservation> restore) {
-    var folder = temporary.next();
-    try (var memory = dependencies.memory().open(MemoryBudget.Use.REQUEST)) {
-      Runnable work = () -> restore.accept(folder, memory);
-      scope
-          .named()
-          .ifPresentOrElse(name -> dependencies.counts().restoring(knownName(name), work), work);
-    } finally {
-      DISK.delete(folder);
-    }
+  /** Stages a snapshot and waits for its restore, which the metrics count meanwhile. */
+  private void runRestore(ShardCollectionOrNodeRef scope, Supplier<RestoreSource> stage) {
+    Runnable work = () -> restores.restore(stage.get());
+    scope
+        .named()
+        .ifPresentOrElse(name -> dependencies.counts().restoring(knownName(name), work), work);
   }
 
   private String knownName(String nameOrAlias) {

@@ -217,15 +217,32 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         timeout);
   }
 
-  /** Creates a collection from a complete configuration, without applying defaults. */
-  public CompletionStage<Boolean> create(
+  private CompletionStage<Boolean> create(
       String collection, CollectionConfig config, @Nullable Duration timeout) {
+    CatalogCommand.CreateCollection command;
+    try {
+      command = creation(collection, config);
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+    var allowed = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
+    return dependencies
+        .gateway()
+        .execute(command, timeout)
+        .thenCompose(
+            created -> usable(collection, command.uuid(), allowed).thenApply(_ -> created));
+  }
+
+  /**
+   * Returns the command that creates a collection from a complete configuration.
+   *
+   * @throws RejectedException if it would have too many shards
+   */
+  public CatalogCommand.CreateCollection creation(String collection, CollectionConfig config) {
     int wanted = CollectionDefaults.initialShards(config);
     if (wanted > MAX_SHARDS) {
-      return CompletableFuture.failedStage(
-          new RejectedException(
-              new Rejection.BadRequest(
-                  "A collection cannot have more than " + MAX_SHARDS + " shards")));
+      throw new RejectedException(
+          new Rejection.BadRequest("A collection cannot have more than " + MAX_SHARDS + " shards"));
     }
     var known = dependencies.peers().known();
     var uuid = dependencies.ids().get();
@@ -237,25 +254,16 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
             ReplicaPlacement.pool(replicas, known, dependencies.peers().placementCandidates()),
             BalancerState.zones(dependencies.catalog().state()),
             uuid.getLeastSignificantBits());
-    try {
-      dependencies.capacity().check(config.params(), placement.values());
-    } catch (RejectedException e) {
-      return CompletableFuture.failedStage(e);
-    }
+    dependencies.capacity().check(config.params(), placement.values());
     var initial = known.size() == 1 ? ReplicaState.ACTIVE : ReplicaState.INITIALIZING;
-    var command = new CatalogCommand.CreateCollection(collection, uuid, config, placement, initial);
-    var allowed = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
-    return dependencies
-        .gateway()
-        .execute(command, timeout)
-        .thenCompose(created -> usable(collection, uuid, allowed).thenApply(_ -> created));
+    return new CatalogCommand.CreateCollection(collection, uuid, config, placement, initial);
   }
 
   /**
    * Waits until all replicas of a new collection are Active in the catalog of every live peer. A
    * timeout is not an error, because the collection exists anyway.
    */
-  private CompletionStage<Void> usable(String collection, UUID uuid, Duration limit) {
+  public CompletionStage<Void> usable(String collection, UUID uuid, Duration limit) {
     var group = ShardReadinessWaiter.Group.all(uuid);
     return shards
         .awaitInitialized(group, limit)

@@ -81,6 +81,8 @@ public interface SnapshotsApi {
 
   BackupsApi backups();
 
+  RestoresApi restores();
+
   /** Deletes a snapshot, or fails with a not-found error. */
   CompletionStage<Boolean> delete(ShardCollectionOrNodeRef scope, String name);
 }

@@ -37,13 +37,16 @@ public final class ReadableShards {
 
   /**
    * Returns true if the key's points are still in its fallback key, until {@code replicate_points}
-   * has copied them.
+   * has copied them. A shard with an incarnation is Partial for another reason: it was lost, and
+   * its restore has not finished.
    */
   private static boolean awaitsPoints(CollectionEntry entry, ShardKeyEntry key) {
-    return key.shards().stream()
-        .map(shard -> entry.shards().getOrDefault(shard, Map.of()).values())
-        .allMatch(
-            states -> !states.isEmpty() && states.stream().allMatch(ReplicaState.PARTIAL::equals));
+    return key.shardIds().stream().allMatch(shard -> entry.epochsOf(shard).incarnation() == 0)
+        && key.shards().stream()
+            .map(shard -> entry.shards().getOrDefault(shard, Map.of()).values())
+            .allMatch(
+                states ->
+                    !states.isEmpty() && states.stream().allMatch(ReplicaState.PARTIAL::equals));
   }
 
   /**

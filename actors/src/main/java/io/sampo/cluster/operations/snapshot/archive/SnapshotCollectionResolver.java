@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.snapshot.archive;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -20,22 +21,7 @@ public final class SnapshotCollectionResolver {
   /** Rejects the request if the collection is being resharded. */
   public static void requireNotResharding(CollectionEntry entry) {
     if (entry.resharding() != null) {
-      throw new RejectedException(
-          new Rejection.Precondition(
-              "the number of shards of collection %s changes just now; try again when that is over"
-                  .formatted(entry.name())));
-    }
-  }
-
-  /**
-   * Fails a restore that began with {@code entry}, if its points may now belong in other shards.
-   */
-  public static void requireNotReshardedSince(CollectionEntry entry, CatalogState now) {
-    if (!ReadableShards.areUnchanged(entry, now)) {
-      throw new RejectedException(
-          new Rejection.Precondition(
-              "a resharding of collection %s started during its restore, which may have left points in the wrong shards"
-                  .formatted(entry.name())));
+      throw new RejectedException(RestoreRules.resharding(entry));
     }
   }
 

@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.snapshot.backup;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -67,8 +69,7 @@ record BackupCreator(
 
   /** Backs up the named collections, or all if none is named. */
   BackupsApi.Backup create(List<String> named, Optional<StoredBackupSchedule> schedule) {
-    // A scheduled backup of half-restored collections could expire the backup being restored.
-    schedule.ifPresent(_ -> peers.requireNoRestore());
+
     long started = clock.millis();
     var pinned = pin(named);
     try {
@@ -78,7 +79,7 @@ record BackupCreator(
               clock.millis(),
               schedule.map(StoredBackupSchedule::name).orElse(null),
               schedule.map(stored -> stored.definition().id()).orElse(null));
-      schedule.ifPresent(_ -> peers.requireNoRestore());
+
       var descriptor = describe(pinned, origin);
       var keys =
           pinned.shards().stream()
@@ -107,8 +108,8 @@ record BackupCreator(
   }
 
   /**
-   * Retries with the current catalog, because a resharding may advance, and a collection being
-   * created or deleted has shards that are not open.
+   * Retries with the current catalog, because a resharding or restore may advance, and a collection
+   * being created or deleted has shards that are not open.
    */
   private Pinned pin(List<String> named) {
     var entries = entries(named);
@@ -126,6 +127,7 @@ record BackupCreator(
   }
 
   private Pinned pinOnce(Collection<CollectionEntry> entries) {
+    entries.forEach(BackupCreator::requireComplete);
     var shards = pinner.hold(entries);
     try {
       catchUpWithPeers(shards);
@@ -133,10 +135,28 @@ record BackupCreator(
           .allMatch(entry -> ReadableShards.areUnchanged(entry, catalog.state()))) {
         throw ReadableShards.changed();
       }
+      entries.forEach(this::requireNotRestoredSince);
       return new Pinned(entries, shards);
     } catch (RuntimeException e) {
       shards.forEach(PinnedShard::close);
       throw e;
+    }
+  }
+
+  private static void requireComplete(CollectionEntry entry) {
+    RestoreRules.unfinished(entry)
+        .ifPresent(
+            why -> {
+              throw new RejectedException(why);
+            });
+  }
+
+  private void requireNotRestoredSince(CollectionEntry entry) {
+    if (catalog.state().collection(entry.uuid()).stream()
+        .anyMatch(now -> !Objects.equals(now.restore(), entry.restore()))) {
+      throw new RejectedException(
+          new Rejection.ShardUnavailable(
+              "a restore of collection " + entry.name() + " began meanwhile; try again"));
     }
   }
 

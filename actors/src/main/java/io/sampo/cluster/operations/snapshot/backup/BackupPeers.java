@@ -172,11 +172,4 @@ final class BackupPeers {
   static void awaitAll(Collection<? extends CompletableFuture<?>> requests) {
     CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new)).join();
   }
-
-  /** Throws if another peer that is up is restoring a backup. */
-  void requireNoRestore() {
-    if (askOthers(new BackupRequest.IsRestoring(false)).byPeer().containsValue(true)) {
-      throw new RejectedException(new Rejection.Precondition("a backup is being restored"));
-    }
-  }
 }

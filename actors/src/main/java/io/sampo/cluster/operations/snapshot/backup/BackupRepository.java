@@ -14,7 +14,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -41,7 +39,7 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepository.class);
   private static final String DAMAGED = ROOT + "/damaged";
-  private static final String RESTORING = ROOT + "/restoring";
+
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss", Locale.ROOT);
 
@@ -147,26 +145,6 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
 
   void unmarkDamaged(String key) {
     removeMarker(DAMAGED + "/" + key);
-  }
-
-  /** Records that a restore of the backup has begun to change a collection. Returns the marker. */
-  String markRestoring(String backup, String collection) {
-    var marker =
-        "%s/%s.%s"
-            .formatted(
-                RESTORING,
-                backup,
-                UUID.nameUUIDFromBytes(collection.getBytes(StandardCharsets.UTF_8)));
-    writeMarker(marker);
-    return marker;
-  }
-
-  /** Returns the markers of the collections whose restore from the backup has not finished. */
-  List<String> unfinishedRestores(String backup) {
-    return store.list(RESTORING).stream()
-        .filter(file -> file.shortName().startsWith(backup + "."))
-        .map(StoredFile::name)
-        .toList();
   }
 
   /** Only warns of a failure, because restores work with credentials that cannot write. */

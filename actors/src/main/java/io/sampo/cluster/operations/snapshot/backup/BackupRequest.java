@@ -30,6 +30,7 @@ import java.util.UUID;
   @JsonSubTypes.Type(name = "stage", value = BackupRequest.Stage.class),
   @JsonSubTypes.Type(name = "hosts", value = BackupRequest.Hosts.class),
   @JsonSubTypes.Type(name = "install", value = BackupRequest.Install.class),
+  @JsonSubTypes.Type(name = "run_step", value = BackupRequest.RunStep.class),
   @JsonSubTypes.Type(name = "discard", value = BackupRequest.Discard.class)
 })
 sealed interface BackupRequest<R> {
@@ -93,7 +94,7 @@ sealed interface BackupRequest<R> {
   /** Deletes a backup that is past its retention, unless a restore still needs it. */
   record Expire(String backup) implements BooleanRequest {}
 
-  /** Asks whether the peer is leading the restore of a backup or, optionally, a snapshot. */
+  /** Asks whether the peer is leading a restore, in a cluster with peers of 0.2.0. */
   record IsRestoring(boolean snapshotsToo) implements BooleanRequest {}
 
   /** Requests the index of the peer's catalog. */
@@ -128,7 +129,7 @@ sealed interface BackupRequest<R> {
   }
 
   /**
-   * Asks whether the peer still has a replica of the shard, once its catalog has reached the index.
+   * Asks for a peer of 0.2.0 whether this one still has a replica, once its catalog has the index.
    */
   record Hosts(UUID collection, ShardId shard, long catalogIndex) implements BooleanRequest {}
 
@@ -138,6 +139,9 @@ sealed interface BackupRequest<R> {
    */
   record Install(StoredShard shard, UUID collection, ShardId target, long catalogIndex)
       implements BooleanRequest {}
+
+  /** Runs the step of a restore that began at catalog index {@code since}. */
+  record RunStep(UUID collection, long since) implements BooleanRequest {}
 
   /** Deletes the shards that were staged for a restore. */
   record Discard(UUID operation) implements BooleanRequest {}

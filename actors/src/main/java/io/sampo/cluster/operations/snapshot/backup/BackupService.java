@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
 import io.sampo.cluster.operations.schedule.BackupSchedules;
@@ -8,17 +9,20 @@ import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
 import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
-import io.sampo.cluster.operations.snapshot.restore.RestoreLock;
-import io.sampo.cluster.operations.snapshot.restore.SnapshotRestorer;
+import io.sampo.cluster.operations.snapshot.restore.RestoreClient;
+import io.sampo.cluster.operations.snapshot.restore.RestoreService;
+import io.sampo.cluster.operations.snapshot.restore.RestoreSource;
 import io.sampo.cluster.operations.snapshot.restore.SoleReplicaFiles;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -32,19 +36,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Routes each backup operation to a peer whose store has the backup, and runs this peer's part of
  * it.
  */
 public final class BackupService implements BackupsApi {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupService.class);
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * The services of this peer.
    *
    * @param shortTasks the executor for short tasks such as listing
-   * @param longTasks the executor for whole backups and restores
+   * @param longTasks the executor for whole backups
    */
   public record Dependencies(
       PeerId self,
@@ -69,38 +77,36 @@ public final class BackupService implements BackupsApi {
       Executor fileTasks) {}
 
   private final Dependencies node;
-  private final RestoreLock restoreLock;
+  private final Supplier<RestoreService> restores;
   private final SoleReplicaFiles files;
   private final BackupRepository repository;
   private final BackupSweeper sweeper;
   private final BackupPeers peers;
   private final BackupStaging staging;
   private final BackupCreator creator;
-  private final BackupRestorer restorer;
+
+  /** Creating, verifying and deleting backups take turns on this peer. */
+  private final PerKeyTaskQueue<BackupService> turns = new PerKeyTaskQueue<>();
+
+  /** A repeated step of a restore may ask for a shard whose download is still running. */
+  private final PerKeyTaskQueue<Path> downloads = new PerKeyTaskQueue<>();
 
   public BackupService(
       Dependencies node,
       BackupRepository repository,
       ReplicaFilePinner pinner,
-      SnapshotRestorer snapshots,
-      RestoreLock restoreLock) {
+      SoleReplicaFiles files,
+      Supplier<RestoreService> restores) {
     this.node = node;
-    this.restoreLock = restoreLock;
+    this.restores = restores;
     this.repository = repository;
-    files = snapshots.files();
+    this.files = files;
     sweeper = new BackupSweeper(repository, SystemClockScheduler.INSTANCE, node.ids());
     peers =
         new BackupPeers(
             node.self(), node.cluster().queries(), node.cluster().members(), this::handle);
     staging = new BackupStaging(repository, peers, repository.temporary(), node.memory());
     creator = new BackupCreator(node.catalog(), pinner, repository, sweeper, peers, node.clock());
-    restorer =
-        new BackupRestorer(
-            staging,
-            snapshots,
-            new ReplicaSetInstaller(node.catalog(), node.cluster().gateway(), peers),
-            node.ids(),
-            node.shortTasks());
   }
 
   /** Starts handling the requests of other peers. */
@@ -114,7 +120,14 @@ public final class BackupService implements BackupsApi {
   }
 
   CompletionStage<Backup> create(StoredBackupSchedule stored) {
-    return exclusively(() -> creator.create(stored.schedule().collections(), Optional.of(stored)));
+    return exclusively(
+        () -> {
+          if (!restores.get().isDurable()) {
+            // A backup of half-restored collections could expire the backup being restored.
+            requireNoRestoreOutsideCatalog();
+          }
+          return creator.create(stored.schedule().collections(), Optional.of(stored));
+        });
   }
 
   @Override
@@ -148,14 +161,77 @@ public final class BackupService implements BackupsApi {
     return route(backup, new BackupRequest.Delete(backup));
   }
 
-  public CompletionStage<Boolean> isAnyPeerRestoring() {
-    return shortTask(
-        () ->
-            restoreLock.isRestoring()
-                || peers
-                    .askOthers(new BackupRequest.IsRestoring(true))
-                    .byPeer()
-                    .containsValue(true));
+  /** Opens the source of a restore. Blocks. */
+  public RestoreSource open(UUID job, RestoreEntry.Source.Backup backup) {
+    return source(job, backup);
+  }
+
+  private BackupSource source(UUID job, RestoreEntry.Source.Backup backup) {
+    return new BackupSource(job, backup, staging, Optional.of(node.catalog()), node.shortTasks());
+  }
+
+  /** Returns the client with which this peer's supervisors drive restores. */
+  public RestoreClient restoreClient() {
+    return new PeerRestoreClient(
+        peers, this::find, node.cluster().gateway(), node.cluster().members());
+  }
+
+  private CompletionStage<Optional<PeerId>> find(String backup) {
+    return shortTask(() -> Optional.of(locate(backup))).exceptionally(_ -> Optional.empty());
+  }
+
+  private void restoreHere(String backup, List<String> collections) {
+    var source = source(node.ids().get(), new RestoreEntry.Source.Backup(backup, collections));
+    source.check();
+    if (!restores.get().isDurable()) {
+      requireNoRestoreOutsideCatalog();
+    }
+    restores.get().restore(source);
+  }
+
+  private void requireNoRestoreOutsideCatalog() {
+    if (restores.get().isBusy()
+        || peers.askOthers(new BackupRequest.IsRestoring(false)).byPeer().containsValue(true)) {
+      throw new RejectedException(new Rejection.Precondition("a backup is being restored"));
+    }
+  }
+
+  private Verification verifyHere(String backup) {
+    var all = new RestoreEntry.Source.Backup(backup, List.of());
+    try (var source =
+        new BackupSource(node.ids().get(), all, staging, Optional.empty(), node.shortTasks())) {
+      var verification = source.check();
+      int validated = 0;
+      while (validated < verification.shards()) {
+        validated = source.validate(validated);
+      }
+      return verification;
+    }
+  }
+
+  private void deleteHere(String backup) {
+    if (restoresOf(backup).anyMatch(restore -> restore.stage().isRunning())) {
+      throw new RejectedException(
+          new Rejection.BadRequest("Backup " + backup + " is being restored; abort that first"));
+    }
+    sweeper.delete(backup);
+  }
+
+  private void expireHere(String backup) {
+    if (restoresOf(backup).anyMatch(RestoreEntry::needsAttention)) {
+      LOG.warn("Keeping expired backup {}, whose restore has not finished", backup);
+    } else {
+      sweeper.delete(backup);
+    }
+  }
+
+  private Stream<RestoreEntry> restoresOf(String backup) {
+    return node.catalog().state().collections().values().stream()
+        .flatMap(entry -> Stream.ofNullable(entry.restore()))
+        .filter(
+            restore ->
+                restore.job().source() instanceof RestoreEntry.Source.Backup source
+                    && source.name().equals(backup));
   }
 
   CompletionStage<Boolean> expire(String backup) {
@@ -207,38 +283,28 @@ public final class BackupService implements BackupsApi {
           shortTask(() -> new BackupRequest.Listing(repository.list(known)));
       case BackupRequest.Has(var backup) -> shortTask(() -> repository.find(backup).isPresent());
       case BackupRequest.Restore(var backup, var collections) ->
-          CompletableFuture.runAsync(
-                  () -> restoreLock.restore(() -> restorer.restore(backup, collections)),
-                  node.longTasks())
-              .thenCompose(_ -> propagated());
-      case BackupRequest.Verify(var backup) -> exclusively(() -> restorer.verify(backup));
-      case BackupRequest.Delete(var backup) -> exclusively(done(() -> sweeper.delete(backup)));
-      case BackupRequest.Expire(var backup) -> exclusively(done(() -> sweeper.expire(backup)));
-      case BackupRequest.IsRestoring(var snapshotsToo) ->
-          CompletableFuture.completedStage(
-              snapshotsToo ? restoreLock.isRestoring() : restorer.isRestoring());
+          shortTask(done(() -> restoreHere(backup, collections)));
+      case BackupRequest.RunStep(var collection, var since) ->
+          restores.get().runStep(collection, since).thenApply(_ -> true);
+      case BackupRequest.Verify(var backup) -> exclusively(() -> verifyHere(backup));
+      case BackupRequest.Delete(var backup) -> exclusively(done(() -> deleteHere(backup)));
+      case BackupRequest.Expire(var backup) -> exclusively(done(() -> expireHere(backup)));
+      case BackupRequest.IsRestoring _ -> CompletableFuture.completedStage(restores.get().isBusy());
       case BackupRequest.CatalogIndex() -> shortTask(() -> node.catalog().state().index());
       case BackupRequest.Upload upload -> fileTask(() -> creator.upload(upload));
       case BackupRequest.ReadChunk chunk -> shortTask(() -> staging.read(chunk));
       case BackupRequest.Stage(var shard, var retain) ->
-          fileTask(() -> staging.stage(shard, retain));
+          downloads.take(staging.folder(shard), () -> fileTask(() -> staging.stage(shard, retain)));
       case BackupRequest.Hosts(var collection, var shard, var index) ->
           atCatalog(
               index, () -> node.replicas().find(new ReplicaId(collection, shard)).isPresent());
       case BackupRequest.Install(var shard, var collection, var target, var index) ->
           atCatalog(
-              index, () -> files.replace(new ReplicaId(collection, target), staging.folder(shard)));
+              index,
+              () -> files.replace(new ReplicaId(collection, target), staging.folder(shard), index));
       case BackupRequest.Discard(var operation) ->
           shortTask(done(() -> staging.discard(operation)));
     };
-  }
-
-  /** Lets the other peers learn of the restored aliases and replicas. A slow one fails nothing. */
-  private CompletionStage<Boolean> propagated() {
-    return node.cluster()
-        .members()
-        .awaitCatalog(node.catalog().state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
-        .handle((_, _) -> true);
   }
 
   private static Supplier<Boolean> done(Runnable work) {
@@ -261,6 +327,6 @@ public final class BackupService implements BackupsApi {
   }
 
   private <T> CompletionStage<T> exclusively(Supplier<T> work) {
-    return CompletableFuture.supplyAsync(() -> restoreLock.exclusively(work), node.longTasks());
+    return turns.take(this, () -> CompletableFuture.supplyAsync(work, node.longTasks()));
   }
 }

@@ -73,17 +73,6 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
     return new SweepMarkers(repository, scheduler);
   }
 
-  /** Deletes a backup, unless an interrupted restore of it has yet to be repeated. */
-  void expire(String backup) {
-    if (!repository.unfinishedRestores(backup).isEmpty()) {
-      LOG.warn(
-          "Keeping expired backup {}, whose restore has not finished; restore or delete it",
-          backup);
-    } else {
-      delete(backup);
-    }
-  }
-
   /** Deletes a backup, and the files that no other one needs. */
   void delete(String backup) {
     var file = repository.find(backup).orElseThrow(() -> BackupRepository.notFound(backup));
@@ -93,7 +82,7 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
             .map(BackupDescriptor::pool)
             .orElse(BackupDescriptor.SHARED_POOL);
     repository.store().remove(file.name());
-    repository.unfinishedRestores(backup).forEach(repository::removeMarker);
+
     LOG.info("Deleted backup {}", backup);
     var sweep = new Sweep(pool, repository.keys(pool), new HashSet<>());
     // Reading all descriptors can take longer than a lease, so it is done first.

@@ -4,6 +4,7 @@ import io.sampo.cluster.operations.snapshot.archive.JsonMemoryEstimator;
 import io.sampo.cluster.operations.snapshot.archive.PinnedReplicaFiles;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.shard.actor.ReplicaStateCodec;
+import io.sampo.storage.engine.ShardImage;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ValidatedShardSnapshot;
 import io.sampo.storage.io.Disk;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The shards of a snapshot or backup, extracted to a temporary folder. Methods block. */
 public record ExtractedShardsDirectory(Path folder, Reservation memory) {
@@ -57,25 +57,15 @@ public record ExtractedShardsDirectory(Path folder, Reservation memory) {
   void complete(RestorePlan fit, Supplier<PinnedReplicaFiles> own) throws BadSnapshotException {
     var copy = folder.resolve(SnapshotHeader.folder(fit.place(), fit.shards().getFirst()));
     var manifest = manifest(copy);
-    var files = read(() -> ShardSnapshotFileEntry.of(manifest));
-    try (var here = own.get()) {
-      var known =
-          ShardSnapshotFileEntry.of(here.manifest()).stream()
-              .collect(
-                  Collectors.toMap(ShardSnapshotFileEntry::key, file -> file, (one, _) -> one));
-      for (var file : files) {
-        var to = copy.resolve(file.path());
-        if (!DISK.exists(to)) {
-          var same = known.get(file.key());
-          if (same == null || ImmutableFileOperations.isFile(to.resolveSibling(""))) {
-            throw new BadSnapshotException(
-                "it lacks files that this shard does not have, or not any more; have one made for"
-                    + " the shard as it is now");
-          }
-          DISK.createFolder(to.resolveSibling(""));
-          here.fetch(same, to);
-        }
+    try (var here = (PinnedReplicaFiles.Local) own.get();
+        var image = read(() -> ShardImage.open(copy, manifest))) {
+      image.fetchFrom(here.files().folder());
+      if (!image.missing().isEmpty()) {
+        throw new BadSnapshotException(
+            "it lacks files that this shard does not have, or not any more; have one made for"
+                + " the shard as it is now");
       }
+      image.writeManifest();
     }
   }
 

@@ -2,7 +2,6 @@ package io.sampo.cluster.operations.snapshot.restore;
 
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
-import io.sampo.cluster.operations.incarnation.ShardIncarnations;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
@@ -57,14 +56,15 @@ final class QdrantShardKeyRestorer {
     }
   }
 
+  /** Returns true if this is the first of the shards that are to be restored. */
+  boolean startsWith(int shard) {
+    return present.keySet().iterator().next().value() == shard;
+  }
+
   /** Replaces the points of the target's shards, and returns how many were written. */
-  long write(
-      SnapshotRestorer.Target target,
-      Content content,
-      RestoredPointWriter writer,
-      ShardIncarnations incarnations)
-      throws BadSnapshotException {
+  long write(RestoreTarget target, Content content) throws BadSnapshotException {
     var entry = target.entry();
+    var writer = target.writer();
     var targets = ids.stream().map(id -> RestorePlan.target(entry, content, id.value())).toList();
     var sources = new LinkedHashMap<ShardId, QdrantShardPointReader>();
     try {
@@ -74,12 +74,12 @@ final class QdrantShardKeyRestorer {
       // Delete the points that the snapshot lacks. This runs before the upserts, when a new
       // collection is still empty and has nothing to scan.
       for (var shard : covered(targets)) {
-        if (!target.keeps().test(shard)) {
-          incarnations.beginRestore(entry.replica(shard));
+        if (!target.keeps(shard)) {
+          target.begin(shard);
           writer.retain(entry, shard, id -> sources.values().stream().anyMatch(in -> has(in, id)));
         }
       }
-      return upsert(sources, writer.upserts(entry, targets, target.keeps()));
+      return upsert(sources, writer.upserts(entry, targets, target::keeps));
     } finally {
       sources.values().forEach(QdrantShardPointReader::close);
     }
@@ -114,7 +114,7 @@ final class QdrantShardKeyRestorer {
     try {
       return points.contains(id);
     } catch (BadSnapshotException e) {
-      throw SnapshotRestorer.broken(e);
+      throw SnapshotExtractor.broken(e);
     }
   }
 }

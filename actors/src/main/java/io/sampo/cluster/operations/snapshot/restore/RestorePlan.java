@@ -18,6 +18,8 @@ import io.sampo.storage.snapshot.BadSnapshotException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Describes how one collection in a snapshot is restored: into which collection, and which shards.
@@ -153,15 +155,44 @@ public record RestorePlan(String collection, Content content, int place, List<In
   }
 
   /**
-   * Returns the shard keys whose points must be redistributed on restore. These are the keys with
-   * several shards whose ids in the snapshot differ from those in the collection. The hash ring
-   * depends on the shard ids.
+   * Returns the shard's key if its points must be redistributed on restore. That is so for a key
+   * with several shards whose ids in the snapshot differ from those in the collection, because the
+   * hash ring depends on the shard ids.
    */
-  List<ShardKeyEntry> renumbered(CollectionEntry entry) {
+  Optional<ShardKeyEntry> renumberedKey(CollectionEntry entry, int shard) {
     return content.keys().stream()
-        .filter(key -> key.shards().size() > 1)
-        .filter(key -> !entry.key(key.key()).orElseThrow().shards().equals(key.shards()))
-        .toList();
+        .filter(key -> key.shards().size() > 1 && key.shards().contains(shard))
+        .filter(key -> !existing(entry, key).shards().equals(key.shards()))
+        .findFirst();
+  }
+
+  /** Returns the shards of the collection that are restored, without those of missing keys. */
+  List<ShardId> targets(CollectionEntry entry) {
+    var restored = Set.copyOf(shards);
+    if (!entry.isKeyed()) {
+      return shards.stream().map(ShardId::new).toList();
+    }
+    var targets = new ArrayList<ShardId>();
+    for (var key : content.keys()) {
+      var ids = entry.key(key.key()).map(ShardKeyEntry::shardIds).orElse(List.of());
+      for (int i = 0; i < Math.min(ids.size(), key.shards().size()); i++) {
+        if (restored.contains(key.shards().get(i))) {
+          targets.add(ids.get(i));
+        }
+      }
+    }
+    return targets;
+  }
+
+  private static ShardKeyEntry existing(CollectionEntry entry, ShardKeyEntry key) {
+    return entry
+        .key(key.key())
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.NotFound(
+                        "Shard key %s was deleted during its restore"
+                            .formatted(key.key().shown()))));
   }
 
   /** Returns the target shard for a snapshot shard. With custom sharding the ids may differ. */
@@ -169,7 +200,7 @@ public record RestorePlan(String collection, Content content, int place, List<In
     for (var key : content.keys()) {
       int place = key.shards().indexOf(shard);
       if (place >= 0) {
-        return entry.key(key.key()).orElseThrow().shardIds().get(place);
+        return existing(entry, key).shardIds().get(place);
       }
     }
     return new ShardId(shard);

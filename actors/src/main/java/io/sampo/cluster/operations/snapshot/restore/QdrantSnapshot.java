@@ -1,14 +1,16 @@
 package io.sampo.cluster.operations.snapshot.restore;
 
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
-import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeaderValidator;
 import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.qdrant.QdrantCollection;
 import io.sampo.storage.qdrant.QdrantJson;
@@ -27,65 +29,58 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Restores a snapshot created by Qdrant, in two phases like {@link SnapshotRestorer}. The first
- * phase validates every point without changing anything. The second phase upserts the points, and
- * the replicas build their own indexes. Methods block.
- *
- * @param restoring the lock that serializes restores; held during the second phase
- */
-public record QdrantSnapshotRestorer(
-    SnapshotRestorer restorer,
-    RestoreLock restoring,
-    ShardCollectionOrNodeRef scope,
-    RestoreOptions options) {
-  private static final Logger LOG = LoggerFactory.getLogger(QdrantSnapshotRestorer.class);
+/** An open snapshot that Qdrant has created. Methods block. */
+record QdrantSnapshot(QdrantStorageReader data, QdrantJson json, Reservation memory)
+    implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(QdrantSnapshot.class);
 
-  /** Restores an archive, using {@code scratch} for temporary files. */
-  public void restore(Path archive, Path scratch, Reservation memory) {
+  /** Opens an archive, with its temporary files in {@code folder}. */
+  static QdrantSnapshot open(
+      Path archive, @Nullable String checksum, Path folder, MemoryBudget budget)
+      throws BadSnapshotException {
     try (var in = Sha256.hashing(ImmutableFileOperations.read(archive))) {
-      SnapshotRestorer.compareChecksum(in, options.checksum());
+      SnapshotExtractor.compareChecksum(in, checksum);
     } catch (IOException e) {
       throw StorageException.of(archive, e);
     }
     var json = ServiceLoader.load(QdrantJson.class).findFirst().orElseThrow();
-    try (var data = QdrantStorageReader.open(archive, scratch, json, memory)) {
+    var scratch = folder.resolve("scratch");
+    LocalDisk.INSTANCE.delete(scratch); // left by a crash
+    var memory = budget.open(MemoryBudget.Use.REQUEST);
+    try {
+      var data = QdrantStorageReader.open(archive, scratch, json, memory);
       data.warnings().forEach(LOG::warn);
-      var header = header(data, json);
-      SnapshotHeaderValidator.check(header);
-      for (var plan : plans(header)) {
-        for (var group : groups(plan, data)) {
-          group.validate();
-        }
-      }
-      restoring.restore(
-          () -> {
-            for (var plan : plans(header)) {
-              write(plan, data);
-            }
-            restorer.restoreAliases(header.aliases());
-          });
-    } catch (BadSnapshotException e) {
-      throw SnapshotRestorer.broken(e);
+      return new QdrantSnapshot(data, json, memory);
+    } catch (BadSnapshotException | RuntimeException e) {
+      memory.close();
+      throw e;
     }
   }
 
-  private List<RestorePlan> plans(SnapshotHeader header) throws BadSnapshotException {
-    return RestorePlan.check(scope, header, restorer.catalog().state(), options.overwrites());
+  /** Decodes every point that is to be restored. */
+  void validate(List<RestorePlan> plans) throws BadSnapshotException {
+    for (var plan : plans) {
+      for (var group : groups(plan)) {
+        group.validate();
+      }
+    }
   }
 
   /**
    * Builds a Sampo snapshot header for Qdrant data, so that both snapshot formats go through the
    * same validation.
    */
-  private SnapshotHeader header(QdrantStorageReader data, QdrantJson json) {
-    var contents = data.collections().stream().map(each -> content(each, json));
+  SnapshotHeader header(ShardCollectionOrNodeRef scope, CatalogState state)
+      throws BadSnapshotException {
+
+    var contents = data.collections().stream().map(each -> content(each, scope));
     if (data.kind() == QdrantStorageReader.Kind.SHARD
         && scope instanceof ShardCollectionOrNodeRef.OfShard target) {
-      contents = contents.map(content -> asShardOf(target, content));
+      contents = contents.map(content -> asShardOf(state, target, content));
     }
     var kind =
         switch (data.kind()) {
@@ -93,10 +88,12 @@ public record QdrantSnapshotRestorer(
           case COLLECTION -> SnapshotHeader.Kind.COLLECTION;
           case NODE -> SnapshotHeader.Kind.NODE;
         };
-    return new SnapshotHeader(SnapshotHeader.FORMAT, kind, contents.toList(), data.aliases());
+    var header = new SnapshotHeader(SnapshotHeader.FORMAT, kind, contents.toList(), data.aliases());
+    SnapshotHeaderValidator.check(header);
+    return header;
   }
 
-  private Content content(QdrantCollection collection, QdrantJson json) {
+  private Content content(QdrantCollection collection, ShardCollectionOrNodeRef scope) {
     var indexes = new LinkedHashMap<String, FieldSchema>();
     collection.indexes().forEach((field, schema) -> indexes.put(field, json.index(schema)));
     return new Content(
@@ -116,8 +113,9 @@ public record QdrantSnapshotRestorer(
    * records neither its shard id nor its collection, so only the vector configurations have to
    * match.
    */
-  private Content asShardOf(ShardCollectionOrNodeRef.OfShard target, Content shard) {
-    var entry = SnapshotCollectionResolver.entry(restorer.catalog().state(), target.collection());
+  private static Content asShardOf(
+      CatalogState state, ShardCollectionOrNodeRef.OfShard target, Content shard) {
+    var entry = SnapshotCollectionResolver.entry(state, target.collection());
     if (!VectorStorageFormat.of(entry.config().params())
         .equals(VectorStorageFormat.of(shard.config().params()))) {
       throw RestorePlan.incompatible("its vectors differ");
@@ -133,7 +131,7 @@ public record QdrantSnapshotRestorer(
   }
 
   /** Groups the shards to restore by shard key. Without keys, they are all one group. */
-  private static List<QdrantShardKeyRestorer> groups(RestorePlan plan, QdrantStorageReader data) {
+  List<QdrantShardKeyRestorer> groups(RestorePlan plan) {
     var content = plan.content();
     var shards = data.collections().get(plan.place()).shards();
     var byId = new HashMap<Integer, QdrantShard>();
@@ -151,16 +149,10 @@ public record QdrantSnapshotRestorer(
         .toList();
   }
 
-  private void write(RestorePlan plan, QdrantStorageReader data) throws BadSnapshotException {
-    var target = restorer.prepare(plan, options);
-    long points = 0;
-    for (var group : groups(plan, data)) {
-      points +=
-          group.write(target, plan.content(), restorer.restoration(), restorer.incarnations());
-      SnapshotCollectionResolver.requireNotReshardedSince(
-          target.entry(), restorer.catalog().state());
+  @Override
+  public void close() {
+    try (memory) {
+      data.close();
     }
-    LOG.info(
-        "Restored {} points from a Qdrant snapshot into collection {}", points, plan.collection());
   }
 }

@@ -1,0 +1,100 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A collection's running or last restore. Its size does not depend on the number of shards.
+ *
+ * @param started the index of the event that started it
+ * @param since the index of the event that began the current step, which fences earlier steps
+ * @param created true if the restore has created the collection
+ * @param incomplete true while the collection may hold only a part of what was to be restored
+ * @param error why the step is being repeated, or why the restore has ended early
+ */
+public record RestoreEntry(
+    Job job,
+    Step step,
+    long started,
+    long since,
+    boolean created,
+    boolean incomplete,
+    @Nullable Rejection error) {
+
+  /**
+   * A request to restore one or more collections, which take their turns.
+   *
+   * @param position the number of its collections that are finished
+   */
+  public record Job(UUID id, Source source, int position, int collections) {
+    /** Returns the job at its next collection, if there is one. */
+    public Optional<Job> next() {
+      return position + 1 < collections
+          ? Optional.of(new Job(id, source, position + 1, collections))
+          : Optional.empty();
+    }
+  }
+
+  /** Where the shards come from. */
+  public sealed interface Source {
+    /**
+     * A backup, which every peer with the same store can read.
+     *
+     * @param collections those to restore; empty for all
+     */
+    record Backup(String name, List<String> collections) implements Source {}
+
+    /** A snapshot that one peer has received, and retains until the restore ends. */
+    record Snapshot() implements Source {}
+  }
+
+  /**
+   * The next piece of work.
+   *
+   * @param peer the peer that reads the source and does the work
+   * @param done the shards that have passed the stage, of {@code total}
+   * @param installation present in the stage {@link RestoreStage#INSTALLING}
+   */
+  public record Step(
+      PeerId peer, RestoreStage stage, int done, int total, @Nullable Installation installation) {
+
+    public Step(PeerId peer, RestoreStage stage, int done, int total) {
+      this(peer, stage, done, total, null);
+    }
+
+    public Step at(RestoreStage next, int shardsDone) {
+      return new Step(peer, next, shardsDone, total);
+    }
+
+    public Step installing(ShardId shard, PeerId holder) {
+      return new Step(peer, RestoreStage.INSTALLING, done, total, new Installation(shard, holder));
+    }
+
+    public Step on(PeerId other) {
+      return new Step(other, stage, done, total, installation);
+    }
+  }
+
+  /** The shard whose files are being replaced, and the peer of its only remaining replica. */
+  public record Installation(ShardId shard, PeerId holder) {}
+
+  public RestoreStage stage() {
+    return step.stage();
+  }
+
+  /** Returns true while it runs, and after a failure that has left the collection incomplete. */
+  public boolean needsAttention() {
+    return stage().isRunning() || incomplete;
+  }
+
+  /** Returns true if the shard's files are being replaced. */
+  public boolean installs(ShardId shard) {
+    var installation = step.installation();
+    return installation != null && installation.shard().equals(shard);
+  }
+}

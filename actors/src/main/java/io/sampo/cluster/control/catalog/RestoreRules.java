@@ -1,0 +1,221 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Decides the catalog's restore commands, and what must wait while a restore runs. */
+public final class RestoreRules {
+  private RestoreRules() {}
+
+  /**
+   * Returns the error for a request that needs the whole collection, if a restore is unfinished.
+   */
+  public static Optional<Rejection> unfinished(CollectionEntry entry) {
+    var restore = entry.restore();
+    if (restore == null || !restore.needsAttention()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        restore.stage().isRunning()
+            ? busy(entry)
+            : new Rejection.Precondition(
+                "collection %s is incomplete, because its restore failed; repeat or abort the restore"
+                    .formatted(entry.name())));
+  }
+
+  private static Rejection busy(CollectionEntry entry) {
+    return new Rejection.Precondition(
+        "collection %s is being restored; try again when that is over".formatted(entry.name()));
+  }
+
+  /**
+   * Starts a restore in one change with the creation of its collection, and with the end of the
+   * job's previous collection.
+   */
+  static CatalogCommandDecision start(
+      CatalogState state,
+      CatalogCommand.StartRestore start,
+      Function<CatalogCommand, CatalogCommandDecision> decide) {
+    var events = new ArrayList<CatalogEvent>();
+    var creation = start.creation();
+    var entry = state.collection(start.collection()).orElse(null);
+    if (creation != null) {
+      var created = decide.apply(creation);
+      if (created.rejection().isPresent()) {
+        return created;
+      }
+      events.addAll(created.events());
+      entry =
+          CatalogStateMachine.entry(
+              CatalogStateMachine.evolve(state, events.getFirst()), creation.name());
+    }
+    if (entry == null) {
+      return TransferRules.gone();
+    }
+    if (entry.runningRestore().isPresent()) {
+      return CatalogCommandDecision.reject(busy(entry));
+    }
+    if (entry.resharding() != null) {
+      return CatalogCommandDecision.reject(resharding(entry));
+    }
+    long index = TransferRules.next(state, events);
+    boolean incomplete =
+        start.step().stage() != RestoreStage.VALIDATING || unfinished(entry).isPresent();
+    events.add(
+        new CatalogEvent.RestoreChanged(
+            index,
+            entry.name(),
+            new RestoreEntry(
+                start.job(), start.step(), index, index, creation != null, incomplete, null)));
+    var previous = start.previous();
+    if (previous != null) {
+      var finished = current(state, previous);
+      if (finished.isEmpty()) {
+        return CatalogCommandDecision.accept(false);
+      }
+      events.add(changed(index + 1, finished.get(), previous.next(), null));
+    }
+    return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  /** Returns the error for a restore into a collection that is being resharded. */
+  public static Rejection resharding(CollectionEntry entry) {
+    return new Rejection.Precondition(
+        "the number of shards of collection %s changes just now; try again when that is over"
+            .formatted(entry.name()));
+  }
+
+  /** Commits the next step. A repeated or outdated command yields false and has no effect. */
+  static CatalogCommandDecision advance(CatalogState state, CatalogCommand.AdvanceRestore advance) {
+    var entry = current(state, advance).orElse(null);
+    if (entry == null) {
+      return CatalogCommandDecision.accept(false);
+    }
+    var restore = entry.runningRestore().orElseThrow();
+    if (restore.stage() == RestoreStage.DISCARDING) {
+      return CatalogCommandDecision.accept(
+          true, new CatalogEvent.CollectionDeleted(state.index() + 1, entry.name()));
+    }
+    var next = advance.next();
+    if (next.stage() == RestoreStage.FAILED && restore.created() && !restore.incomplete()) {
+      next = next.at(RestoreStage.DISCARDING, next.done());
+    }
+    var events = new ArrayList<CatalogEvent>();
+    var installation = next.installation();
+    if (installation != null && !restore.installs(installation.shard())) {
+      if (!entry
+          .stateAt(installation.holder(), installation.shard())
+          .equals(Optional.of(ReplicaState.ACTIVE))) {
+        return CatalogCommandDecision.reject(
+            new Rejection.Precondition(
+                "shard %s is not active on peer %s"
+                    .formatted(installation.shard(), installation.holder())));
+      }
+      isolate(state, entry, installation, events);
+    }
+    events.add(changed(TransferRules.next(state, events), entry, next, advance.error()));
+    return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  /**
+   * Leaves the holder's replica as the only one in sync. Replicas cannot replace their files at the
+   * same moment, and one with the old points would merge them back.
+   */
+  private static void isolate(
+      CatalogState state,
+      CollectionEntry entry,
+      RestoreEntry.Installation installation,
+      List<CatalogEvent> events) {
+    var shard = installation.shard();
+    events.addAll(ReplicaCommandRules.leaveOnly(state, entry, shard, installation.holder()));
+    events.add(
+        new CatalogEvent.ReplicaStateSet(
+            TransferRules.next(state, events),
+            entry.name(),
+            shard.value(),
+            installation.holder().value(),
+            ReplicaState.ACTIVE));
+  }
+
+  /** Ends a running restore, or accepts the collection as a failed one has left it. */
+  static CatalogCommandDecision abort(CatalogState state, CatalogCommand.AbortRestore abort) {
+    var entry = state.collection(abort.collection()).orElse(null);
+    if (entry == null) {
+      return TransferRules.gone();
+    }
+    var restore = entry.restore();
+    if (restore == null || !restore.needsAttention()) {
+      return CatalogCommandDecision.accept(false);
+    }
+    var stage =
+        switch (restore.stage()) {
+          case VALIDATING, PREPARING, COPYING, INSTALLING, DISCARDING ->
+              restore.created() ? RestoreStage.DISCARDING : RestoreStage.ABORTED;
+          // The collection has all its points, or clients may have used it since the failure.
+          case REPLICATING, FINISHED, FAILED, ABORTED -> RestoreStage.ABORTED;
+        };
+    var error =
+        new Rejection.BadRequest("the restore of collection " + entry.name() + " was aborted");
+    return CatalogCommandDecision.accept(
+        true,
+        changed(state.index() + 1, entry, restore.step().at(stage, restore.step().done()), error));
+  }
+
+  /** Rejects a decision that would reshard a collection, or copy a replica, under a restore. */
+  static CatalogCommandDecision guard(CatalogState state, CatalogCommandDecision decision) {
+    for (var event : decision.events()) {
+      var entry = ReplicaStateTransitionValidator.collection(event).map(state.collections()::get);
+      if (entry
+          .flatMap(CollectionEntry::runningRestore)
+          .filter(restore -> disturbs(event, restore))
+          .isPresent()) {
+        return CatalogCommandDecision.reject(busy(entry.orElseThrow()));
+      }
+    }
+    return decision;
+  }
+
+  private static boolean disturbs(CatalogEvent event, RestoreEntry restore) {
+    if (event instanceof CatalogEvent.TransferStarted(_, _, var transfer)) {
+      return restore.installs(new ShardId(transfer.shard()))
+          || restore.installs(new ShardId(transfer.target()));
+    }
+    return event instanceof CatalogEvent.ReshardingStarted
+        || event instanceof CatalogEvent.MultiShardReshardingStarted;
+  }
+
+  private static Optional<CollectionEntry> current(
+      CatalogState state, CatalogCommand.AdvanceRestore advance) {
+    return state
+        .collection(advance.collection())
+        .filter(
+            entry ->
+                entry.runningRestore().filter(now -> now.since() == advance.since()).isPresent());
+  }
+
+  /**
+   * Returns the event for a step. One that only reports an error does not fence the current step.
+   */
+  private static CatalogEvent changed(
+      long index, CollectionEntry entry, RestoreEntry.Step next, @Nullable Rejection error) {
+    var now = Objects.requireNonNull(entry.restore());
+    boolean incomplete =
+        switch (next.stage()) {
+          case VALIDATING, DISCARDING, FAILED -> now.incomplete();
+          case PREPARING, COPYING, INSTALLING, REPLICATING -> true;
+          case FINISHED, ABORTED -> false;
+        };
+    long since = next.equals(now.step()) ? now.since() : index;
+    return new CatalogEvent.RestoreChanged(
+        index,
+        entry.name(),
+        new RestoreEntry(now.job(), next, now.started(), since, now.created(), incomplete, error));
+  }
+}

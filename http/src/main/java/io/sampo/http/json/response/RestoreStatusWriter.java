@@ -1,0 +1,49 @@
+package io.sampo.http.json.response;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreStage;
+import io.sampo.cluster.operations.snapshot.api.RestoresApi;
+import java.io.IOException;
+import java.util.List;
+
+/** Writes the progress of restores as JSON. */
+public final class RestoreStatusWriter {
+  private RestoreStatusWriter() {}
+
+  public static void list(List<RestoresApi.Status> restores, JsonGenerator out) throws IOException {
+    out.writeStartArray();
+    for (var restore : restores) {
+      status(restore, out);
+    }
+    out.writeEndArray();
+  }
+
+  public static void status(RestoresApi.Status status, JsonGenerator out) throws IOException {
+    var restore = status.restore();
+    var job = restore.job();
+    out.writeStartObject();
+    out.writeStringField("id", job.id().toString());
+    out.writeStringField("collection", status.collection());
+    switch (job.source()) {
+      case RestoreEntry.Source.Backup backup -> {
+        out.writeStringField("source", "backup");
+        out.writeStringField("name", backup.name());
+      }
+      case RestoreEntry.Source.Snapshot() -> out.writeStringField("source", "snapshot");
+    }
+    out.writeStringField("stage", restore.stage().label());
+    out.writeNumberField("shards_done", restore.step().done());
+    out.writeNumberField("shards_total", restore.step().total());
+    out.writeNumberField(
+        "collections_done", job.position() + (restore.stage() == RestoreStage.FINISHED ? 1 : 0));
+    out.writeNumberField("collections_total", job.collections());
+    out.writeNumberField("peer_id", restore.step().peer().value());
+    out.writeBooleanField("creates_collection", restore.created());
+    var error = restore.error();
+    if (error != null) {
+      out.writeStringField("error", error.text());
+    }
+    out.writeEndObject();
+  }
+}
