@@ -3,6 +3,7 @@ package io.sampo.cluster.node;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.coordinator.CommandBatcher;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -15,6 +16,7 @@ import io.sampo.cluster.operations.balance.Balancer;
 import io.sampo.cluster.operations.balance.ShardSplitter;
 import io.sampo.cluster.operations.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.operations.recovery.RecoveryScheduler;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -76,7 +78,7 @@ final class RecoveryAndBalancerWiring {
                 peer -> silence(peer).isPresent(),
                 () -> voters(group),
                 peers::isRemoved,
-                propose,
+                new CommandBatcher(propose)::submit,
                 uses,
                 () -> isRestoring.get(),
                 splitter(balance),
@@ -117,7 +119,16 @@ final class RecoveryAndBalancerWiring {
   RecoveryScheduler.Dependencies recoveries() {
     var policy = settings.mode().transfers();
     return new RecoveryScheduler.Dependencies(
-        () -> policy, this::silence, propose::apply, settings.nanoTime());
+        () -> policy,
+        this::silence,
+        new CommandBatcher(propose)::submit,
+        settings.nanoTime(),
+        this::isSmall);
+  }
+
+  private boolean isSmall(ReplicaId shard, PeerId peer) {
+    var present = balancer;
+    return present != null && present.isSmall(shard, peer);
   }
 
   /** Requests replacements for the replicas of a peer that is about to be removed. */

@@ -54,7 +54,8 @@ public record TransferEntry(
     return toShard == null ? shard : toShard;
   }
 
-  boolean touches(int otherShard, long peer) {
+  /** Returns true if the peer's replica of that shard is the source or the target. */
+  public boolean touches(int otherShard, long peer) {
     return (shard == otherShard && from == peer) || (target() == otherShard && to == peer);
   }
 }

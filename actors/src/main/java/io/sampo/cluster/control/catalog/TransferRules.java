@@ -151,7 +151,7 @@ final class TransferRules {
               .formatted(recover.shard(), recover.to()));
     }
     var policy = Objects.requireNonNullElse(recover.policy(), ShardTransferSettings.DEFAULT);
-    if (entry != null && !policy.allows(entry, recover.from(), recover.to())) {
+    if (entry != null && !policy.allows(entry.transfers(), recover.from(), recover.to())) {
       return reject(
           "Another transfer of %s from peer %s or to peer %s goes on"
               .formatted(entry.name(), recover.from(), recover.to()));

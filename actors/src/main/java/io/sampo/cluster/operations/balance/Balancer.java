@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.balance;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
@@ -54,21 +55,14 @@ public final class Balancer {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** How long shard sizes are cached. Fetching them makes every peer scan its shards. */
-  private static final Duration SIZE_CACHE_TTL = Duration.ofSeconds(30);
-
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration DEFAULT_DRAIN_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_REPORTED_STEPS = 200;
 
-  /**
-   * The maximum number of steps planned per balancing round. It exceeds the number that can run
-   * concurrently, because some steps have to wait for others.
-   */
-  private static final int MAX_PLANNED_STEPS = 50;
-
   private final Dependencies dependencies;
   private final PeerUptimeTracker uptime;
+  private final ShardLoadMonitor loads;
+  private final BalanceAgenda agenda = new BalanceAgenda();
 
   /**
    * Changed replication factors, by collection id. An entry is removed once the new target replica
@@ -76,19 +70,12 @@ public final class Balancer {
    */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
 
-  /** The last plan, which is reused while the observed cluster state is unchanged. */
-  private volatile @Nullable Plan planned;
-
-  private record Plan(BalancerClusterSnapshot observed, List<BalanceStep> steps) {}
-
   /** The balancer's state, and the metadata keys from which it was parsed. */
   private BalancerState stored = BalancerState.of(CatalogState.EMPTY.keys());
 
   private SortedMap<String, String> storedKeys = CatalogState.EMPTY.keys();
 
   private volatile CatalogState last;
-  private ShardLoadStats weights = ShardLoadStats.UNKNOWN;
-  private volatile long sizedNanos;
 
   /**
    * The collaborators of the balancer.
@@ -122,7 +109,7 @@ public final class Balancer {
     this.dependencies = dependencies;
     this.uptime = new PeerUptimeTracker(dependencies.nanoTime());
     this.last = dependencies.metadata().catalog().state();
-    this.sizedNanos = dependencies.nanoTime().getAsLong() - SIZE_CACHE_TTL.toNanos();
+    this.loads = new ShardLoadMonitor(dependencies.uses(), dependencies.nanoTime());
     dependencies.metadata().catalog().listen(this::follow);
   }
 
@@ -181,7 +168,7 @@ public final class Balancer {
         here,
         uptime.steady(),
         replaces() ? uptime.lost(dependencies.settings().grace()) : Set.of(),
-        weights);
+        loads.stats());
   }
 
   /**
@@ -210,15 +197,21 @@ public final class Balancer {
     if (spreads) {
       measure(now);
     }
-    var known = planned;
-    boolean unchanged = known != null && known.observed().equals(now);
-    var orders = new ArrayList<>(unchanged ? List.of() : replicaTargetCommands(now));
-    orders.addAll(factorCommands(now));
+    var orders = factorCommands(now);
+    List<BalanceStep> plan;
+    synchronized (agenda) {
+      long nowNanos = dependencies.nanoTime().getAsLong();
+      if (agenda.follow(now, nowNanos)) {
+        orders.addAll(0, replicaTargetCommands(now));
+        if (orders.isEmpty()) {
+          agenda.plan(now, spreads, nowNanos);
+        }
+      }
+      plan = agenda.next(now);
+    }
     if (!orders.isEmpty()) {
       return all(orders.stream().map(order -> propose(order, "update replica targets")).toList());
     }
-    List<BalanceStep> plan = known != null && unchanged ? known.steps() : plan(now, spreads);
-    planned = new Plan(now, plan);
 
     if (plan.isEmpty()) {
       return CompletableFuture.completedStage(null);
@@ -230,18 +223,30 @@ public final class Balancer {
     return dependencies
         .isRestoring()
         .get()
-        .thenCompose(restoring -> startSteps(restoring ? plan(now, false) : plan, now));
+        .thenCompose(restoring -> startSteps(restoring ? repairs(now) : plan, now));
   }
 
-  private static List<BalanceStep> plan(BalancerClusterSnapshot now, boolean spreads) {
-    return spreads || now.mayNeedRepair()
-        ? BalancePlanner.plan(now.layout(spreads), spreads, MAX_PLANNED_STEPS)
+  private static List<BalanceStep> repairs(BalancerClusterSnapshot now) {
+    return now.mayNeedRepair()
+        ? BalancePlanner.plan(now.layout(false), false, MAX_REPORTED_STEPS)
         : List.of();
+  }
+
+  /**
+   * Returns true if the peer's replica is known to be small enough to be transferred in a batch.
+   */
+  public boolean isSmall(ReplicaId shard, PeerId peer) {
+    return loads.isSmall(shard, peer);
   }
 
   private CompletionStage<Void> startSteps(List<BalanceStep> plan, BalancerClusterSnapshot now) {
     var startable =
-        new TransferThrottle(now.transfers(), dependencies.settings().transfers()).next(plan);
+        new TransferThrottle(
+                now.transfers(),
+                dependencies.settings().transfers(),
+                ShardTransferSettings.BATCH_SIZE,
+                link -> isSmall(link.shard(), link.from()))
+            .next(plan);
     return all(
         dependencies.voters().get().safe(startable, now.known()).stream()
             .map(step -> propose(command(step), describe(step, now)))
@@ -295,26 +300,19 @@ public final class Balancer {
   }
 
   private void measure(BalancerClusterSnapshot before) {
-    long now = dependencies.nanoTime().getAsLong();
-    if (now - sizedNanos >= SIZE_CACHE_TTL.toNanos()) {
-      sizedNanos = now;
-      dependencies
-          .uses()
-          .get()
-          .thenApply(this::weigh)
-          .thenAcceptBoth(
-              dependencies.isRestoring().get(),
-              (sizes, restoring) -> {
-                if (!restoring) {
-                  dependencies.splitter().startNext(before, sizes);
-                }
-              });
-    }
-  }
-
-  private synchronized ShardLoadStats weigh(List<ReplicaLoadReport> told) {
-    weights = weights.next(told, dependencies.nanoTime().getAsLong());
-    return weights;
+    loads
+        .measureIfDue()
+        .ifPresent(
+            measured ->
+                measured.thenAcceptBoth(
+                    dependencies.isRestoring().get(),
+                    (sizes, restoring) -> {
+                      if (!restoring) {
+                        dependencies
+                            .splitter()
+                            .startNext(before, sizes, dependencies.nanoTime().getAsLong());
+                      }
+                    }));
   }
 
   private CatalogCommand command(BalanceStep step) {
@@ -380,10 +378,9 @@ public final class Balancer {
   /** Fetches current shard sizes and returns the balancer's status and plan. */
   public CompletionStage<BalanceReport> report() {
     var before = dependencies.metadata().catalog().state();
-    return dependencies
-        .uses()
-        .get()
-        .thenApply(told -> dependencies.splitter().plan(before, weigh(told)))
+    return loads
+        .measure()
+        .thenApply(sizes -> dependencies.splitter().plan(before, sizes))
         .thenApply(splits -> report(survey(), splits));
   }
 

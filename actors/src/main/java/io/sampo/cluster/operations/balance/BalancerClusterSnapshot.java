@@ -66,7 +66,20 @@ record BalancerClusterSnapshot(
         || lost.stream().anyMatch(this::hasReplicas);
   }
 
-  private boolean hasReplicas(PeerId peer) {
+  /** Returns true if the snapshots differ in nothing but their collections. */
+  boolean hasSameConditions(BalancerClusterSnapshot other) {
+    return equals(
+        new BalancerClusterSnapshot(
+            catalog,
+            other.balancerState,
+            other.known,
+            other.reachable,
+            other.steady,
+            other.lost,
+            other.weights));
+  }
+
+  boolean hasReplicas(PeerId peer) {
     return catalog.hostingPeers().contains(peer.value());
   }
 
@@ -133,8 +146,8 @@ record BalancerClusterSnapshot(
   /** Returns the running transfers of all collections. */
   List<Link> transfers() {
     return catalog.busyCollections().stream()
-        .flatMap(entry -> entry.transfers().stream())
-        .map(transfer -> new Link(new PeerId(transfer.from()), new PeerId(transfer.to())))
+        .flatMap(entry -> entry.transfers().stream().map(transfer -> transfer.of(entry)))
+        .map(transfer -> new Link(transfer.replica(), transfer.from(), transfer.to()))
         .toList();
   }
 

@@ -2,7 +2,6 @@ package io.sampo.cluster.operations.balance;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
@@ -10,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -26,6 +24,10 @@ public final class ShardSplitter {
   private final long maxShardBytes;
   private final Starter starter;
   private final Map<String, Long> attemptNanos = new HashMap<>();
+  private Due due = new Due(CatalogState.EMPTY.index(), ShardLoadStats.UNKNOWN, List.of());
+
+  /** The splits that were due at a catalog index, with certain sizes. */
+  private record Due(long index, ShardLoadStats sizes, List<ShardSplit> splits) {}
 
   /** Starts the resharding for a split, as a client would. */
   @FunctionalInterface
@@ -49,30 +51,30 @@ public final class ShardSplitter {
   }
 
   /** Starts the first due split of a healthy collection, unless any data is already moving. */
-  synchronized void startNext(BalancerClusterSnapshot before, ShardLoadStats sizes) {
+  synchronized void startNext(BalancerClusterSnapshot before, ShardLoadStats sizes, long nowNanos) {
     var collections = before.catalog().collections();
     if (!before.transfers().isEmpty()
         || before.catalog().busyCollections().stream().anyMatch(CollectionEntry::movesPoints)) {
       return;
     }
-    attemptNanos.values().removeIf(nanos -> sizes.atNanos() - nanos >= COOLDOWN.toNanos());
-    for (var split : plan(before.catalog(), sizes)) {
+    attemptNanos.values().removeIf(nanos -> nowNanos - nanos >= COOLDOWN.toNanos());
+    if (due.index() != before.catalog().index() || !due.sizes().equals(sizes)) {
+      due = new Due(before.catalog().index(), sizes, plan(before.catalog(), sizes));
+    }
+    for (var split : due.splits()) {
       var entry = Objects.requireNonNull(collections.get(split.collection()));
-      if (isHealthy(entry, before.reachable())
-          && attemptNanos.putIfAbsent(entry.name(), sizes.atNanos()) == null) {
+      if (isHealthy(entry, before) && attemptNanos.putIfAbsent(entry.name(), nowNanos) == null) {
         start(entry, split);
         return;
       }
     }
   }
 
-  private static boolean isHealthy(CollectionEntry entry, Set<PeerId> reachable) {
-    return entry.shards().values().stream()
-        .flatMap(replicas -> replicas.entrySet().stream())
-        .allMatch(
-            replica ->
-                replica.getValue() != ReplicaState.DEAD
-                    && reachable.contains(new PeerId(replica.getKey())));
+  private static boolean isHealthy(CollectionEntry entry, BalancerClusterSnapshot cluster) {
+    return entry.peersWithDeadReplicas().isEmpty()
+        && cluster.catalog().hostingPeers().stream()
+            .filter(entry::isOn)
+            .allMatch(peer -> cluster.reachable().contains(new PeerId(peer)));
   }
 
   private void start(CollectionEntry entry, ShardSplit split) {

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /** Selects the next Dead replica of a shard to recover, and its source. */
@@ -21,11 +22,12 @@ final class ReplicaRecoverySelector {
    *
    * @param alive tests whether a peer is reachable
    * @param mayBegin tests whether a transfer to a peer may start now
+   * @param admit returns the settings under which a transfer from one peer to another may start
    */
   static Optional<RecoverReplica> next(
       CollectionEntry entry,
       ShardId shard,
-      ShardTransferSettings policy,
+      BiFunction<PeerId, PeerId, Optional<ShardTransferSettings>> admit,
       Predicate<PeerId> alive,
       Predicate<PeerId> mayBegin) {
     return inState(entry, shard, ReplicaState.DEAD).stream()
@@ -34,8 +36,14 @@ final class ReplicaRecoverySelector {
             dead ->
                 inState(entry, shard, ReplicaState.ACTIVE).stream()
                     .filter(alive)
-                    .filter(from -> policy.allows(entry, from, dead))
-                    .map(from -> new RecoverReplica(entry.uuid(), shard, from, dead, policy)))
+                    .flatMap(
+                        from ->
+                            admit
+                                .apply(from, dead)
+                                .map(
+                                    policy ->
+                                        new RecoverReplica(entry.uuid(), shard, from, dead, policy))
+                                .stream()))
         .findFirst();
   }
 

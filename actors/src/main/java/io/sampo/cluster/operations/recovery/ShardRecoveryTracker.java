@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -54,9 +55,10 @@ final class ShardRecoveryTracker {
   }
 
   /** Returns the recovery command to submit now, if any. */
-  Optional<RecoverReplica> next(CollectionEntry entry, ShardTransferSettings policy) {
+  Optional<RecoverReplica> next(
+      CollectionEntry entry, BiFunction<PeerId, PeerId, Optional<ShardTransferSettings>> admit) {
     return ReplicaRecoverySelector.next(
-        entry, shard, policy, peer -> silence.apply(peer).isPresent(), this::mayBegin);
+        entry, shard, admit, peer -> silence.apply(peer).isPresent(), this::mayBegin);
   }
 
   private boolean mayBegin(PeerId to) {

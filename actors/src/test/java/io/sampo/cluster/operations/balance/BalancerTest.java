@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.sampo.cluster.control.catalog.Allocations;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
@@ -28,6 +29,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.transfer.model.TransferMethod;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +44,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +68,11 @@ class BalancerTest {
   private long nanos;
   private long shardBytes;
   private long maxShardBytes;
+
+  /** If set, the reports that the peers return instead of the simulated ones. */
+  private @Nullable List<ReplicaLoadReport> reports;
+
+  private int measurements;
   private final List<ShardSplit> splits = new ArrayList<>();
 
   /** Simulated search load of each replica in bytes per second, by shard id. */
@@ -272,6 +280,10 @@ class BalancerTest {
   }
 
   private List<ReplicaLoadReport> uses() {
+    measurements++;
+    if (reports != null) {
+      return reports;
+    }
     var uses = new ArrayList<ReplicaLoadReport>();
     searched.forEach(
         (shard, bytes) ->
@@ -498,5 +510,154 @@ class BalancerTest {
     restoring = false;
     look(balancer, 40);
     assertThat(splits).hasSize(1);
+  }
+
+  /** Makes the peers report that size for every replica that they have now. */
+  private void reportSize(long bytes) {
+    var all = new ArrayList<ReplicaLoadReport>();
+    var replicas = replicas();
+    for (int shard = 0; shard < replicas.size(); shard++) {
+      for (long peer : replicas.get(shard)) {
+        all.add(
+            new ReplicaLoadReport(
+                new ReplicaId(LIFE, new ShardId(shard)), new PeerId(peer), bytes, 0));
+      }
+    }
+    reports = all;
+  }
+
+  /** Leaves peers 1 and 2, on which a collection is balanced. */
+  private void twoPeers() {
+    execute(new CatalogCommand.RemovePeer(new PeerId(3), false));
+    execute(new CatalogCommand.RemovePeer(new PeerId(4), false));
+  }
+
+  /** Runs passes until the peer has that many replicas, and returns their number. */
+  private int passesUntil(Balancer balancer, long peer, long replicas) {
+    int passes = 0;
+    for (; held(peer) < replicas && passes < 1000; passes++) {
+      look(balancer, 1);
+    }
+    return passes;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 20, 26", "5000000, 640, 646"})
+  void refillsAWipedPeerInBatchesIfItsShardsAreSmall(long bytes, int minPasses, int maxPasses) {
+    twoPeers();
+    collection(640);
+    reportSize(bytes);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+    assertThat(measurements).as("without work").isZero();
+
+    execute(balancer.replacement(new PeerId(2)).orElseThrow());
+    execute(new CatalogCommand.RemovePeer(new PeerId(2), true));
+    comes(5);
+
+    assertThat(passesUntil(balancer, 5, 640)).isBetween(minPasses, maxPasses);
+    look(balancer, 1);
+    assertThat(metadata.catalog().state().keys()).as("orders that are left").isEmpty();
+  }
+
+  @Test
+  void movesSmallShardsToANewPeerInBatches() {
+    twoPeers();
+    collection(900);
+    reportSize(1000);
+    var balancer = balancer(BalanceMode.ON);
+    look(balancer, 10);
+    done.clear();
+    comes(5);
+
+    assertThat(passesUntil(balancer, 5, 599)).isLessThan(25);
+    look(balancer, 100);
+    assertThat(LongStream.of(1, 2, 5).map(this::held)).containsOnly(600L);
+    assertThat(done)
+        .filteredOn(CatalogCommand.StartTransfer.class::isInstance)
+        .hasSizeLessThan(630);
+  }
+
+  @Test
+  void doesNotDropAReplicaByAPlanThatAFailureHasOutdated() {
+    twoPeers();
+    collection(1000);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+    factor(1);
+    look(balancer, 1);
+    var agenda = new BalanceAgenda();
+    agenda.plan(snapshot(), false, nanos);
+    var planned = (BalanceStep.Drop) agenda.next(snapshot()).getFirst();
+    var failed = planned.shard().shard();
+    var other = new PeerId(3 - planned.peer().value());
+
+    execute(
+        new CatalogCommand.SetReplicaStates(
+            LIFE, List.of(failed), other, ReplicaState.ACTIVE, ReplicaState.DEAD));
+
+    assertThat(agenda.follow(snapshot(), nanos)).as("a new plan is due").isFalse();
+    assertThat(agenda.next(snapshot())).isNotEmpty().doesNotContain(planned);
+    assertThat(agenda.follow(snapshot(), nanos + Duration.ofSeconds(10).toNanos()))
+        .as("later")
+        .isTrue();
+  }
+
+  private BalancerClusterSnapshot snapshot() {
+    var catalog = metadata.catalog().state();
+    return new BalancerClusterSnapshot(
+        catalog,
+        BalancerState.of(catalog.keys()),
+        members(),
+        members(),
+        members(),
+        Set.of(),
+        ShardLoadStats.UNKNOWN);
+  }
+
+  /** The last case has a target that no peer can meet, which stays in the metadata. */
+  @ParameterizedTest
+  @CsvSource({"OFF, 2", "PLAN, 2", "ON, 2", "PLAN, 3"})
+  void neitherIdleRoundsNorANewShardVisitAllShards(BalanceMode mode, int factor) {
+    int shards = 5000;
+    twoPeers();
+    collection(shards);
+    reportSize(1000);
+    maxShardBytes = 1 << 30;
+    var balancer = balancer(mode);
+    factor(factor);
+    look(balancer, 110);
+
+    assertThat(Allocations.of(() -> idleRound(balancer))).isLessThan(4L * shards);
+
+    addShard(0);
+    idleRound(balancer); // plans, because the last plan is old
+    long bytes = 0;
+    for (int i = 1; i <= 10; i++) {
+      addShard(i);
+      bytes += allocatedBy(balancer);
+    }
+    assertThat(bytes / 10).isLessThan(4L * shards);
+  }
+
+  private void addShard(int number) {
+    var config = metadata.catalog().state().resolve("c").orElseThrow().config();
+    var placement = Map.of(new ShardId(0), List.of(new PeerId(1), new PeerId(2)));
+    execute(
+        new CatalogCommand.CreateCollection(
+            "d" + number, new UUID(7, number), config, placement, ReplicaState.ACTIVE));
+  }
+
+  /** Runs a round after so long that a measurement or a plan would be due. */
+  private void idleRound(Balancer balancer) {
+    nanos += Duration.ofHours(1).toNanos();
+    balancer.act().toCompletableFuture().join();
+  }
+
+  private static long allocatedBy(Balancer balancer) {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    balancer.act().toCompletableFuture().join();
+    return threads.getCurrentThreadAllocatedBytes() - before;
   }
 }

@@ -9,6 +9,7 @@ import static io.sampo.shard.model.ReplicaState.PARTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.shard.model.ReplicaState;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class ReplicaRecoverySelectorTest {
@@ -47,13 +49,10 @@ class ReplicaRecoverySelectorTest {
         with(
             List.of(Map.of(1L, ACTIVE, 2L, ACTIVE, 3L, DEAD), Map.of(1L, ACTIVE, 4L, PARTIAL)),
             List.of(new TransferEntry(7, 1, 1, 4, true, TransferMethod.WAL_DELTA)));
-    assertThat(
-            ReplicaRecoverySelector.next(
-                entry(state), new ShardId(0), ShardTransferSettings.DEFAULT, _ -> true, _ -> true))
+    assertThat(next(entry(state), ShardTransferSettings.DEFAULT, _ -> true, _ -> true))
         .contains(recover(2, 3));
     var wider = new ShardTransferSettings(1, 2, null);
-    assertThat(
-            ReplicaRecoverySelector.next(entry(state), new ShardId(0), wider, _ -> true, _ -> true))
+    assertThat(next(entry(state), wider, _ -> true, _ -> true))
         .contains(
             new RecoverReplica(COLLECTION_ID, new ShardId(0), new PeerId(1), new PeerId(3), wider));
   }
@@ -62,9 +61,8 @@ class ReplicaRecoverySelectorTest {
   void nothingIsAskedForWhereNothingIsDead() {
     assertThat(next(Map.of(1L, ACTIVE, 2L, PARTIAL), ALL, ALL)).isEmpty();
     assertThat(
-            ReplicaRecoverySelector.next(
+            next(
                 entry(with(List.of(), List.of())),
-                new ShardId(0),
                 ShardTransferSettings.DEFAULT,
                 _ -> true,
                 _ -> true))
@@ -82,11 +80,23 @@ class ReplicaRecoverySelectorTest {
 
   private static Optional<RecoverReplica> next(
       Map<Long, ReplicaState> replicas, Set<Long> alive, Set<Long> mayBegin) {
-    return ReplicaRecoverySelector.next(
+    return next(
         entry(with(List.of(replicas), List.of())),
-        new ShardId(0),
         ShardTransferSettings.DEFAULT,
         peer -> alive.contains(peer.value()),
         peer -> mayBegin.contains(peer.value()));
+  }
+
+  private static Optional<RecoverReplica> next(
+      CollectionEntry entry,
+      ShardTransferSettings policy,
+      Predicate<PeerId> alive,
+      Predicate<PeerId> mayBegin) {
+    return ReplicaRecoverySelector.next(
+        entry,
+        new ShardId(0),
+        (from, to) -> Optional.of(policy).filter(_ -> policy.allows(entry.transfers(), from, to)),
+        alive,
+        mayBegin);
   }
 }

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.coordinator.CommandBatcher;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
@@ -32,6 +33,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
   private final Catalog catalog;
   private final Supplier<MetadataCommandClient> gateway;
   private final ClusterMembershipView others;
+  private final CommandBatcher commits;
 
   public PeerTransferClient(
       ShardTransport peers,
@@ -42,6 +44,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
     this.catalog = catalog;
     this.gateway = gateway;
     this.others = others;
+    this.commits = new CommandBatcher(command -> gateway.get().execute(command, COMMIT_TIMEOUT));
   }
 
   @Override
@@ -206,6 +209,6 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
   }
 
   private CompletionStage<Void> commit(CatalogCommand command) {
-    return gateway.get().execute(command, COMMIT_TIMEOUT).thenApply(_ -> null);
+    return commits.submit(command).thenApply(_ -> null);
   }
 }

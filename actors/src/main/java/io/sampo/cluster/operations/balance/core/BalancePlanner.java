@@ -35,9 +35,13 @@ public final class BalancePlanner {
    */
   private static final double MIN_GAIN = 1;
 
+  /** The number of shards among which the best load move is sought. Further ones take turns. */
+  private static final int SEARCHED_SHARDS = 256;
+
   private final SimulatedReplicaPlacement simulated;
   private final int maxSteps;
   private final List<BalanceStep> steps = new ArrayList<>();
+  private int searchStart;
 
   private BalancePlanner(ClusterLayout layout, int maxSteps) {
     this.simulated = new SimulatedReplicaPlacement(layout);
@@ -74,7 +78,7 @@ public final class BalancePlanner {
     for (var shard : simulated.shards()) {
       repeat(() -> isSettled(shard) ? overZones(shard) : Optional.empty());
     }
-    repeat(this::bestLoadBalancingMove);
+    repeat(this::nextLoadBalancingMove);
   }
 
   private void repeat(Supplier<Optional<BalanceStep>> next) {
@@ -240,13 +244,26 @@ public final class BalancePlanner {
                             site.zone(), simulated.inZone(shard, site.zone()), into, there)));
   }
 
+  private Optional<BalanceStep> nextLoadBalancingMove() {
+    var shards = simulated.shards();
+    Optional<BalanceStep> move = Optional.empty();
+    for (int searched = 0;
+        move.isEmpty() && searched < shards.size();
+        searched += SEARCHED_SHARDS) {
+      int end = Math.min(searchStart + SEARCHED_SHARDS, shards.size());
+      move = bestLoadBalancingMove(shards.subList(searchStart, end));
+      searchStart = end % shards.size();
+    }
+    return move;
+  }
+
   /** Returns the replica move that best evens out the load of the peers, if any is worthwhile. */
-  private Optional<BalanceStep> bestLoadBalancingMove() {
+  private Optional<BalanceStep> bestLoadBalancingMove(List<Shard> shards) {
     var takers =
         simulated.sites().stream().filter(ReplicaPlacementCandidate::acceptsReplicas).toList();
     @Nullable BalanceStep best = null;
     double bestGain = MIN_GAIN;
-    for (var shard : simulated.shards()) {
+    for (var shard : shards) {
       if (!isSettled(shard)) {
         continue;
       }

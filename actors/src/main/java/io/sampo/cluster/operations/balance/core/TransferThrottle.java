@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Throttles a balance plan by selecting the steps that can start alongside the running transfers.
@@ -13,16 +15,20 @@ import java.util.Set;
  * @param transfers all running transfers, including manual ones
  * @param maxTransfers the limit on concurrent transfers. In addition, a peer sends only one at a
  *     time, and receives only one unless a shard is under-replicated.
+ * @param batchSize the factor by which these limits are higher for small shards, which are counted
+ *     separately
+ * @param isSmall tests whether a transfer is of a small shard
  */
-public record TransferThrottle(List<Link> transfers, int maxTransfers) {
+public record TransferThrottle(
+    List<Link> transfers, int maxTransfers, int batchSize, Predicate<Link> isSmall) {
   /**
    * The maximum number of replicas dropped per balancing round, because each drop is a metadata
    * change. The remaining drops follow in the next rounds.
    */
   private static final int MAX_DROPS = 20;
 
-  /** The source and target peer of a transfer. */
-  public record Link(PeerId from, PeerId to) {}
+  /** The shard of a transfer, and its source and target peer. */
+  public record Link(ReplicaId shard, PeerId from, PeerId to) {}
 
   public TransferThrottle {
     transfers = List.copyOf(transfers);
@@ -39,7 +45,8 @@ public record TransferThrottle(List<Link> transfers, int maxTransfers) {
 
   /** Tracks the peers and shards used by running transfers and by the steps selected so far. */
   private final class Round {
-    private final List<Link> links = new ArrayList<>(transfers);
+    private final List<Link> small = new ArrayList<>();
+    private final List<Link> large = new ArrayList<>();
     private final Set<ReplicaId> shards = new HashSet<>();
 
     /**
@@ -51,16 +58,19 @@ public record TransferThrottle(List<Link> transfers, int maxTransfers) {
     private int drops;
 
     Round() {
-      transfers.forEach(link -> sourcePeers.add(link.from()));
+      for (var link : transfers) {
+        sourcePeers.add(link.from());
+        (isSmall.test(link) ? small : large).add(link);
+      }
     }
 
     boolean mayBegin(BalanceStep step) {
       return switch (step) {
         case BalanceStep.Replicate(var shard, var from, var to, _) ->
-            shards.add(shard) && mayLink(new Link(from, to));
+            shards.add(shard) && mayLink(new Link(shard, from, to), false);
         case BalanceStep.Move(var shard, var from, var to, _) -> {
           sourcePeers.add(from);
-          yield shards.add(shard) && !receives(to) && mayLink(new Link(from, to));
+          yield shards.add(shard) && mayLink(new Link(shard, from, to), true);
         }
         case BalanceStep.Drop(var shard, var peer, _) -> {
           sourcePeers.add(peer);
@@ -70,16 +80,18 @@ public record TransferThrottle(List<Link> transfers, int maxTransfers) {
       };
     }
 
-    private boolean mayLink(Link link) {
-      return links.size() < maxTransfers && !sends(link.from()) && links.add(link);
+    private boolean mayLink(Link link, boolean limitsTarget) {
+      boolean batched = isSmall.test(link);
+      var links = batched ? small : large;
+      int perPeer = batched ? batchSize : 1;
+      return links.size() < maxTransfers * perPeer
+          && count(links, Link::from, link.from()) < perPeer
+          && (!limitsTarget || count(links, Link::to, link.to()) < perPeer)
+          && links.add(link);
     }
 
-    private boolean sends(PeerId peer) {
-      return links.stream().anyMatch(link -> link.from().equals(peer));
-    }
-
-    private boolean receives(PeerId peer) {
-      return links.stream().anyMatch(link -> link.to().equals(peer));
+    private static long count(List<Link> links, Function<Link, PeerId> end, PeerId peer) {
+      return links.stream().map(end).filter(peer::equals).count();
     }
   }
 }

@@ -263,23 +263,40 @@ class BalancePlannerTest {
                     .toList()),
             true);
     assertThat(plan).hasSize(12);
-    assertThat(new TransferThrottle(List.of(), 3).next(plan))
-        .as("one from each of two peers")
-        .hasSize(2);
-    assertThat(new TransferThrottle(List.of(), 1).next(plan)).hasSize(1);
-    assertThat(new TransferThrottle(List.of(new TransferThrottle.Link(ONE, THREE)), 3).next(plan))
+    assertThat(throttle(List.of(), 3).next(plan)).as("one from each of two peers").hasSize(2);
+    assertThat(throttle(List.of(), 1).next(plan)).hasSize(1);
+    assertThat(throttle(List.of(new TransferThrottle.Link(SHARD, ONE, THREE)), 3).next(plan))
         .singleElement()
         .isInstanceOfSatisfying(Move.class, move -> assertThat(move.from()).isEqualTo(TWO));
   }
 
   @Test
   void aPeerGetsTwoReplicasAtATimeOnlyWhereTheyLack() {
-    var toThree = new TransferThrottle(List.of(new TransferThrottle.Link(ONE, THREE)), 2);
+    var toThree = throttle(List.of(new TransferThrottle.Link(SHARD, ONE, THREE)), 2);
     var lacking = new Replicate(SHARD, TWO, THREE, "");
 
     assertThat(toThree.next(List.of(lacking))).containsExactly(lacking);
     assertThat(toThree.next(List.of(new Move(SHARD, TWO, THREE, "")))).isEmpty();
     assertThat(toThree.next(List.of(new Replicate(SHARD, ONE, TWO, "")))).isEmpty();
+  }
+
+  @Test
+  void smallShardsHaveLimitsOfTheirOwn() {
+    var plan =
+        IntStream.range(0, 20)
+            .<BalanceStep>mapToObj(
+                number ->
+                    new Move(new ReplicaId(new UUID(0, 1), new ShardId(number)), ONE, THREE, ""))
+            .toList();
+    var throttle =
+        new TransferThrottle(List.of(), 2, 4, link -> link.shard().shard().value() % 10 >= 2);
+
+    assertThat(throttle.next(plan))
+        .containsExactly(plan.get(0), plan.get(2), plan.get(3), plan.get(4), plan.get(5));
+  }
+
+  private static TransferThrottle throttle(List<TransferThrottle.Link> running, int maxTransfers) {
+    return new TransferThrottle(running, maxTransfers, 4, _ -> false);
   }
 
   private static List<BalanceStep> plan(ClusterLayout layout, boolean spreads) {
