@@ -48,8 +48,20 @@ public final class MembershipMessages {
     }
   }
 
-  /** A request for another peer's status; {@code asker} is the sender's Raft member id. */
-  record StatusRequest(long asker, int detailsLevel) {}
+  /**
+   * A request for another peer's status.
+   *
+   * @param asker the sender's Raft member id
+   * @param loadsOnly true if only the size and search load of replicas are needed
+   */
+  record StatusRequest(
+      long asker,
+      int detailsLevel,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean loadsOnly) {
+    StatusRequest(long asker, int detailsLevel) {
+      this(asker, detailsLevel, false);
+    }
+  }
 
   /**
    * A peer's version, Raft status and replicas by collection, as reported to another peer.
@@ -57,6 +69,7 @@ public final class MembershipMessages {
    * @param knowsAsker true if the responder lists the requester as a member
    * @param newestLife the requester's highest incarnation (join count from 0); -1 if unknown
    * @param askerMayVote true if the requester is removed, but Raft may still count its vote
+   * @param activity grows with the reads and writes of its replicas; null from older releases
    */
   public record StatusReport(
       boolean knowsAsker,
@@ -72,7 +85,8 @@ public final class MembershipMessages {
       boolean stopped,
       String lastUpdate,
       Map<String, List<ReplicaReport>> replicas,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean askerMayVote) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean askerMayVote,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long activity) {
     /** Returns true if the responder knows that the requester has been removed. */
     boolean showsRemovalOf(MemberId asker) {
       return !knowsAsker && newestLife >= asker.incarnation();

@@ -14,6 +14,7 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
@@ -25,8 +26,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,12 +38,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** Serves this peer's status to other peers and fetches theirs. Thread-safe. */
 public final class PeerStatusService {
   private static final int LEVEL_OF_REPLICAS = 3;
+  private static final long UNKNOWN_ACTIVITY = -1;
 
   private final Dependencies dependencies;
+  private volatile Loads loads = new Loads(-1, Map.of(), List.of());
+
+  /** The replica loads that were reported at a catalog index and an activity of each peer. */
+  private record Loads(long index, Map<Long, Long> activity, List<ReplicaLoadReport> reports) {}
 
   public record Dependencies(
       RaftGroup group,
@@ -75,7 +84,15 @@ public final class PeerStatusService {
 
   /** Fetches the status of one peer. */
   CompletionStage<StatusReport> ask(PeerAddress peer, int detailsLevel, Duration limit) {
-    var request = new StatusRequest(dependencies.group().view().self().value(), detailsLevel);
+    return ask(peer, request(detailsLevel, false), limit);
+  }
+
+  private StatusRequest request(int detailsLevel, boolean loadsOnly) {
+    return new StatusRequest(dependencies.group().view().self().value(), detailsLevel, loadsOnly);
+  }
+
+  private CompletionStage<StatusReport> ask(
+      PeerAddress peer, StatusRequest request, Duration limit) {
     return dependencies
         .network()
         .ask(peer, PeerRpcService.STATUS, MembershipMessages.write(request), limit)
@@ -85,23 +102,25 @@ public final class PeerStatusService {
   /** Fetches the status of all peers. A peer that times out maps to empty. */
   public CompletionStage<SortedMap<Long, Optional<StatusReport>>> all(
       int detailsLevel, Duration limit) {
+    return ask(_ -> true, request(detailsLevel, false), limit);
+  }
+
+  private CompletionStage<SortedMap<Long, Optional<StatusReport>>> ask(
+      Predicate<Long> peers, StatusRequest request, Duration limit) {
     var asked = new TreeMap<Long, CompletableFuture<Optional<StatusReport>>>();
-    dependencies
-        .metadata()
-        .state()
-        .peers()
-        .known()
-        .forEach(
-            (peer, at) ->
-                asked.put(
-                    peer,
-                    peer == dependencies.self().value()
-                        ? CompletableFuture.supplyAsync(
-                            () -> Optional.of(own(detailsLevel)), dependencies.management())
-                        : ask(PeerAddress.of(at.uri()), detailsLevel, limit)
-                            .<Optional<StatusReport>>thenApply(Optional::of)
-                            .exceptionally(_ -> Optional.empty())
-                            .toCompletableFuture()));
+    for (var peer : dependencies.metadata().state().peers().known().entrySet()) {
+      if (peers.test(peer.getKey())) {
+        asked.put(
+            peer.getKey(),
+            peer.getKey() == dependencies.self().value()
+                ? CompletableFuture.supplyAsync(
+                    () -> Optional.of(respond(request)), dependencies.management())
+                : ask(PeerAddress.of(peer.getValue().uri()), request, limit)
+                    .<Optional<StatusReport>>thenApply(Optional::of)
+                    .exceptionally(_ -> Optional.empty())
+                    .toCompletableFuture());
+      }
+    }
     return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
         .thenApply(
             _ -> {
@@ -111,16 +130,47 @@ public final class PeerStatusService {
             });
   }
 
-  /** Fetches replica sizes and search load from all responsive peers. */
+  /**
+   * Fetches replica sizes and search load from all responsive peers. Returns the previous list, and
+   * visits no replica, if the catalog is unchanged and no peer has been read from or written to.
+   */
   public CompletionStage<List<ReplicaLoadReport>> replicaLoads(Duration limit) {
-    return all(LEVEL_OF_REPLICAS, limit)
+    long index = dependencies.metadata().catalog().state().index();
+    return all(0, limit)
+        .thenCompose(
+            statuses -> {
+              var activity = new HashMap<Long, Long>();
+              statuses.forEach(
+                  (peer, status) ->
+                      status.ifPresent(
+                          report ->
+                              activity.put(
+                                  peer,
+                                  Objects.requireNonNullElse(
+                                      report.activity(), UNKNOWN_ACTIVITY))));
+              var last = loads;
+              return last.index() == index
+                      && last.activity().equals(activity)
+                      && !activity.containsValue(UNKNOWN_ACTIVITY)
+                  ? CompletableFuture.completedStage(last.reports())
+                  : fetchLoads(index, activity, limit);
+            });
+  }
+
+  private CompletionStage<List<ReplicaLoadReport>> fetchLoads(
+      long index, Map<Long, Long> activity, Duration limit) {
+    return ask(activity::containsKey, request(LEVEL_OF_REPLICAS, true), limit)
         .thenApply(
-            reports -> {
+            statuses -> {
               var uses = new ArrayList<ReplicaLoadReport>();
-              reports.forEach(
-                  (peer, report) ->
-                      report.ifPresent(told -> uses.addAll(uses(new PeerId(peer), told))));
-              return uses;
+              statuses.forEach(
+                  (peer, status) ->
+                      status.ifPresent(report -> uses.addAll(uses(new PeerId(peer), report))));
+              var reports = List.copyOf(uses);
+              if (!statuses.containsValue(Optional.<StatusReport>empty())) {
+                loads = new Loads(index, activity, reports);
+              }
+              return reports;
             });
   }
 
@@ -140,7 +190,7 @@ public final class PeerStatusService {
   }
 
   StatusReport own(int detailsLevel) {
-    return respond(new StatusRequest(dependencies.group().view().self().value(), detailsLevel));
+    return respond(request(detailsLevel, false));
   }
 
   public RaftInfo raft() {
@@ -194,12 +244,13 @@ public final class PeerStatusService {
         thread instanceof ConsensusThread.StoppedWithError(var error) ? error : null,
         thread instanceof ConsensusThread.Stopped,
         thread instanceof ConsensusThread.Working(var lastUpdate) ? lastUpdate.toString() : "",
-        request.detailsLevel() >= LEVEL_OF_REPLICAS ? replicas() : Map.of(),
+        request.detailsLevel() >= LEVEL_OF_REPLICAS ? replicas(request.loadsOnly()) : Map.of(),
         peers.wasRemoved(asker)
-            && VoterRemovalWaiter.mayVote(dependencies.group().view(), asker.peer()));
+            && VoterRemovalWaiter.mayVote(dependencies.group().view(), asker.peer()),
+        dependencies.replicas().activity());
   }
 
-  private Map<String, List<ReplicaReport>> replicas() {
+  private Map<String, List<ReplicaReport>> replicas(boolean loadsOnly) {
     var all = new TreeMap<String, List<ReplicaReport>>();
     Catalog catalog = dependencies.metadata().catalog();
     for (var entry : catalog.state().collections().values()) {
@@ -211,7 +262,12 @@ public final class PeerStatusService {
                 .replicas()
                 .find(entry.replica(shard))
                 .filter(found -> found.damage().isEmpty());
-        if (state.isPresent() && replica.isPresent()) {
+        if (state.isEmpty() || replica.isEmpty()) {
+          continue;
+        }
+        if (loadsOnly) {
+          mine.add(load(shard, state.get(), replica.get()));
+        } else {
           var vectors = entry.config().params().vectors().byName().keySet();
           var history = VersionVectorSummary.of(entry.uuid(), shard, replica.get().versionVector());
           mine.add(
@@ -227,6 +283,23 @@ public final class PeerStatusService {
       all.put(entry.name(), mine);
     }
     return all;
+  }
+
+  /** Builds the part of a replica's status that does not open it. */
+  private static ReplicaReport load(ShardId shard, ReplicaState state, ReplicaHandle replica) {
+    var info = replica.info();
+    return new ReplicaReport(
+        shard.value(),
+        state.name(),
+        info.status().name(),
+        0,
+        info.vectorBytes(),
+        info.payloadBytes(),
+        info.points(),
+        0,
+        Map.of(),
+        replica.searchedBytes(),
+        null);
   }
 
   /**

@@ -5,11 +5,14 @@ import static io.sampo.cluster.control.consensus.FakeGroup.leading;
 import static io.sampo.cluster.control.consensus.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.control.membership.MembershipMessages.ReplicaReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.CollectionInfo;
@@ -27,6 +30,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -139,5 +147,59 @@ class PeerStatusServiceTest {
                 Map.of("a", 8L, "b", 1L, "c", 0L),
                 99,
                 history));
+  }
+
+  @Test
+  void fetchesLoadsAgainOnlyAfterActivityOrACatalogChange() {
+    var activity = new AtomicReference<@Nullable Long>(5L);
+    var fetches = new AtomicInteger();
+    try (var other = TestPeer.start()) {
+      other
+          .network()
+          .onRequest(
+              PeerRpcService.STATUS,
+              body -> {
+                if (MembershipMessages.read(body, MembershipMessages.StatusRequest.class)
+                    .loadsOnly()) {
+                  fetches.incrementAndGet();
+                }
+                return CompletableFuture.completedStage(
+                    MembershipMessages.write(
+                        new StatusReport(
+                            true,
+                            0,
+                            "",
+                            1,
+                            0,
+                            0,
+                            null,
+                            null,
+                            true,
+                            null,
+                            false,
+                            "",
+                            Map.of(),
+                            false,
+                            activity.get())));
+              });
+      asker.knowsItself();
+      asker.knows(ASKED, other.address());
+      IntSupplier fetchesAfterTwoCalls =
+          () -> {
+            fetches.set(0);
+            asker.status().replicaLoads(PATIENCE).toCompletableFuture().join();
+            asker.status().replicaLoads(PATIENCE).toCompletableFuture().join();
+            return fetches.get();
+          };
+
+      assertThat(fetchesAfterTwoCalls.getAsInt()).isOne();
+      assertThat(fetchesAfterTwoCalls.getAsInt()).as("while idle").isZero();
+      activity.set(6L);
+      assertThat(fetchesAfterTwoCalls.getAsInt()).as("after activity").isOne();
+      asker.executes(new CatalogCommand.SetKey("k", "1"));
+      assertThat(fetchesAfterTwoCalls.getAsInt()).as("after a change").isOne();
+      activity.set(null);
+      assertThat(fetchesAfterTwoCalls.getAsInt()).as("from an older release").isEqualTo(2);
+    }
   }
 }

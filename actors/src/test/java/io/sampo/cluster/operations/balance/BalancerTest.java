@@ -7,6 +7,7 @@ import com.sun.management.ThreadMXBean;
 import io.sampo.cluster.control.catalog.Allocations;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.control.membership.BalancerState;
@@ -46,6 +47,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +75,10 @@ class BalancerTest {
   private @Nullable List<ReplicaLoadReport> reports;
 
   private int measurements;
+
+  /** The bytes that the balancer has allocated in its passes, with its commands. */
+  private long roundBytes;
+
   private final List<ShardSplit> splits = new ArrayList<>();
 
   /** Simulated search load of each replica in bytes per second, by shard id. */
@@ -139,9 +145,13 @@ class BalancerTest {
 
   /** Creates a collection with replication factor 2 and all replicas on peers 1 and 2. */
   private void collection(int shards) {
+    collection(shards, 2);
+  }
+
+  private void collection(int shards, long secondPeer) {
     var placement = new HashMap<ShardId, List<PeerId>>();
     for (int shard = 0; shard < shards; shard++) {
-      placement.put(new ShardId(shard), List.of(new PeerId(1), new PeerId(2)));
+      placement.put(new ShardId(shard), List.of(new PeerId(1), new PeerId(secondPeer)));
     }
     execute(
         new CatalogCommand.CreateCollection(
@@ -165,7 +175,7 @@ class BalancerTest {
     for (int i = 0; i < times; i++) {
       nanos += Duration.ofSeconds(1).toNanos();
       traffic.forEach((shard, bytes) -> searched.merge(shard, bytes, Long::sum));
-      balancer.act().toCompletableFuture().join();
+      roundBytes += allocatedBy(balancer);
       var entry = metadata.catalog().state().collections().get("c");
       if (entry != null) {
         entry
@@ -613,6 +623,33 @@ class BalancerTest {
         members(),
         Set.of(),
         ShardLoadStats.UNKNOWN);
+  }
+
+  @Test
+  @Tag("long")
+  void refillingCostsTheSamePerShardForAnyNumberOfShards() {
+    twoPeers();
+    long few = refillBytesPerShard(2500, 2, 5);
+    execute(new CatalogCommand.DeleteCollection("c"));
+    execute(new CatalogCommand.RemovePeer(new PeerId(5), false));
+    comes(6);
+
+    assertThat(refillBytesPerShard(10_000, 6, 7)).isLessThan(few * 3 / 2);
+  }
+
+  private long refillBytesPerShard(int shards, long wiped, long successor) {
+    collection(shards, wiped);
+    reportSize(1000);
+    nanos += Duration.ofHours(1).toNanos();
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+    execute(balancer.replacement(new PeerId(wiped)).orElseThrow());
+    execute(new CatalogCommand.RemovePeer(new PeerId(wiped), true));
+    comes(successor);
+    roundBytes = 0;
+    look(balancer, shards / ShardTransferSettings.BATCH_SIZE + 10);
+    assertThat(held(successor)).isEqualTo(shards);
+    return roundBytes / shards;
   }
 
   /** The last case has a target that no peer can meet, which stays in the metadata. */
