@@ -299,11 +299,6 @@ final class ClusterMetadataServices implements MetadataServices {
   }
 
   @Override
-  public void pauseBalancingWhile(Supplier<CompletionStage<Boolean>> isRestoring) {
-    care.pauseBalancingWhile(isRestoring);
-  }
-
-  @Override
   public PeerBroadcastClient queries(PeerId self, Executor executor) {
     return new NetworkPeerBroadcastClient(network, metadata, peers, self, executor);
   }

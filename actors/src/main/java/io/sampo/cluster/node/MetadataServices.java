@@ -86,9 +86,6 @@ interface MetadataServices {
     return PeerBroadcastClient.STANDALONE;
   }
 
-  /** Tells the balancer how to find out whether any peer is running a restore. */
-  default void pauseBalancingWhile(Supplier<CompletionStage<Boolean>> isRestoring) {}
-
   /** Returns the work of the collection supervisors that this peer hosts. */
   SupervisedWork supervised();
 

@@ -40,8 +40,6 @@ final class RecoveryAndBalancerWiring {
   private final ClusterMembershipView peers;
   private final Function<CatalogCommand, CompletionStage<Boolean>> propose;
   private volatile @Nullable Balancer balancer;
-  private volatile Supplier<CompletionStage<Boolean>> isRestoring =
-      () -> CompletableFuture.completedStage(false);
 
   RecoveryAndBalancerWiring(
       PeerId self,
@@ -80,17 +78,12 @@ final class RecoveryAndBalancerWiring {
                 peers::isRemoved,
                 new CommandBatcher(propose)::submit,
                 uses,
-                () -> isRestoring.get(),
                 splitter(balance),
                 settings.nanoTime(),
                 executor));
     started.start();
     balancer = started;
     return started;
-  }
-
-  void pauseBalancingWhile(Supplier<CompletionStage<Boolean>> isRestoring) {
-    this.isRestoring = isRestoring;
   }
 
   RaftVoterLiveness voters(RaftGroup group) {

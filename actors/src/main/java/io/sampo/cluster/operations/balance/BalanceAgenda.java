@@ -1,12 +1,12 @@
 package io.sampo.cluster.operations.balance;
 
-import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.operations.balance.core.BalancePlanner;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +42,7 @@ final class BalanceAgenda {
       return true;
     }
     for (var change : now.catalog().changesSince(seen.catalog())) {
-      for (var shard : change.shardsAffectedBy(CollectionEntry::resharding)) {
+      for (var shard : change.shardsAffectedBy(entry -> Optional.ofNullable(entry.resharding()))) {
         steps.remove(change.entry().replica(shard));
         changes++;
       }

@@ -87,7 +87,6 @@ public final class Balancer {
    * @param propose submits a command to the coordinator; completes once the local catalog has
    *     applied it
    * @param uses fetches replica sizes and search load from all peers
-   * @param isRestoring asks all peers whether they are restoring a backup or snapshot
    * @param executor runs tasks that may block on other peers
    */
   public record Dependencies(
@@ -100,7 +99,6 @@ public final class Balancer {
       BooleanSupplier removed,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
-      Supplier<CompletionStage<Boolean>> isRestoring,
       ShardSplitter splitter,
       LongSupplier nanoTime,
       Executor executor) {}
@@ -213,23 +211,7 @@ public final class Balancer {
       return all(orders.stream().map(order -> propose(order, "update replica targets")).toList());
     }
 
-    if (plan.isEmpty()) {
-      return CompletableFuture.completedStage(null);
-    }
-    if (!spreads) {
-      return startSteps(plan, now);
-    }
-    // A restore drops replicas on purpose, so only lost and draining peers are handled meanwhile.
-    return dependencies
-        .isRestoring()
-        .get()
-        .thenCompose(restoring -> startSteps(restoring ? repairs(now) : plan, now));
-  }
-
-  private static List<BalanceStep> repairs(BalancerClusterSnapshot now) {
-    return now.mayNeedRepair()
-        ? BalancePlanner.plan(now.layout(false), false, MAX_REPORTED_STEPS)
-        : List.of();
+    return plan.isEmpty() ? CompletableFuture.completedStage(null) : startSteps(plan, now);
   }
 
   /**
@@ -304,15 +286,11 @@ public final class Balancer {
         .measureIfDue()
         .ifPresent(
             measured ->
-                measured.thenAcceptBoth(
-                    dependencies.isRestoring().get(),
-                    (sizes, restoring) -> {
-                      if (!restoring) {
+                measured.thenAccept(
+                    sizes ->
                         dependencies
                             .splitter()
-                            .startNext(before, sizes, dependencies.nanoTime().getAsLong());
-                      }
-                    }));
+                            .startNext(before, sizes, dependencies.nanoTime().getAsLong())));
   }
 
   private CatalogCommand command(BalanceStep step) {

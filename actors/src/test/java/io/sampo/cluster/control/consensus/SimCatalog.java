@@ -81,7 +81,6 @@ final class SimCatalog {
                 () -> false,
                 command -> CompletableFuture.completedStage(proposed.add(command)),
                 () -> CompletableFuture.completedStage(List.of()),
-                () -> CompletableFuture.completedStage(false),
                 new ShardSplitter(0, (_, _) -> CompletableFuture.completedStage(false)),
                 nanoTime,
                 Runnable::run));

@@ -64,7 +64,7 @@ class BalancerTest {
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final Set<PeerId> here = new HashSet<>();
   private final List<CatalogCommand> done = new ArrayList<>();
-  private boolean restoring;
+
   private long index;
   private long commands;
   private long nanos;
@@ -136,7 +136,6 @@ class BalancerTest {
             () -> false,
             this::execute,
             () -> CompletableFuture.completedStage(uses()),
-            () -> CompletableFuture.completedStage(restoring),
             new ShardSplitter(
                 maxShardBytes, (_, split) -> CompletableFuture.completedStage(splits.add(split))),
             () -> nanos,
@@ -498,28 +497,6 @@ class BalancerTest {
     here.add(new PeerId(2));
     look(balancer, 40);
     assertThat(splits).extracting(ShardSplit::shardNumber).containsExactly(1024);
-  }
-
-  @Test
-  void aRestoreSuspendsMovesAndSplitsButNotRepairs() {
-    collection(4);
-    traffic.put(0, 0L);
-    shardBytes = 1 << 20;
-    maxShardBytes = 1;
-    restoring = true;
-    var balancer = balancer(BalanceMode.ON);
-
-    look(balancer, 40);
-    assertThat(replicas()).containsOnly(Set.of(1L, 2L));
-    assertThat(splits).isEmpty();
-
-    here.remove(new PeerId(2));
-    look(balancer, 630);
-    assertThat(held(2)).isZero();
-
-    restoring = false;
-    look(balancer, 40);
-    assertThat(splits).hasSize(1);
   }
 
   /** Makes the peers report that size for every replica that they have now. */
