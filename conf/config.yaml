@@ -147,8 +147,15 @@ storage:
     release_margin_percent: null
 
   # Rate at which the checksums of sealed files are verified in the background, starting a minute
-  # after a shard opens and then weekly. 0 turns the scrub off.
+  # after startup and then weekly. 0 turns the scrub off.
   scrub_mb_per_sec: 16
+  residency:
+    # Seconds without requests after which a replica closes its files, until the next request. A
+    # replica with more than 64 MiB of points waits ten times as long. 0 means never.
+    idle_sec: 60
+    # Replicas that this node keeps open; the least recently used ones close first. 0 derives the
+    # number from the heap and from the limits on open files and memory mappings.
+    max_open_replicas: 0
   # Searches the node's own data once per start, so that the first searches of clients are fast.
   warm_up: true
 

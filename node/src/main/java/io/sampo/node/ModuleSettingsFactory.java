@@ -34,6 +34,7 @@ import io.sampo.node.telemetry.MemoryAndDiskUsageMeter;
 import io.sampo.node.telemetry.ProcessTelemetryReader;
 import io.sampo.node.tls.ApiTlsEngineFactory;
 import io.sampo.node.tls.MutualTlsEngineFactory;
+import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -100,6 +101,11 @@ final class ModuleSettingsFactory {
             storage.transfers(),
             storage.optimizersOverwrite(),
             storage.scrubBytesPerSecond(),
+            new ResidencySettings(
+                storage.replicaIdleTime(),
+                storage.maxOpenReplicas() > 0
+                    ? storage.maxOpenReplicas()
+                    : OpenReplicaLimit.ofThisProcess()),
             new QuotaAndIssueServices.Settings(
                 storage.quotas(),
                 new MemoryAndDiskUsageMeter(storage.storagePath()),

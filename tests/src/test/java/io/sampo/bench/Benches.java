@@ -51,6 +51,12 @@ public final class Benches {
       ContainerBench.run(Files.createTempDirectory("sampo-bench"));
       System.exit(0);
     }
+    if (arguments.length > 0 && arguments[0].equals("tenants")) {
+      TenantsBench.run(
+          Files.createTempDirectory("sampo-bench"),
+          List.of(arguments).subList(1, arguments.length));
+      System.exit(0);
+    }
     if (arguments.length > 0 && arguments[0].equals("consensus")) {
       ConsensusBench.run(
           Files.createTempDirectory("sampo-bench"),
@@ -74,7 +80,8 @@ public final class Benches {
     var bench = arguments.length == 0 ? null : BENCHES.get(arguments[0]);
     if (bench == null || arguments.length != 3 || !arguments[1].equals("--data")) {
       System.err.println(
-          "dev bench start, dev bench container, dev bench consensus [--rounds N] [PART …],"
+          "dev bench start, dev bench container, dev bench tenants PART,"
+              + " dev bench consensus [--rounds N] [PART …],"
               + " dev bench cluster --data DIR [PART …], dev bench transfer --data DIR [PART …],"
               + " or dev bench NAME --data DIR with "
               + BENCHES.keySet());

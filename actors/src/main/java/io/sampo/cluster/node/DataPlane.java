@@ -109,7 +109,9 @@ final class DataPlane {
             replicaSettings(system, sets, space),
             settings.mode().recoveryMode(),
             executors.opens(),
-            idle.watching(executors.applies()));
+            idle.watching(executors.applies()),
+            settings.mode().residency(),
+            settings.memory().spiller()::exceedsLowWatermark);
     host = system.systemActorOf(LocalReplicaManager.create(setup), "replica-host", Props.empty());
     files =
         new DefaultLocalReplicaFileStore(
@@ -139,7 +141,6 @@ final class DataPlane {
     return new ExpiredPointDeleter(
         replication,
         new ExpiredPointDeleter.Dependencies(
-            new ExpiringReplicas(catalog, self)::list,
             registry,
             plane.peers(),
             this::now,

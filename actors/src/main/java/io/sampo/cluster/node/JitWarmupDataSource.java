@@ -59,7 +59,7 @@ public final class JitWarmupDataSource {
    */
   public Optional<Target> findTarget() {
     var building = Optional.<Target>empty();
-    for (var replica : replicas.all().entrySet()) {
+    for (var replica : replicas.resident().entrySet()) {
       for (var target : targets(replica.getKey(), replica.getValue())) {
         if (target.indexed()) {
           return Optional.of(target);

@@ -2,6 +2,7 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
+import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.OptionalInt;
  * @param transfers the transfer method and limits for replica recovery
  * @param optimizers overrides of every collection's optimizer settings
  * @param scrubBytesPerSecond rate at which sealed files are verified; 0 turns that off
+ * @param residency when replicas close
  * @param upkeep the settings for quotas and issues
  */
 public record NodeRoleAndLimits(
@@ -29,6 +31,7 @@ public record NodeRoleAndLimits(
     ShardTransferSettings transfers,
     OptimizersConfig optimizers,
     long scrubBytesPerSecond,
+    ResidencySettings residency,
     QuotaAndIssueServices.Settings upkeep) {
   /** The default mode, without restrictions. */
   public static final NodeRoleAndLimits NORMAL =
@@ -40,5 +43,6 @@ public record NodeRoleAndLimits(
           ShardTransferSettings.DEFAULT,
           OptimizersConfig.UNSET,
           Scrubber.DEFAULT_BYTES_PER_SECOND,
+          ResidencySettings.UNLIMITED,
           QuotaAndIssueServices.Settings.DEFAULTS);
 }

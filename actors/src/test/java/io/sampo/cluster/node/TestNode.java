@@ -8,6 +8,7 @@ import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.Distance;
@@ -129,6 +130,30 @@ record TestNode(
       Optional<S3BucketSettings> bucket,
       InstantSource clock,
       TestInstruments instruments) {
+    return start(
+        folder,
+        id,
+        port,
+        bootstrap,
+        bytesPerSecond,
+        bucket,
+        clock,
+        instruments,
+        ResidencySettings.UNLIMITED);
+  }
+
+  /** Starts a peer that may close its replicas. */
+  static TestNode start(
+      Path folder,
+      long id,
+      int port,
+      Optional<String> bootstrap,
+      long bytesPerSecond,
+      Optional<S3BucketSettings> bucket,
+      InstantSource clock,
+      TestInstruments instruments,
+      ResidencySettings residency) {
+    var normal = NodeRoleAndLimits.NORMAL;
     var storage = folder.resolve("peer-" + id);
     var uri = "http://127.0.0.1:" + port;
     var system =
@@ -173,7 +198,16 @@ record TestNode(
                     () -> id,
                     _ -> new byte[0],
                     System::nanoTime,
-                    NodeRoleAndLimits.NORMAL,
+                    new NodeRoleAndLimits(
+                        normal.listener(),
+                        normal.recoveryMode(),
+                        normal.maxConcurrentUpdates(),
+                        normal.resharding(),
+                        normal.transfers(),
+                        normal.optimizers(),
+                        normal.scrubBytesPerSecond(),
+                        residency,
+                        normal.upkeep()),
                     new NodeMetrics(instruments),
                     memory,
                     Optional.of(setup))));

@@ -129,6 +129,11 @@ public final class ModelledDisk implements RetainedWalReader {
   }
 
   @Override
+  public long lastLogged(String persistenceId) {
+    throw new UnsupportedOperationException("simulated replicas never close");
+  }
+
+  @Override
   public long firstRetained(String persistenceId) {
     var log = logs.get(persistenceId);
     return log == null ? 1 : Math.max(1, log.state().lastOperation() - keptEvents + 1);

@@ -1,6 +1,7 @@
 package io.sampo.node.config;
 
 import io.sampo.node.config.ConfigKey.Support;
+import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.KeySuggester;
@@ -76,6 +77,16 @@ final class ConfigKeyRegistry {
         "storage.scrub_mb_per_sec",
         new ConfigValueType.IntegerRange(0, 1 << 20),
         Scrubber.DEFAULT_BYTES_PER_SECOND >> 20,
+        EFFECTIVE);
+    add(
+        "storage.residency.idle_sec",
+        new ConfigValueType.IntegerRange(0, Integer.MAX_VALUE),
+        ResidencySettings.DEFAULT_IDLE.toSeconds(),
+        EFFECTIVE);
+    add(
+        "storage.residency.max_open_replicas",
+        new ConfigValueType.IntegerRange(0, Integer.MAX_VALUE),
+        0L,
         EFFECTIVE);
     add("storage.wal.history_mb", new ConfigValueType.IntegerRange(0, 1 << 20), 256L, EFFECTIVE);
     add(

@@ -179,6 +179,8 @@ public final class ConfigLoader {
         Fsync.valueOf(from.text("storage.wal.fsync").toUpperCase(Locale.ROOT)),
         from.whole("storage.wal.history_mb") << 20,
         from.whole("storage.scrub_mb_per_sec") << 20,
+        Duration.ofSeconds(from.whole("storage.residency.idle_sec")),
+        (int) from.whole("storage.residency.max_open_replicas"),
         from.flag("storage.warm_up"),
         Objects.requireNonNullElse(from.wholeOrNull("storage.max_collections"), Long.MAX_VALUE),
         Duration.ofSeconds(from.whole("storage.performance.search_timeout_sec")),

@@ -17,6 +17,8 @@ import java.util.OptionalInt;
  * @param linksSnapshots whether snapshots are directories of hard links instead of archives
  * @param historyBytes WAL retained after flushes for lagging replicas; 0 for none
  * @param scrubBytesPerSecond rate at which sealed files are verified; 0 turns that off
+ * @param replicaIdleTime the time without requests after which a replica closes; zero for never
+ * @param maxOpenReplicas 0 means as many as the heap and the limits of the process allow
  * @param warmUp whether the node searches its own data so that the JIT compiles the search code
  *     early
  * @param searchTimeout default timeout of a read
@@ -37,6 +39,8 @@ public record StorageSettings(
     Fsync fsync,
     long historyBytes,
     long scrubBytesPerSecond,
+    Duration replicaIdleTime,
+    int maxOpenReplicas,
     boolean warmUp,
     long maxCollections,
     Duration searchTimeout,

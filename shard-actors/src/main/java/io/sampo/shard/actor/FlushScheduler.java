@@ -4,6 +4,8 @@ import io.sampo.shard.core.HlcPhysicalClock;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -33,6 +35,7 @@ final class FlushScheduler {
   private final WalApplyWorker worker;
   private final Consumer<Outcome> onOutcome;
   private final HlcPhysicalClock shardTime = new HlcPhysicalClock();
+  private final List<CompletableFuture<ReplicaFsmState>> waiting = new ArrayList<>();
   private boolean flushing;
   private long bytesSinceFlush;
 
@@ -100,6 +103,16 @@ final class FlushScheduler {
                             : new Outcome.Failed(failure))));
   }
 
+  /** Flushes, and completes {@code done} with the state on disk once no flush is running. */
+  void flush(ReplicaFsmState state, CompletableFuture<ReplicaFsmState> done) {
+    flush(state);
+    if (flushing) {
+      waiting.add(done);
+    } else {
+      done.complete(flushed);
+    }
+  }
+
   private long tombstoneMillis(ReplicaFsmState state) {
     boolean wasShifted = shardTime.isShifted();
     long millis = shardTime.forTombstones(state.latestHlt(), settings.time().millis());
@@ -122,6 +135,8 @@ final class FlushScheduler {
       }
       case Outcome.Failed _ -> {}
     }
+    waiting.forEach(done -> done.complete(flushed));
+    waiting.clear();
   }
 
   /** Runs the final flush before shutdown. {@code done} runs even if it fails. */

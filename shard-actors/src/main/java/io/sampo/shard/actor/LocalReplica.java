@@ -3,9 +3,12 @@ package io.sampo.shard.actor;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.RequestId;
+import io.sampo.shard.model.Residency;
+import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTerms;
@@ -17,6 +20,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
@@ -26,7 +30,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,11 +42,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a local replica that outlives restarts of its actor and engine: the update queue, the
- * last published state, and references to the current actor and engine.
+ * last published state, and references to the current actor and engine. A closed replica has
+ * neither of these; see {@link ResidentEngine}.
  */
 final class LocalReplica implements ReplicaHandle {
   private static final Rejection CLOSED =
@@ -60,13 +68,10 @@ final class LocalReplica implements ReplicaHandle {
   /** Callbacks that fail the pending requests to the actor, one per request. */
   private final Set<Runnable> rejections = ConcurrentHashMap.newKeySet();
 
-  private volatile ShardEngine engine;
-
-  /** The engine that serves reads. A reopened engine replaces it only after the WAL is replayed. */
-  private volatile ShardEngine readEngine;
-
+  private final ResidentEngine files;
   private volatile boolean actorEnded;
-  private volatile WalApplyWorker worker;
+  private volatile boolean served;
+
   private volatile ReplicaState state = ReplicaState.INITIALIZING;
   private volatile @Nullable Consumer<ShardReplica.Command> actor;
   private volatile boolean closed;
@@ -75,6 +80,12 @@ final class LocalReplica implements ReplicaHandle {
   private volatile ReplicaFsmState logged = ReplicaFsmState.NEW;
   private final AtomicInteger epoch = new AtomicInteger();
   private int lastClock;
+
+  /** True if the next actor may continue with the last clock id, because no write was in flight. */
+  private volatile boolean keepsClock;
+
+  /** The version vector when the replica last closed. */
+  private volatile @Nullable VersionVector closedAt;
 
   /**
    * Callbacks and services that the node provides to a replica.
@@ -91,7 +102,8 @@ final class LocalReplica implements ReplicaHandle {
       Predicate<ReplicaId> readable,
       Function<ReplicaId, Optional<ExpiryCutoff>> expiry,
       Scheduler scheduler,
-      WriteBackpressure backlog) {}
+      WriteBackpressure backlog,
+      Supplier<ReplicaHost> host) {}
 
   LocalReplica(
       ReplicaId id,
@@ -100,25 +112,53 @@ final class LocalReplica implements ReplicaHandle {
       Executor reads,
       WalApplyWorker.Setup applying,
       Dependencies dependencies) {
+    this(id, null, history, reads, dependencies);
+    files.install(engine, applying);
+    files.publish();
+  }
+
+  private LocalReplica(
+      ReplicaId id,
+      @Nullable ReplicaSummary summary,
+      WalDeltaReader history,
+      Executor reads,
+      Dependencies dependencies) {
     this.dependencies = dependencies;
     this.id = id;
     this.history = history;
     this.reads = reads;
-    this.engine = engine;
-    this.readEngine = engine;
-    this.worker = new WalApplyWorker(engine, applying);
+    var gate = new ResidencyGate(summary, () -> dependencies.host().get().open(id));
+    this.files = new ResidentEngine(gate, dependencies.scheduler());
+  }
+
+  /** Creates a replica that was closed when this peer stopped. */
+  static LocalReplica closed(
+      ReplicaId id,
+      ReplicaSummary summary,
+      WalDeltaReader history,
+      Executor reads,
+      Dependencies dependencies) {
+    var replica = new LocalReplica(id, summary, history, reads, dependencies);
+    replica.served = true;
+    replica.arrived.complete(null);
+    replica.rememberOnly(summary);
+    return replica;
   }
 
   ReplicaId id() {
     return id;
   }
 
+  ResidentEngine files() {
+    return files;
+  }
+
   ShardEngine engine() {
-    return engine;
+    return files.engine();
   }
 
   WalApplyWorker worker() {
-    return worker;
+    return files.worker();
   }
 
   UpdateQueue queue() {
@@ -140,16 +180,89 @@ final class LocalReplica implements ReplicaHandle {
    * @param self sends a command to the replica's actor
    */
   void started(ReplicaFsmState replica, Consumer<ShardReplica.Command> self) {
-    if (replica.state() != ReplicaState.INITIALIZING) {
+    // A closed replica's state is newer than its WAL's, and its listeners know it already.
+    boolean isWaking = !isResident();
+    if (!isWaking && replica.state() != ReplicaState.INITIALIZING) {
       arrived.complete(null);
     }
-    readEngine = engine;
+    files.publish();
     actor = self;
     actorEnded = false;
     paused = false;
+    served = true;
     logged(replica);
-    become(replica.state());
-    dependencies.onOpened().accept(id);
+    if (!isWaking) {
+      become(replica.state());
+    }
+    queue.setSuspended(false);
+    files.gate().open();
+    dependencies.host().get().started(id);
+    if (!isWaking) {
+      dependencies.onOpened().accept(id);
+    }
+  }
+
+  /** Flushes the replica and summarizes it. */
+  CompletionStage<ResidentEngine.Closable> prepareToClose() {
+    long used = files.usedNanos();
+    return this.<ReplicaFsmState>ask(ShardReplica.Command.Flush::new)
+        .thenApplyAsync(
+            flushed -> files.summarize(flushed, dependencies.expiry().apply(id), used), reads);
+  }
+
+  /**
+   * Closes the replica for requests, unless it has been used since it was prepared. If this returns
+   * true, the caller must stop the actor, unload the engine and call {@link #unloaded}.
+   */
+  boolean tryClose(ResidentEngine.Closable prepared) {
+    return files.tryClose(
+        prepared,
+        () -> {
+          if (logged.lastOperation() != prepared.summary().lastOperation()) {
+            return false;
+          }
+          queue.setSuspended(true);
+          actor = null;
+          keepsClock = true;
+          return true;
+        });
+  }
+
+  /** Drops all that the open replica held. */
+  void unloaded() {
+    files.drop();
+    rememberOnly(Objects.requireNonNull(files.gate().summary()));
+  }
+
+  private void rememberOnly(ReplicaSummary summary) {
+    var position = summary.position();
+    closedAt = position.versionVector();
+    logged =
+        new ReplicaFsmState(
+            state,
+            position.versionVector(),
+            position.latestHlt(),
+            summary.lastOperation(),
+            VersionToWalOffsetIndex.NONE);
+  }
+
+  @Override
+  public boolean isResident() {
+    return residency().isOpen();
+  }
+
+  Residency residency() {
+    return files.gate().residency();
+  }
+
+  @Override
+  public boolean isUnchangedSinceClosing() {
+    return versionVector().equals(closedAt);
+  }
+
+  @Override
+  public <T> CompletionStage<T> whileOpen(Supplier<CompletionStage<T>> work) {
+    return files.whileOpen(null, work);
   }
 
   /** Publishes the replica's state after events were appended to the WAL. */
@@ -192,6 +305,16 @@ final class LocalReplica implements ReplicaHandle {
     }
   }
 
+  /** Publishes a closed replica's assignment. Its state reaches the WAL when it opens. */
+  void follow(LocalReplicaAssignment assignment) {
+    if (assignment.alone()) {
+      markCaughtUp();
+    }
+    if (assignment.state() != state) {
+      become(assignment.state());
+    }
+  }
+
   private void arrive() {
     if (state != ReplicaState.INITIALIZING && (confirmed || !state.servesReads())) {
       arrived.complete(null);
@@ -200,35 +323,32 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public CompletionStage<Void> arrival() {
-    return actor == null
-        ? CompletableFuture.completedStage(null)
-        : arrived.minimalCompletionStage();
+    return !served ? CompletableFuture.completedStage(null) : arrived.minimalCompletionStage();
   }
 
   /**
    * Returns a new clock id, higher than the previous one. Like a Kafka producer epoch, the id
-   * identifies the writes of one run of the replica's actor.
+   * identifies the writes of one run of the replica's actor. A replica that closed while idle keeps
+   * its id, or each opening would grow the version vector.
    */
   int nextClock(int atLeast) {
-    lastClock = Math.max(lastClock + 1, atLeast);
+    if (!keepsClock) {
+      lastClock = Math.max(lastClock + 1, atLeast);
+    }
+    keepsClock = false;
     return lastClock;
   }
 
   /** Applies changed collection settings to the engine. */
   void configure(CollectionConfig config) {
-    engine.configure(config);
-  }
-
-  /** Installs the engine that was reopened after a failure. */
-  void reopened(ShardEngine fresh, WalApplyWorker.Setup applying) {
-    engine = fresh;
-    worker = new WalApplyWorker(fresh, applying);
+    engine().configure(config);
   }
 
   /** Rejects further updates and fails the queued ones. */
   void close(Rejection why) {
     closed = true;
     queue.failAll(why);
+    files.gate().fail(why);
     arrived.complete(null);
     active.completeExceptionally(new RejectedException(why));
   }
@@ -241,14 +361,15 @@ final class LocalReplica implements ReplicaHandle {
   @Override
   public Optional<LocalShardReader> view() {
     dependencies.onUsed().run();
+    files.touch();
     return !closed && confirmed && state.servesReads() && dependencies.readable().test(id)
-        ? Optional.of(hideExpired(readEngine.view()))
+        ? Optional.of(hideExpired(data()))
         : Optional.empty();
   }
 
   @Override
   public LocalShardReader data() {
-    return readEngine.view();
+    return files.reader();
   }
 
   @Override
@@ -258,7 +379,7 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public boolean isOpen() {
-    return !closed && !paused && actor != null;
+    return !closed && !paused && served;
   }
 
   @Override
@@ -268,7 +389,7 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public boolean leads() {
-    return !closed && confirmed && actor != null && state.mayLeadWrites();
+    return !closed && confirmed && served && state.mayLeadWrites();
   }
 
   @Override
@@ -285,6 +406,10 @@ final class LocalReplica implements ReplicaHandle {
       update.fail(new Rejection.Overloaded("unapplied writes take the whole memory budget"));
     } else {
       backlog().hold(id.collection(), update.heapBytes(), update.applied());
+      files.touch();
+      var gate = files.gate();
+      var _ = gate.acquire(); // the queue keeps the order of the updates until the replica is open
+      update.applied().whenComplete((_, _) -> gate.release());
       offer(update);
     }
     var submission = update.submission();
@@ -315,37 +440,53 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public List<Receipt> receipts(RequestId request) {
+    if (!isResident()) {
+      throw new IllegalStateException("a closed replica has no receipts in memory");
+    }
     return logged.receipts().of(request);
   }
 
   @Override
   public int pendingUpdates() {
-    return queue.size() + worker.backlog();
+    return queue.size() + files.backlog();
   }
 
   @Override
   public ShardInfo info() {
-    return engine.info();
+    return files.describe(ShardEngine::info, ReplicaSummary::info);
   }
 
   @Override
   public ShardStatusAndSize summary() {
-    return engine.summary();
+    return files.describe(ShardEngine::summary, ReplicaSummary::size);
   }
 
   @Override
   public Map<JsonPath, String> failedIndexes() {
-    return engine.failedIndexes();
+    return files.describe(ShardEngine::failedIndexes, _ -> Map.of());
   }
 
   @Override
   public ShardStats stats() {
-    return engine.stats();
+    return files.stats();
+  }
+
+  @Override
+  public List<ShardComponentMemoryUsage> memoryUsage() {
+    return files.describe(ShardEngine::memoryUsage, ReplicaSummary::memoryUsage);
+  }
+
+  @Override
+  public OptionalLong earliestDatetimeMicros() {
+    var summary = files.gate().summary();
+    return summary == null || summary.earliestDatetimeMicros() == Long.MAX_VALUE
+        ? OptionalLong.empty()
+        : OptionalLong.of(summary.earliestDatetimeMicros());
   }
 
   @Override
   public long searchedBytes() {
-    return engine.searchedBytes();
+    return files.searchedBytes();
   }
 
   @Override
@@ -360,11 +501,28 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public CompletionStage<ReplicaFsmState> replica() {
-    return ask(ShardReplica.Command.GetState::new);
+    return whileOpen(() -> ask(ShardReplica.Command.GetState::new));
+  }
+
+  @Override
+  public CompletionStage<ReplicaPosition> position() {
+    return files.describe(
+        _ -> ReplicaHandle.super.position(), summary -> respondClosed(summary.position()));
+  }
+
+  /** Responds for a closed replica, unless it has been taken out of service. */
+  private <T> CompletionStage<T> respondClosed(T response) {
+    return closed
+        ? CompletableFuture.failedFuture(new RejectedException(CLOSED))
+        : CompletableFuture.completedFuture(response);
   }
 
   @Override
   public CompletionStage<WalDelta> missing(VersionVector known, long maxBytes) {
+    var summary = files.gate().summary();
+    if (summary != null && known.covers(summary.position().versionVector())) {
+      return respondClosed(new WalDelta.Operations(List.of(), false));
+    }
     return replica()
         .thenApplyAsync(now -> history.missing(id.persistenceId(), now, known, maxBytes), reads);
   }
@@ -378,25 +536,45 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public CompletionStage<Void> settled() {
-    return replica()
-        .thenCompose(
-            _ -> {
-              var done = new CompletableFuture<Void>();
-              worker.runAfterPending(() -> done.complete(null));
-              return done;
-            });
+    return files.describe(
+        _ -> whileOpen(() -> replica().thenCompose(_ -> applied())),
+        summary -> respondClosed(summary).thenAccept(_ -> {}));
+  }
+
+  private CompletionStage<Void> applied() {
+    var done = new CompletableFuture<Void>();
+    worker().runAfterPending(() -> done.complete(null));
+    return done;
   }
 
   @Override
   public CompletionStage<ShardSnapshotFiles> freeze(Path folder) {
-    return this.<CompletionStage<ShardSnapshotFiles>>ask(
-            frozen -> new ShardReplica.Command.Freeze(folder, frozen))
-        .thenCompose(frozen -> frozen);
+    if (isResident() || closed) {
+      return freezeOpen(folder);
+    }
+    return dependencies
+        .host()
+        .get()
+        .freezeClosed(id, folder)
+        .thenCompose(
+            linked ->
+                linked
+                    .<CompletionStage<ShardSnapshotFiles>>map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> freezeOpen(folder)));
+  }
+
+  private CompletionStage<ShardSnapshotFiles> freezeOpen(Path folder) {
+    return whileOpen(
+        () ->
+            this.<CompletionStage<ShardSnapshotFiles>>ask(
+                    frozen -> new ShardReplica.Command.Freeze(folder, frozen))
+                .thenCompose(frozen -> frozen));
   }
 
   @Override
   public CompletionStage<Void> adopt(VersionVector versionVector, long latestHlt) {
-    return ask(done -> new ShardReplica.Command.Adopt(versionVector, latestHlt, done));
+    return whileOpen(
+        () -> ask(done -> new ShardReplica.Command.Adopt(versionVector, latestHlt, done)));
   }
 
   private <T> CompletionStage<T> ask(Function<CompletableFuture<T>, ShardReplica.Command> command) {

@@ -7,6 +7,7 @@ import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ShardEngine;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -31,13 +33,16 @@ import org.jspecify.annotations.Nullable;
  * Reconciles this peer's replicas with the committed metadata: opens missing replicas, sends each
  * its state, and removes those no longer assigned. A replica whose engine failed is reopened with
  * backoff; one that cannot be opened is set aside while the others serve. So is one whose files
- * have vanished, or belong to an earlier incarnation of its shard. {@link ReplicaLifecycleState}
- * tracks the lifecycle of one replica, and {@link ReplicaActorRegistry} holds the actors.
+ * have vanished, or belong to an earlier incarnation of its shard. An idle replica closes, and
+ * opens at its next request. {@link ReplicaLifecycleState} tracks the lifecycle of one replica,
+ * {@link ReplicaActorRegistry} holds the actors, and {@link ResidencyController} decides when they
+ * open and close.
  *
  * <pre>
- * wanted -> opening -> running -> (engine failed) -> stopping -> opening ...
- *              |          \-> (unwanted) -> stopping -> removed
- *              \-> set aside -> (recovery begins) -> removed -> opening ...
+ * wanted -> queued -> opening -> running -> (engine failed) -> stopping -> queued ...
+ *                        |          |-> (idle) -> closing -> closed -> (request) -> queued ...
+ *                        |          \-> (unwanted) -> stopping -> removed
+ *                        \-> set aside -> (recovery begins) -> removed -> queued ...
  * </pre>
  */
 public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaManager.Command> {
@@ -94,13 +99,15 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
 
   private record Retry(ReplicaId id) implements Private {}
 
-  private sealed interface Private extends Command
-      permits Opened, OpenFailed, Failed, ReplayFailed, Ended, Closed, Removed, Retry {}
+  private record OfResidency(ResidencyController.Message message) implements Private {}
+
+  private sealed interface Private extends Command {}
 
   /**
    * The dependencies of the actor that manages this peer's replicas.
    *
    * @param recoveryMode if present, the reason why no replica is opened
+   * @param memoryPressure returns true while closing replicas would relieve the heap
    */
   public record Setup(
       EngineFactory engines,
@@ -108,13 +115,21 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       ReplicaSettings settings,
       Optional<String> recoveryMode,
       Executor opens,
-      Executor applies) {}
+      Executor applies,
+      ResidencySettings residency,
+      BooleanSupplier memoryPressure) {}
+
+  private static final Rejection REMOVED = new Rejection.ShardUnavailable("the shard was removed");
+  private static final Rejection SHUTTING_DOWN =
+      new Rejection.ShardUnavailable("the shard is closing");
 
   private final TimerScheduler<Command> timers;
   private final Setup setup;
   private final ReplicaLifecycleTracker hosted = new ReplicaLifecycleTracker();
   private final ReplicaActorRegistry running;
+  private final ResidencyController residency;
   private final List<CompletableFuture<Void>> stopping = new ArrayList<>();
+  private boolean isStarting = true;
 
   public static Behavior<Command> create(Setup setup) {
     return Behaviors.setup(
@@ -127,60 +142,113 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     this.timers = timers;
     this.setup = setup;
     this.running = new ReplicaActorRegistry(context, setup, Ended::new, ReplayFailed::new);
+    this.residency =
+        new ResidencyController(setup, hosted, running, new ResidencyOwner(context.getSelf()));
+    setup.registry().setHost(residency);
+    timers.startTimerWithFixedDelay(
+        new OfResidency(new ResidencyController.Message.Tick()), residency.period());
+  }
+
+  private final class ResidencyOwner implements ResidencyController.Owner {
+    private final ActorRef<Command> self;
+
+    ResidencyOwner(ActorRef<Command> self) {
+      this.self = self;
+    }
+
+    @Override
+    public void tell(ResidencyController.Message message) {
+      self.tell(new OfResidency(message));
+    }
+
+    @Override
+    public void open(ReplicaLifecycleState replica) {
+      LocalReplicaManager.this.open(replica, _ -> {});
+    }
+
+    @Override
+    public void supersede(ReplicaLifecycleState replica) {
+      cannotOpen(replica, superseded());
+    }
   }
 
   @Override
   public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(Command.SetDesired.class, this::onWant)
-        .onMessage(Command.Await.class, this::onAwait)
-        .onMessage(Command.Adopt.class, this::onAdopt)
-        .onMessage(Opened.class, this::onOpened)
-        .onMessage(OpenFailed.class, this::onOpenFailed)
-        .onMessage(Failed.class, this::onFailed)
-        .onMessage(ReplayFailed.class, this::onReplayFailed)
-        .onMessage(Ended.class, this::onEnded)
-        .onMessage(Closed.class, this::onClosed)
-        .onMessage(Removed.class, this::onRemoved)
-        .onMessage(Retry.class, this::onRetry)
-        .onMessage(Command.Stop.class, this::onStop)
-        .build();
+    return newReceiveBuilder().onAnyMessage(this::onMessage).build();
   }
 
-  private Behavior<Command> onWant(Command.SetDesired want) {
+  private Behavior<Command> onMessage(Command command) {
+    switch (command) {
+      case Command.SetDesired want -> onWant(want);
+      case Command.Await(var replicas, var settled) -> hosted.whenSettled(replicas, settled);
+      case Command.Adopt adopt -> onAdopt(adopt);
+      case Command.Stop stop -> onStop(stop);
+      case OfResidency(var message) -> residency.handle(message);
+      case Opened opened -> onOpened(opened);
+      case OpenFailed failed -> onOpenFailed(failed);
+
+      case Failed failed -> onFailed(failed);
+      case ReplayFailed failed -> onReplayFailed(failed);
+
+      case Ended ended -> onEnded(ended);
+      case Closed closed -> onClosed(closed);
+      case Removed removed -> onRemoved(removed);
+      case Retry retry -> onRetry(retry);
+    }
+    if (stopping.isEmpty()) {
+      residency.advance();
+    }
+    return this;
+  }
+
+  private void onWant(Command.SetDesired want) {
+    var stored = new ArrayList<ReplicaLifecycleState>();
     for (var desired : want.replicas()) {
       var replica = hosted.get(desired.id());
       if (replica == null) {
         replica = new ReplicaLifecycleState(desired);
         hosted.add(replica);
-        open(replica);
+        if (isStarting && setup.recoveryMode().isEmpty() && !hosted.isFolderTaken(replica)) {
+          stored.add(replica);
+        } else {
+          open(replica);
+        }
       } else if (replica.isWanted()) {
         update(replica, desired);
       } else {
         replica.reassign(desired);
       }
     }
+    isStarting = false;
+    residency.resume(stored);
     var wanted = want.replicas().stream().map(LocalReplicaAssignment::id).toList();
     want.removed().stream().map(hosted::get).filter(Objects::nonNull).forEach(this::unassign);
     hosted.whenSettledOrFailed(wanted, want.outcome());
-    return this;
   }
 
-  private Behavior<Command> onAwait(Command.Await await) {
-    hosted.whenSettled(await.replicas(), await.settled());
-    return this;
-  }
-
-  private Behavior<Command> onAdopt(Command.Adopt adopt) {
+  private void onAdopt(Command.Adopt adopt) {
     var replica = hosted.get(adopt.id());
     var adoption = new ReplicaFileSwapRequest(adopt.frozen(), adopt.wanted(), adopt.done());
-    if (replica == null || replica.stage() != Stage.RUNNING || !stopping.isEmpty()) {
+    var local = setup.registry().local(adopt.id());
+    if (local != null && !local.isResident() && stopping.isEmpty()) {
+      var self = getContext().getSelf();
+      local
+          .whileOpen(
+              () -> {
+                self.tell(adopt);
+                return adopt.done();
+              })
+          .exceptionally(
+              _ -> {
+                adoption.cancel();
+                return null;
+              });
+    } else if (replica == null || replica.stage() != Stage.RUNNING || !stopping.isEmpty()) {
       adoption.cancel();
     } else {
       replica.adopt(adoption);
       running.pause(adopt.id());
     }
-    return this;
   }
 
   private void update(ReplicaLifecycleState replica, LocalReplicaAssignment desired) {
@@ -191,7 +259,9 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       setAside(replica, why);
       return;
     }
+
     if (replica.stage() != Stage.RUNNING) {
+      residency.update(replica);
       return;
     }
     if (setup.registry().isSuperseded(desired.id())) {
@@ -203,7 +273,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     if (desired.alone()) {
       running.markCaughtUp(desired.id());
     }
-    if (!before.config().equals(desired.config())) {
+    if (replica.applyConfig()) {
       running.configure(desired.id(), desired.config());
     }
     if (before.state() != desired.state()) {
@@ -217,8 +287,12 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     }
     switch (replica.stage()) {
       case RUNNING -> stop(replica);
-      case WAITING, LEFT_OUT -> remove(replica);
-      case OPENING, STOPPING, REMOVING -> {}
+      case RESUMING, QUEUED -> {
+        remove(replica);
+        replica.fail(new RejectedException(REMOVED));
+      }
+      case CLOSED, WAITING, LEFT_OUT -> remove(replica);
+      case OPENING, CLOSING, STOPPING, REMOVING -> {}
     }
   }
 
@@ -233,11 +307,12 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       replica.settle();
       return;
     }
-    open(replica, _ -> {});
+    residency.enqueue(replica, true);
   }
 
   private void open(ReplicaLifecycleState replica, Consumer<Path> before) {
     replica.enter(Stage.OPENING);
+    var _ = replica.applyConfig();
     var desired = replica.desired();
     getContext()
         .pipeToSelf(
@@ -300,7 +375,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     setup.registry().setAside(desired.id(), new DamagedReplicaPlaceholder(desired.state(), why));
   }
 
-  private Behavior<Command> onOpened(Opened opened) {
+  private void onOpened(Opened opened) {
     var id = opened.id();
     var replica = hosted.get(id);
     boolean isWanted = replica != null && replica.isWanted() && stopping.isEmpty();
@@ -309,9 +384,13 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       replica.failure(null);
       var self = getContext().getSelf();
       running.start(replica, opened.engine(), why -> self.tell(new Failed(id, why)));
-      return this;
+      if (replica.applyConfig()) {
+        running.configure(id, replica.desired().config());
+      }
+      return;
     }
     opened.engine().close();
+    residency.release(id);
     if (replica != null && isWanted) {
       cannotOpen(replica, superseded());
     } else if (replica != null && !replica.isWanted()) {
@@ -319,13 +398,13 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     } else {
       finishStop();
     }
-    return this;
   }
 
-  private Behavior<Command> onOpenFailed(OpenFailed failed) {
+  private void onOpenFailed(OpenFailed failed) {
+    residency.release(failed.id());
     var replica = hosted.get(failed.id());
     if (replica == null) {
-      return this;
+      return;
     }
     if (!replica.isWanted()) {
       replica.fail(failed.why());
@@ -333,7 +412,6 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     } else if (stopping.isEmpty()) {
       cannotOpen(replica, FutureExceptionUnwrapper.cause(failed.why()));
     }
-    return this;
   }
 
   /**
@@ -361,17 +439,16 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     replica.fail(cause);
   }
 
-  private Behavior<Command> onReplayFailed(ReplayFailed failed) {
+  private void onReplayFailed(ReplayFailed failed) {
     var replica = hosted.get(failed.id());
     // Pekko signals the failure a second time, wrapped in an exception of its own.
     if (replica != null && replica.failure().isEmpty()) {
       replica.failure(failed.why());
       running.kill(failed.id());
     }
-    return this;
   }
 
-  private Behavior<Command> onFailed(Failed failed) {
+  private void onFailed(Failed failed) {
     var replica = hosted.get(failed.id());
     if (replica != null && replica.stage() == Stage.RUNNING) {
       getContext()
@@ -380,13 +457,12 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       replica.enter(Stage.STOPPING);
       running.abandon(failed.id());
     }
-    return this;
   }
 
   private void stop(ReplicaLifecycleState replica) {
     var id = replica.id();
     replica.enter(Stage.STOPPING);
-    setup.registry().close(id, new Rejection.ShardUnavailable("the shard is closing"));
+    setup.registry().close(id, SHUTTING_DOWN);
     if (replica.isWanted()) {
       running.stop(id);
     } else {
@@ -394,20 +470,26 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     }
   }
 
-  private Behavior<Command> onEnded(Ended ended) {
+  private void onEnded(Ended ended) {
     var id = ended.id();
-    getContext().pipeToSelf(setup.registry().closeEngine(id), (_, _) -> new Closed(id));
-    return this;
+    var replica = hosted.get(id);
+    Consumer<ShardEngine> close =
+        replica != null && replica.stage() == Stage.CLOSING
+            ? residency.unloader(replica)
+            : ShardEngine::close;
+    getContext().pipeToSelf(setup.registry().closeEngine(id, close), (_, _) -> new Closed(id));
   }
 
-  private Behavior<Command> onClosed(Closed closed) {
+  private void onClosed(Closed closed) {
     running.remove(closed.id());
+    residency.release(closed.id());
     var replica = hosted.get(closed.id());
     var adoption =
         replica == null ? Optional.<ReplicaFileSwapRequest>empty() : replica.takeFileSwapRequest();
     if (replica != null && adoption.isPresent() && replica.isWanted() && stopping.isEmpty()) {
       replica.begin();
       adoption.get().end(replica.settled());
+      residency.reopens(closed.id());
       open(
           replica,
           folder -> {
@@ -416,7 +498,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
                 .registry()
                 .setIncarnation(closed.id(), setup.engines().renew(closed.id(), folder));
           });
-      return this;
+      return;
     }
     adoption.ifPresent(ReplicaFileSwapRequest::cancel);
     if (replica == null) {
@@ -424,8 +506,11 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     } else if (!replica.isWanted()) {
       remove(replica);
     } else if (!stopping.isEmpty()) {
-      hosted.remove(closed.id());
+      drop(replica);
       finishStop();
+    } else if (replica.stage() == Stage.CLOSING) {
+      getContext().getLog().debug("Closed {}", replica.desired().folder());
+      residency.unloaded(replica);
     } else if (replica.failure().isPresent()) {
       cannotOpen(replica, replica.failure().get());
     } else if (replica.stage() == Stage.RUNNING) {
@@ -433,14 +518,13 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     } else {
       pause(replica);
     }
-    return this;
   }
 
   private void pause(ReplicaLifecycleState replica) {
     timers.startSingleTimer(replica.id(), new Retry(replica.id()), replica.nextBackoff());
   }
 
-  private Behavior<Command> onRetry(Retry retry) {
+  private void onRetry(Retry retry) {
     var replica = hosted.get(retry.id());
     if (replica != null
         && (replica.stage() == Stage.WAITING || replica.stage() == Stage.LEFT_OUT)
@@ -448,14 +532,15 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       replica.retry();
       open(replica);
     }
-    return this;
   }
 
   private void remove(ReplicaLifecycleState replica) {
     replica.enter(Stage.REMOVING);
     var id = replica.id();
     timers.cancel(id);
-    setup.registry().remove(id, new Rejection.ShardUnavailable("the shard was removed"));
+    residency.release(id);
+
+    setup.registry().remove(id, REMOVED);
     setup.settings().truncation().truncate(id.persistenceId(), Long.MAX_VALUE);
     var folder = replica.desired().folder();
     getContext()
@@ -470,7 +555,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
             (_, failure) -> new Removed(id, failure));
   }
 
-  private Behavior<Command> onRemoved(Removed removed) {
+  private void onRemoved(Removed removed) {
     var gone = hosted.remove(removed.id());
     if (removed.failure() != null && gone != null) {
       getContext()
@@ -486,20 +571,25 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       hosted.waitsForFolderOf(gone).ifPresent(this::open);
     }
     finishStop();
-    return this;
   }
 
-  private Behavior<Command> onStop(Command.Stop stop) {
+  private void onStop(Command.Stop stop) {
     stopping.add(stop.done());
     for (var replica : hosted.all()) {
       switch (replica.stage()) {
         case RUNNING -> stop(replica);
-        case WAITING, LEFT_OUT -> hosted.remove(replica.id());
-        case OPENING, STOPPING, REMOVING -> {}
+        case RESUMING, QUEUED, CLOSED, WAITING, LEFT_OUT -> drop(replica);
+        case OPENING, CLOSING, STOPPING, REMOVING -> {}
       }
     }
     finishStop();
-    return this;
+  }
+
+  /** Forgets a replica without an actor, because the node is stopping. */
+  private void drop(ReplicaLifecycleState replica) {
+    setup.registry().close(replica.id(), SHUTTING_DOWN);
+    replica.enter(Stage.STOPPING);
+    hosted.remove(replica.id());
   }
 
   private void finishStop() {

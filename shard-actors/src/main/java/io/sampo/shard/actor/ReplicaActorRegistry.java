@@ -27,6 +27,7 @@ final class ReplicaActorRegistry {
 
   private final ActorContext<LocalReplicaManager.Command> context;
   private final LocalReplicaManager.Setup setup;
+  private final WalDeltaReader history;
   private final Function<ReplicaId, LocalReplicaManager.Command> ended;
   private final BiFunction<ReplicaId, Throwable, LocalReplicaManager.Command> replayFailed;
   private final Map<ReplicaId, Running> running = new HashMap<>();
@@ -44,6 +45,7 @@ final class ReplicaActorRegistry {
       BiFunction<ReplicaId, Throwable, LocalReplicaManager.Command> replayFailed) {
     this.context = context;
     this.setup = setup;
+    this.history = new WalDeltaReader(setup.settings().history());
     this.ended = ended;
     this.replayFailed = replayFailed;
   }
@@ -62,7 +64,7 @@ final class ReplicaActorRegistry {
             .serve(
                 id,
                 engine,
-                new WalDeltaReader(setup.settings().history()),
+                history,
                 setup.opens(),
                 new WalApplyWorker.Setup(folder, setup.applies(), onFailure));
     engine.onDamage(onFailure);
@@ -90,6 +92,11 @@ final class ReplicaActorRegistry {
     running.put(id, new Running(replica, actor));
     context.watchWith(actor, ended.apply(id));
     become(hosted, hosted.desired().state());
+  }
+
+  /** Puts a replica into service without an actor. */
+  void startClosed(ReplicaLifecycleState hosted, ReplicaSummary summary) {
+    setup.registry().serveClosed(hosted.desired(), summary, history, setup.opens());
   }
 
   /**

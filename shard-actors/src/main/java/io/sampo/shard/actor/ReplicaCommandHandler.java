@@ -162,6 +162,7 @@ final class ReplicaCommandHandler {
       case Command.GetState(var response) -> run(() -> response.complete(state));
       case Command.Freeze(var folder, var frozen) ->
           run(() -> frozen.complete(flushes.freeze(state, folder)));
+      case Command.Flush(var flushed) -> run(() -> flushes.flush(state, flushed));
       case Command.Stop(var done) -> run(() -> flushAndStop(state, done));
       case Command.Abandon _ -> new Step.Stop();
     };

@@ -2,6 +2,7 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.RequestId;
@@ -10,6 +11,7 @@ import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
@@ -18,12 +20,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Thread-safe access to a local replica. Reads go directly to the data, not through the actor's
  * mailbox. The handle stays valid when the replica's actor or engine restarts.
+ *
+ * <p>An idle replica closes its files. Reads, writes and the methods that say so open it again; the
+ * others use its summary.
  */
 public interface ReplicaHandle {
   ReplicaState state();
@@ -66,8 +73,36 @@ public interface ReplicaHandle {
     return Map.of();
   }
 
-  /** Returns true if the WAL is replayed and the replica accepts commands. */
+  /** Returns true if the replica has started and accepts commands, even if it is not resident. */
   boolean isOpen();
+
+  /** Returns true if the replica's files are open. */
+  default boolean isResident() {
+    return isOpen();
+  }
+
+  /** Returns true if the replica has been closed before, and has received no operation since. */
+  default boolean isUnchangedSinceClosing() {
+    return false;
+  }
+
+  /** Opens the replica, and keeps it open until the result of {@code work} completes. */
+  default <T> CompletionStage<T> whileOpen(Supplier<CompletionStage<T>> work) {
+    return work.get();
+  }
+
+  /**
+   * Returns a lower bound of the datetimes by which a closed replica's points expire, in epoch
+   * microseconds. Empty if it is open, or if none expires.
+   */
+  default OptionalLong earliestDatetimeMicros() {
+    return OptionalLong.empty();
+  }
+
+  /** Returns the disk and memory usage per component. */
+  default List<ShardComponentMemoryUsage> memoryUsage() {
+    return List.of();
+  }
 
   /** Returns true if no reachable replica is known to be ahead of this one. */
   boolean isCaughtUp();
@@ -97,7 +132,7 @@ public interface ReplicaHandle {
   /** Submits an update on the given terms. */
   ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await, WriteTerms terms);
 
-  /** Returns the logged receipts of the request's parts. */
+  /** Returns the logged receipts of the request's parts. Call it {@link #whileOpen}. */
   default List<Receipt> receipts(RequestId request) {
     return List.of();
   }
@@ -132,7 +167,12 @@ public interface ReplicaHandle {
    */
   VersionVector versionVector();
 
-  /** Returns the FSM state after all events logged so far. Fails if the replica closes. */
+  /** Returns the position after all events logged so far. */
+  default CompletionStage<ReplicaPosition> position() {
+    return replica().thenApply(ReplicaFsmState::position);
+  }
+
+  /** Opens the replica, and returns the FSM state after all events logged so far. */
   CompletionStage<ReplicaFsmState> replica();
 
   /**

@@ -2,7 +2,9 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.schema.CollectionConfig;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +17,15 @@ final class ReplicaLifecycleState {
 
   /** Where a local replica is in its lifecycle, from opening to removal. */
   enum Stage {
+    /** At startup, its summary is being read. */
+    RESUMING,
+    /** It waits for its turn to open. */
+    QUEUED,
     OPENING,
     RUNNING,
+    /** It is stopping because it is idle. */
+    CLOSING,
+    CLOSED,
     STOPPING,
     WAITING,
     LEFT_OUT,
@@ -29,6 +38,10 @@ final class ReplicaLifecycleState {
   private LocalReplicaAssignment desired;
   private Stage stage = Stage.OPENING;
   private boolean wanted = true;
+
+  /** The configuration with which the engine was last opened or configured. */
+  private CollectionConfig applied;
+
   private int failures;
   private @Nullable Throwable failure;
 
@@ -51,6 +64,7 @@ final class ReplicaLifecycleState {
 
   ReplicaLifecycleState(LocalReplicaAssignment desired) {
     this.desired = desired;
+    this.applied = desired.config();
   }
 
   ReplicaId id() {
@@ -67,6 +81,23 @@ final class ReplicaLifecycleState {
 
   void enter(Stage next) {
     stage = next;
+  }
+
+  /** Records the desired configuration as applied, and returns true if it has changed. */
+  boolean applyConfig() {
+    var before = applied;
+    applied = desired.config();
+    return !before.equals(applied);
+  }
+
+  /** Returns true if a change of the configuration gives the closed replica work to do. */
+  boolean isReconfigured() {
+    var config = desired.config();
+    return !config.params().equals(applied.params())
+        || !config.hnsw().equals(applied.hnsw())
+        || !config.optimizers().equals(applied.optimizers())
+        || !Objects.equals(config.quantization(), applied.quantization())
+        || !config.settings().expiry().equals(applied.settings().expiry());
   }
 
   boolean isWanted() {

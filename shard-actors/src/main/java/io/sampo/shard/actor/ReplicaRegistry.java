@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thread-safe lookup of this peer's replicas by id. Only {@link LocalReplicaManager} modifies it.
@@ -35,8 +37,16 @@ public final class ReplicaRegistry {
 
   private volatile Map<ReplicaId, Long> minIncarnations = Map.of();
   private final LongAdder activity = new LongAdder();
-  private final Scheduler scheduler;
+
   private final WriteBackpressure backlog;
+  private final LocalReplica.Dependencies dependencies;
+  private final List<Consumer<ReplicaId>> closeListeners = new CopyOnWriteArrayList<>();
+
+  /** The replicas that have an engine. */
+  private final Set<ReplicaId> resident = ConcurrentHashMap.newKeySet();
+
+  private final LongAdder closings = new LongAdder();
+  private volatile ReplicaHost host = ReplicaHost.NONE;
   private volatile Predicate<ReplicaId> readable = _ -> true;
   private volatile Function<ReplicaId, Optional<ExpiryCutoff>> expiry = _ -> Optional.empty();
 
@@ -50,8 +60,18 @@ public final class ReplicaRegistry {
 
   /** Creates a registry whose unapplied writes count against the memory budget. */
   public ReplicaRegistry(Scheduler scheduler, MemoryBudget memory) {
-    this.scheduler = scheduler;
+
     this.backlog = new WriteBackpressure(memory, scheduler);
+    this.dependencies =
+        new LocalReplica.Dependencies(
+            this::opened,
+            this::reportMissedWrite,
+            activity::increment,
+            this::isReadable,
+            this::expiryOf,
+            scheduler,
+            backlog,
+            () -> host);
   }
 
   public WriteBackpressure backlog() {
@@ -98,7 +118,32 @@ public final class ReplicaRegistry {
     incarnations.put(id, incarnation);
   }
 
-  /** Returns all open replicas of this peer. */
+  /** Returns the replicas whose files are open. Periodic tasks use it instead of {@link #all}. */
+  public Map<ReplicaId, ReplicaHandle> resident() {
+    var open = new HashMap<ReplicaId, ReplicaHandle>();
+    for (var id : resident) {
+      var replica = replicas.get(id);
+      if (replica != null && replica.isResident() && !isSuperseded(id)) {
+        open.put(id, replica);
+      }
+    }
+    return Collections.unmodifiableMap(open);
+  }
+
+  /** The numbers of open and closed replicas, and how often one has closed since startup. */
+  public record Counts(int open, int closed, long closings) {}
+
+  public Counts counts() {
+    int open = resident.size();
+    return new Counts(open, Math.max(0, replicas.size() - open), closings.sum());
+  }
+
+  /** Adds a listener that is called when a replica has closed, or is found closed at startup. */
+  public void onClosed(Consumer<ReplicaId> listener) {
+    closeListeners.add(listener);
+  }
+
+  /** Returns all replicas of this peer that are in service, open or closed. */
   public Map<ReplicaId, ReplicaHandle> all() {
     var open = new HashMap<ReplicaId, ReplicaHandle>(replicas);
     open.keySet().removeIf(this::isSuperseded);
@@ -143,6 +188,7 @@ public final class ReplicaRegistry {
 
   void setAside(ReplicaId id, DamagedReplicaPlaceholder damaged) {
     leftOut.put(id, damaged);
+    resident.remove(id);
     var open = replicas.remove(id);
     if (open != null) {
       open.close(new Rejection.ShardUnavailable(damaged.why()));
@@ -171,32 +217,50 @@ public final class ReplicaRegistry {
       WalDeltaReader history,
       Executor reads,
       WalApplyWorker.Setup applying) {
+    resident.add(id);
     return replicas.compute(
         id,
         (_, known) -> {
           if (known == null) {
-            return new LocalReplica(
-                id,
-                engine,
-                history,
-                reads,
-                applying,
-                new LocalReplica.Dependencies(
-                    this::opened,
-                    this::reportMissedWrite,
-                    activity::increment,
-                    this::isReadable,
-                    this::expiryOf,
-                    scheduler,
-                    backlog));
+            return new LocalReplica(id, engine, history, reads, applying, dependencies);
           }
-          known.reopened(engine, applying);
+          known.files().install(engine, applying);
           return known;
         });
   }
 
-  /** Closes the engine after all queued operations are applied. */
-  CompletionStage<Void> closeEngine(ReplicaId id) {
+  void setHost(ReplicaHost host) {
+    this.host = host;
+  }
+
+  @Nullable LocalReplica local(ReplicaId id) {
+    return replicas.get(id);
+  }
+
+  /** Registers a replica that was closed when this peer stopped, without opening it. */
+  void serveClosed(
+      LocalReplicaAssignment assignment,
+      ReplicaSummary summary,
+      WalDeltaReader history,
+      Executor reads) {
+    var id = assignment.id();
+    var replica = LocalReplica.closed(id, summary, history, reads, dependencies);
+    replica.follow(assignment);
+    replicas.put(id, replica);
+    opened(id);
+    closeListeners.forEach(listener -> listener.accept(id));
+  }
+
+  /** Announces that an idle replica has released its engine. */
+  void unloaded(LocalReplica replica) {
+    replica.unloaded();
+    resident.remove(replica.id());
+    closings.increment();
+    closeListeners.forEach(listener -> listener.accept(replica.id()));
+  }
+
+  /** Passes the engine to {@code close} after all queued operations are applied. */
+  CompletionStage<Void> closeEngine(ReplicaId id, Consumer<ShardEngine> close) {
     var closed = new CompletableFuture<Void>();
     var replica = replicas.get(id);
     if (replica == null) {
@@ -209,7 +273,7 @@ public final class ReplicaRegistry {
         .runAfterPending(
             () -> {
               try {
-                engine.close();
+                close.accept(engine);
               } finally {
                 closed.complete(null);
               }
@@ -230,5 +294,6 @@ public final class ReplicaRegistry {
     leftOut.remove(id);
     replicas.remove(id);
     incarnations.remove(id);
+    resident.remove(id);
   }
 }

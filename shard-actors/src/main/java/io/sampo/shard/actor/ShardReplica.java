@@ -64,6 +64,9 @@ final class ShardReplica
     record Freeze(Path folder, CompletableFuture<CompletionStage<ShardSnapshotFiles>> frozen)
         implements Command {}
 
+    /** Flushes and truncates the WAL, and responds with the state that is then on disk. */
+    record Flush(CompletableFuture<ReplicaFsmState> flushed) implements Command {}
+
     /** Flushes, then stops. */
     record Stop(CompletableFuture<Void> done) implements Command {}
 

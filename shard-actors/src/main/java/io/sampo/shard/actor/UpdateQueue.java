@@ -29,6 +29,7 @@ final class UpdateQueue {
   private final ArrayDeque<PendingUpdate> waiting = new ArrayDeque<>();
   private long bytes;
   private boolean signalled;
+  private boolean suspended;
 
   /**
    * Enqueues the update, or fails it if the queue is full. Returns true if the caller must wake the
@@ -60,7 +61,8 @@ final class UpdateQueue {
   synchronized List<PendingUpdate> takeGroup() {
     var group = new ArrayList<PendingUpdate>();
     long groupBytes = 0;
-    while (!waiting.isEmpty()
+    while (!suspended
+        && !waiting.isEmpty()
         && group.size() < MAX_GROUP_UPDATES
         && (group.isEmpty() || groupBytes + waiting.getFirst().bytes() <= MAX_GROUP_BYTES)) {
       boolean alone = waiting.getFirst().draft() instanceof ReplicaWriteRequest.Conditional;
@@ -85,7 +87,12 @@ final class UpdateQueue {
    */
   synchronized boolean hasMore() {
     signalled = !waiting.isEmpty();
-    return signalled;
+    return signalled && !suspended;
+  }
+
+  /** While the queue is suspended, updates wait for the replica's next actor. */
+  synchronized void setSuspended(boolean suspended) {
+    this.suspended = suspended;
   }
 
   synchronized int size() {

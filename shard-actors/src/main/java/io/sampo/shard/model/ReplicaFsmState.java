@@ -54,6 +54,10 @@ public record ReplicaFsmState(
     return new ReplicaFsmState(next, versionVector, latestHlt, operation, coverage, receipts);
   }
 
+  public ReplicaPosition position() {
+    return new ReplicaPosition(versionVector, latestHlt);
+  }
+
   public ReplicaFsmState with(Receipts changed) {
     return new ReplicaFsmState(state, versionVector, latestHlt, lastOperation, coverage, changed);
   }

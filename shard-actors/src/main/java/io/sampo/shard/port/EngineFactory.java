@@ -3,7 +3,9 @@ package io.sampo.shard.port;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.ShardEngine;
+import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 
@@ -42,6 +44,28 @@ public interface EngineFactory {
 
   /** Opens the shard in the directory, or creates it if there is none. */
   ShardEngine open(Path folder, CollectionConfig config);
+
+  /**
+   * Notes that a shard stays closed until further notice.
+   *
+   * @param open opens it, which is needed if damage is found in its files
+   */
+  default void keepClosed(Path folder, Runnable open) {}
+
+  /** Stores a closed shard's summary, until it is opened or its files are replaced. */
+  default void writeSummary(Path folder, byte[] summary) {}
+
+  default Optional<byte[]> readSummary(Path folder) {
+    return Optional.empty();
+  }
+
+  /**
+   * Does what {@link ShardEngine#freeze} does, without opening the shard. Returns empty if it
+   * cannot.
+   */
+  default Optional<ShardSnapshotFiles> freeze(Path folder, Path into) {
+    return Optional.empty();
+  }
 
   /**
    * Replaces the files of the closed shard in {@code folder} with the copy of another shard in

@@ -14,6 +14,9 @@ public interface RetainedWalReader {
    */
   long firstRetained(String persistenceId);
 
+  /** Returns the sequence number of the last event that was ever logged, or 0. */
+  long lastLogged(String persistenceId);
+
   /**
    * Reads events in order.
    *

@@ -2,17 +2,20 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +36,9 @@ public final class AntiEntropy {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
+  /** Spreads the checks of the replicas that a starting peer finds closed. */
+  private static final int MAX_CLOSED_PER_ROUND = 500;
+
   private final ReplicaRegistry replicas;
   private final ReplicaSetTracker sets;
   private final ReplicaClient client;
@@ -41,6 +47,9 @@ public final class AntiEntropy {
   private final Scheduler scheduler;
   private final Executor executor;
   private final Map<ReplicaId, Seen> seen = new ConcurrentHashMap<>();
+
+  /** The replicas that have closed and were not checked since. */
+  private final Set<ReplicaId> closed = ConcurrentHashMap.newKeySet();
 
   /**
    * The result of the previous check of a local replica.
@@ -69,17 +78,36 @@ public final class AntiEntropy {
   }
 
   public void start() {
+    replicas.onClosed(
+        id -> {
+          if (sets.hasOthers(id)) {
+            closed.add(id);
+          }
+        });
     scheduler.repeat(PERIOD, executor, this::check);
   }
 
+  /** Checks the open replicas, and each closed one until the others have been compared with it. */
   private void check() {
-    var all = replicas.all();
+    var all = new HashMap<>(replicas.resident());
+    seen.entrySet().removeIf(last -> !all.containsKey(last.getKey()) && last.getValue().settled());
+    var due = closed.stream().limit(MAX_CLOSED_PER_ROUND).toList();
+    due.forEach(closed::remove);
+    Stream.concat(due.stream(), seen.keySet().stream())
+        .forEach(
+            id ->
+                replicas
+                    .find(id)
+                    .filter(replica -> replica.damage().isEmpty())
+                    .ifPresent(replica -> all.putIfAbsent(id, replica)));
     seen.keySet().retainAll(all.keySet());
     all.forEach(
         (id, replica) -> {
           var states = sets.of(id).states();
           if (states.size() > 1 && replica.state().isActive() && replica.isCaughtUp()) {
             check(id, replica, others(id));
+          } else if (!replica.isResident()) {
+            seen.remove(id);
           }
         });
   }
@@ -98,7 +126,7 @@ public final class AntiEntropy {
 
   private void check(ReplicaId id, ReplicaHandle replica, List<PeerId> others) {
     replica
-        .replica()
+        .position()
         .thenAccept(now -> compare(id, now, others))
         .exceptionally(
             failure -> {
@@ -107,7 +135,7 @@ public final class AntiEntropy {
             });
   }
 
-  private void compare(ReplicaId id, ReplicaFsmState now, List<PeerId> others) {
+  private void compare(ReplicaId id, ReplicaPosition now, List<PeerId> others) {
     var before = seen.put(id, new Seen(now.versionVector(), true));
     if (before == null || !before.versionVector().equals(now.versionVector())) {
       seen.put(id, new Seen(now.versionVector(), false));

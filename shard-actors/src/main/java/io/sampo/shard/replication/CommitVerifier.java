@@ -118,7 +118,7 @@ public record CommitVerifier(
   /** Returns the version of a local replica, once it has applied all operations in it. */
   public CompletionStage<ReplicaClient.ReplicaVersion> version(ReplicaHandle replica) {
     return replica
-        .replica()
+        .position()
         .thenCombine(
             replica.settled(),
             (now, _) ->

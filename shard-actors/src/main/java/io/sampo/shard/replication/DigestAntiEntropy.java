@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * Detects replicas whose contents differ although they have the same operations, which {@link
  * AntiEntropy} cannot see. For each shard, the Active replica with the lowest peer id compares
  * digests with the others when its {@link DigestComparisonSchedule} is due. Differing points are
- * merged on both sides by last-write-wins. One comparison runs at a time.
+ * merged on both sides by last-write-wins. One comparison runs at a time, and none starts at a
+ * closed replica.
  */
 public final class DigestAntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(DigestAntiEntropy.class);
@@ -113,8 +114,15 @@ public final class DigestAntiEntropy {
 
   /** Checks the replicas sequentially, least recently compared first. */
   private CompletionStage<Void> check() {
-    var all = dependencies.replicas().all();
+    var all = dependencies.replicas().resident();
     schedules.keySet().retainAll(all.keySet());
+    all.forEach(
+        (id, replica) -> {
+          if (!schedules.containsKey(id) && replica.isUnchangedSinceClosing()) {
+            schedule(id)
+                .assumeEqual(replica.versionVector(), nanos()); // or a read would open the others
+          }
+        });
     joined.keySet().removeIf(pair -> !others(pair.replica()).contains(pair.other()));
     var complete =
         all.entrySet().stream()
@@ -165,7 +173,7 @@ public final class DigestAntiEntropy {
       return DONE;
     }
     return replica
-        .replica()
+        .position()
         .thenComposeAsync(
             now ->
                 schedule(id).isDue(now.versionVector(), nanos())
@@ -283,7 +291,7 @@ public final class DigestAntiEntropy {
           .client()
           .version(peer, id, PAGE_TIMEOUT)
           .thenCombine(
-              replica.settled().thenCompose(_ -> replica.replica()),
+              replica.settled().thenCompose(_ -> replica.position()),
               (theirs, own) -> new VersionVectorPair(own.versionVector(), theirs.versionVector()));
     }
 

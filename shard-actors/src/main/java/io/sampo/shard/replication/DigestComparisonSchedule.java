@@ -54,6 +54,12 @@ final class DigestComparisonSchedule {
     settledNanos = nowNanos;
   }
 
+  /** Postpones the next comparison as if one had just found all replicas equal. */
+  void assumeEqual(VersionVector has, long nowNanos) {
+    seen = has;
+    compared(true, nowNanos);
+  }
+
   long comparedNanos() {
     return comparedNanos;
   }

@@ -16,15 +16,17 @@ import io.sampo.storage.schema.Expiry;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,18 +58,22 @@ public final class ExpiredPointDeleter {
   /** Operations per shard and round, so that one backlog does not hold up the other shards. */
   private static final int MAX_BATCHES = 64;
 
+  /** A closed replica opens at most this often to delete points, however steadily they expire. */
+  private static final Duration MIN_CLOSED_TIME = Duration.ofMinutes(1);
+
+  /** Closed replicas that one round may open. */
+  private static final int MAX_OPENED = 64;
+
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
   /**
    * The collaborators beside replication.
    *
-   * @param shards lists the local replicas of the collections that have {@code sampo_expiry}
    * @param clock the time for write timestamps, which follows the other peers if it is far off
    * @param onDeleted receives the number of points in each deletion
    * @param scans reads payloads in the background
    */
   public record Dependencies(
-      Supplier<List<ReplicaId>> shards,
       ReplicaRegistry replicas,
       ClusterMembershipView peers,
       InstantSource clock,
@@ -79,6 +85,7 @@ public final class ExpiredPointDeleter {
   private final ReplicaSetTracker sets;
   private final ClusterMembershipView peers;
   private final Dependencies dependencies;
+  private final DueReplicas closed = new DueReplicas();
 
   /** Whether the last round had a failure. Only the first of a series is logged. */
   private boolean failing;
@@ -88,6 +95,33 @@ public final class ExpiredPointDeleter {
     this.sets = replication.sets();
     this.peers = dependencies.peers();
     this.dependencies = dependencies;
+    dependencies.replicas().onClosed(this::schedule);
+  }
+
+  /** Notes when a closed replica will have points to delete. */
+  private void schedule(ReplicaId id) {
+    var earliest =
+        dependencies
+            .replicas()
+            .find(id)
+            .map(ReplicaHandle::earliestDatetimeMicros)
+            .orElse(OptionalLong.empty());
+    closed.remove(id);
+    if (earliest.isPresent()) {
+      sets.of(id)
+          .settings()
+          .expiry()
+          .ifPresent(
+              expiry -> {
+                var due =
+                    Instant.EPOCH
+                        .plus(earliest.getAsLong(), ChronoUnit.MICROS)
+                        .plus(expiry.after())
+                        .plus(GRACE);
+                var soonest = dependencies.clock().instant().plus(MIN_CLOSED_TIME);
+                closed.put(id, due.isAfter(soonest) ? due : soonest);
+              });
+    }
   }
 
   /** Runs rounds periodically, on an executor that may block. */
@@ -98,7 +132,10 @@ public final class ExpiredPointDeleter {
   /** Deletes the points that are due, shard by shard. Blocks. */
   public synchronized void runRound() {
     boolean failed = false;
-    for (var id : dependencies.shards().get()) {
+    var due = closed.take(dependencies.clock().instant(), MAX_OPENED);
+    var shards = new LinkedHashSet<>(dependencies.replicas().resident().keySet());
+    shards.addAll(due);
+    for (var id : shards) {
       try {
         deleteFrom(id);
       } catch (RuntimeException e) {
@@ -111,6 +148,7 @@ public final class ExpiredPointDeleter {
         failed = true;
       }
     }
+    due.forEach(this::schedule); // for those that have stayed closed
     failing = failed;
   }
 

@@ -61,7 +61,7 @@ record ReplicaExchange(
                 !pulled
                     ? CompletableFuture.completedFuture(false)
                     : local
-                        .replica()
+                        .position()
                         .thenCompose(
                             own ->
                                 forEach(

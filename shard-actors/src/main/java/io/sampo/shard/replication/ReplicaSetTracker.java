@@ -195,6 +195,11 @@ public final class ReplicaSetTracker {
     return committed.await(() -> !isBeingReplaced(id), limit);
   }
 
+  /** Drops a shard's cache entry, which its next use rebuilds. */
+  void evict(ReplicaId id) {
+    known.remove(id);
+  }
+
   private CachedSet known(ReplicaId id) {
     var cached = known.get(id);
     return cached != null && cached.index() == committed.index()

@@ -41,6 +41,8 @@ public final class ShardLeadership {
   /** Each repetition follows a change of the replica set. */
   private static final int MAX_ROUNDS = 4;
 
+  private static final int MIN_EVICTION_THRESHOLD = 100;
+
   /**
    * The error of a request on a peer that has just started or resumed. On an old copy of its
    * volume, it may not know the replicas that would fence it, or that its shard is gone.
@@ -54,6 +56,7 @@ public final class ShardLeadership {
   private final ReplicaDeactivator deactivation;
   private final ClusterMembershipView peers;
   private final Map<ReplicaId, CompletableFuture<Term>> terms = new ConcurrentHashMap<>();
+  private int evictionThreshold;
 
   /**
    * A leadership that has been reconciled. It ends with its epoch, and whenever the replica may
@@ -73,14 +76,21 @@ public final class ShardLeadership {
     this.exchange = exchange;
     this.deactivation = deactivation;
     this.peers = peers;
-    committed.listen(
-        () ->
-            terms
-                .entrySet()
-                .removeIf(
-                    term ->
-                        term.getValue().isDone()
-                            && !sets.of(term.getKey()).leader().isOn(sets.self())));
+    committed.listen(this::evictTerms);
+  }
+
+  /**
+   * Forgets the terms of the shards that another peer leads. It scans whenever they have doubled.
+   */
+  private synchronized void evictTerms() {
+    if (terms.size() >= evictionThreshold) {
+      terms
+          .entrySet()
+          .removeIf(
+              term ->
+                  term.getValue().isDone() && !sets.of(term.getKey()).leader().isOn(sets.self()));
+      evictionThreshold = terms.size() < MIN_EVICTION_THRESHOLD ? 0 : 2 * terms.size();
+    }
   }
 
   /** Returns false while a peer's release knows neither epochs nor receipts. */

@@ -107,10 +107,15 @@ public final class WalCatchUp {
     }
     return local
         .get()
-        .replica()
+        .position()
         .thenCompose(
             now -> client.missing(source, id, now.versionVector(), BATCH_BYTES, BATCH_TIMEOUT))
-        .thenCompose(offer -> take(source, id, local.get(), offer, taken));
+        .thenCompose(
+            offer ->
+                offer.missing() instanceof WalDelta.Operations(var operations, _)
+                        && !operations.isEmpty()
+                    ? local.get().whileOpen(() -> take(source, id, local.get(), offer, taken))
+                    : take(source, id, local.get(), offer, taken));
   }
 
   private CompletionStage<Result> take(

@@ -78,11 +78,12 @@ public final class WriteLeader {
     }
     var writeId = write.terms().id();
     if (writeId == null || !writeId.request().hasKey()) {
-      return lead(id, local, write, options);
+      return local.whileOpen(() -> lead(id, local, write, options));
     }
     // A client may repeat its key while the first attempt is still on its way to other replicas.
     return repetitions.take(
-        new Repetition(id, writeId.request()), () -> lead(id, local, write, options));
+        new Repetition(id, writeId.request()),
+        () -> local.whileOpen(() -> lead(id, local, write, options)));
   }
 
   private CompletionStage<UpdateResult> lead(

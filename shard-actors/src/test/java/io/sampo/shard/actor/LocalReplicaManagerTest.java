@@ -183,7 +183,14 @@ class LocalReplicaManagerTest {
         kit.spawn(
             LocalReplicaManager.create(
                 new LocalReplicaManager.Setup(
-                    factory, registry, settings, recoveryMode, pool, pool)));
+                    factory,
+                    registry,
+                    settings,
+                    recoveryMode,
+                    pool,
+                    pool,
+                    ResidencySettings.UNLIMITED,
+                    () -> false)));
   }
 
   @Test

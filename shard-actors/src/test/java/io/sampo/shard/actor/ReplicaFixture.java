@@ -56,7 +56,8 @@ final class ReplicaFixture {
               _ -> true,
               _ -> Optional.empty(),
               SystemClockScheduler.INSTANCE,
-              new WriteBackpressure(MemoryBudget.unlimited(), SystemClockScheduler.INSTANCE)));
+              new WriteBackpressure(MemoryBudget.unlimited(), SystemClockScheduler.INSTANCE),
+              () -> ReplicaHost.NONE));
 
   /** Runs all queued worker tasks. */
   void work() {
@@ -112,6 +113,11 @@ final class ReplicaFixture {
     @Override
     public long firstRetained(String persistenceId) {
       return Long.MAX_VALUE;
+    }
+
+    @Override
+    public long lastLogged(String persistenceId) {
+      return 0;
     }
 
     @Override

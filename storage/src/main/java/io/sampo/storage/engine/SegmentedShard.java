@@ -4,6 +4,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -12,6 +13,7 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.optimizer.MergeThresholds;
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.Memory;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Manifest;
@@ -24,6 +26,8 @@ import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.VectorSchema;
 import io.sampo.storage.segment.WritableSegmentSet;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
@@ -38,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -65,6 +70,10 @@ public final class SegmentedShard implements ShardEngine {
   private final ShardSpiller spiller;
   private final EngineSettings settings;
   private final AtomicBoolean retrying = new AtomicBoolean();
+
+  /** The background tasks that are preloading mapped files. */
+  private final AtomicInteger placing = new AtomicInteger();
+
   private volatile ShardSearcher current;
   private volatile @Nullable StorageException failed;
   private Consumer<StorageFailure> damageListener = _ -> {};
@@ -487,13 +496,7 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public void retryIndexes() {
-    boolean isDue =
-        writer.indexes().isRetryDue()
-            || spiller.isRecoveryDue()
-            || optimizer.isRetryDue()
-            || BackgroundIndexFileMaintainer.isDue(current)
-            || hasUnlistedFiles();
-    if (!isDue || !retrying.compareAndSet(false, true)) {
+    if (!isMaintenanceDue() || !retrying.compareAndSet(false, true)) {
       return;
     }
     try {
@@ -501,6 +504,14 @@ public final class SegmentedShard implements ShardEngine {
     } catch (RejectedExecutionException _) {
       // The node is shutting down.
     }
+  }
+
+  private boolean isMaintenanceDue() {
+    return writer.indexes().isRetryDue()
+        || spiller.isRecoveryDue()
+        || optimizer.isRetryDue()
+        || BackgroundIndexFileMaintainer.isDue(current)
+        || hasUnlistedFiles();
   }
 
   private void maintainIndexes() {
@@ -615,18 +626,24 @@ public final class SegmentedShard implements ShardEngine {
           view -> SegmentPageCachePolicy.disableReadAhead(view.segment(), view.indexing()));
     }
     try {
-      settings
-          .background()
-          .execute(
-              () -> {
-                sealed.forEach(
-                    view ->
-                        SegmentPageCachePolicy.place(
-                            view.segment(), view.indexing(), isNew, optimizer::isClosed));
-                sealed.forEach(view -> view.segment().updates().index());
-              });
+      settings.background().execute(() -> placeNow(sealed, isNew));
     } catch (RejectedExecutionException _) {
       // The node is shutting down.
+    }
+  }
+
+  private void placeNow(List<SegmentView> sealed, boolean isNew) {
+    placing.incrementAndGet();
+    try {
+      if (!optimizer.isClosed()) {
+        sealed.forEach(
+            view ->
+                SegmentPageCachePolicy.place(
+                    view.segment(), view.indexing(), isNew, optimizer::isClosed));
+        sealed.forEach(view -> view.segment().updates().index());
+      }
+    } finally {
+      placing.decrementAndGet();
     }
   }
 
@@ -675,6 +692,57 @@ public final class SegmentedShard implements ShardEngine {
         writer.segments(),
         writer.retired(),
         new FlushOwner());
+  }
+
+  @Override
+  public List<ShardComponentMemoryUsage> memoryUsage() {
+    return ShardMemoryUsageCollector.read(current);
+  }
+
+  @Override
+  public boolean isIdle() {
+    return failed == null
+        && optimizer.isIdle()
+        && flush.isIdle()
+        && current.deferred() == 0
+        && !hasBackgroundTask()
+        && !writer.indexes().hasFailures()
+        && !isMaintenanceDue();
+  }
+
+  private boolean hasBackgroundTask() {
+    return retrying.get() || placing.get() > 0 || spiller.isBusy();
+  }
+
+  @Override
+  public boolean isPinned() {
+    var view = current;
+    return view.segments().stream()
+        .anyMatch(
+            one ->
+                one.segment().isSealed()
+                    && SegmentPageCachePolicy.of(one.indexing(), view.schema().fields())
+                        .contains(Memory.PINNED));
+  }
+
+  @Override
+  public long earliestDatetime(ExpiryCutoff cutoff, Deadline deadline) {
+    return current.segments().stream()
+        .mapToLong(view -> view.earliestDatetime(cutoff, deadline))
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  @Override
+  public void unload() {
+    close();
+    if (!hasBackgroundTask()) { // otherwise the garbage collector unmaps the files
+      settings.disk().unmap(folder());
+    }
+  }
+
+  Path folder() {
+    return writer.folder();
   }
 
   @Override

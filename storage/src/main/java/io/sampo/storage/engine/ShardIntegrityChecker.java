@@ -117,13 +117,22 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
 
   /** Verifies the selected files of a manifest on the device. */
   void verifyListed(Manifest manifest, Predicate<Path> selected) {
+    verifyListed(manifest, selected, _ -> true);
+  }
+
+  /**
+   * Does the same, and stops when {@code proceed} returns false for the size of a verified block.
+   */
+  void verifyListed(Manifest manifest, Predicate<Path> selected, IntPredicate proceed) {
     for (var segment : manifest.allSegments()) {
       for (var listed : segment.files().extents().entrySet()) {
         var path = SegmentFiles.folder(folder, segment.number()).resolve(listed.getKey());
         if (selected.test(path)) {
           var file = new SealedFileVerifier(disk, path, listed.getValue());
           for (int block = 0; block < file.blocks(); block++) {
-            file.verifyUncached(block);
+            if (!proceed.test(file.verifyUncached(block))) {
+              return;
+            }
           }
         }
       }

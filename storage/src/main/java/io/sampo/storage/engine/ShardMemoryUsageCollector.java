@@ -8,7 +8,6 @@ import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.SparseFieldStorage;
 import io.sampo.storage.segment.VectorFieldStorage;
 import io.sampo.storage.segment.VectorIndexPolicy;
-import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardComponentMemoryUsage.Kind;
 import io.sampo.storage.shard.ShardComponentMemoryUsage.Usage;
@@ -31,16 +30,11 @@ public final class ShardMemoryUsageCollector {
 
   private ShardMemoryUsageCollector() {}
 
-  /**
-   * Returns the memory usage of the shard's segments, or an empty list if it has none. Takes no
-   * lock and reads no data.
-   */
-  public static List<ShardComponentMemoryUsage> read(LocalShardReader view) {
+  /** Returns the memory usage of the shard's segments. Takes no lock and reads no data. */
+  public static List<ShardComponentMemoryUsage> read(ShardSearcher shard) {
     var reader = new ShardMemoryUsageCollector();
-    if (view instanceof ShardSearcher shard) {
-      shard.segments().forEach(reader::segment);
-      shard.tombstones().forEach(reader::segment);
-    }
+    shard.segments().forEach(reader::segment);
+    shard.tombstones().forEach(reader::segment);
     return ShardComponentMemoryUsage.sum(reader.components.stream());
   }
 

@@ -157,6 +157,11 @@ final class ShardOptimizer {
     return CollectionInfo.Status.GREEN;
   }
 
+  /** Returns true if no merge is running, waiting or has failed. Thread-safe. */
+  boolean isIdle() {
+    return running == null && error == null && !(due && thresholds.enabled());
+  }
+
   int running() {
     return running == null ? 0 : 1;
   }

@@ -10,6 +10,7 @@ import io.sampo.storage.segment.SpillPolicy;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -31,6 +32,7 @@ final class ShardSpiller implements Spillable {
   private final MemoryBudget budget;
   private final RetryDelay spillDelay;
   private final RetryDelay recoveryDelay;
+  private final AtomicInteger spilling = new AtomicInteger();
   private volatile boolean isStarted;
 
   /** Callbacks to the shard. */
@@ -98,12 +100,22 @@ final class ShardSpiller implements Spillable {
     }
   }
 
+  /** Returns true while a thread is moving this shard's indexes. */
+  boolean isBusy() {
+    return spilling.get() > 0;
+  }
+
   private void spillMatching(Predicate<Segment> isDue, RetryDelay delay) {
-    var segments = owner.segments().stream().filter(isDue).toList();
-    if (!segments.isEmpty() && tryLocked(() -> segments.forEach(owner::seal))) {
-      segments.stream().filter(Segment::isSealed).forEach(this::writeFiles);
-      delay.recordAttempt(owner.segments().stream().filter(segments::contains).noneMatch(isDue));
-      tryLocked(owner::spilled); // Periodic maintenance does this for a busy shard.
+    spilling.incrementAndGet();
+    try {
+      var segments = owner.segments().stream().filter(isDue).toList();
+      if (!segments.isEmpty() && tryLocked(() -> segments.forEach(owner::seal))) {
+        segments.stream().filter(Segment::isSealed).forEach(this::writeFiles);
+        delay.recordAttempt(owner.segments().stream().filter(segments::contains).noneMatch(isDue));
+        tryLocked(owner::spilled); // Periodic maintenance does this for a busy shard.
+      }
+    } finally {
+      spilling.decrementAndGet();
     }
   }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.function.Predicate;
 
 /**
  * Utilities for files that are written once and then streamed, linked or moved whole. Methods throw
@@ -125,6 +126,17 @@ public final class ImmutableFileOperations {
     }
     rename(file, name);
     LocalDisk.INSTANCE.forceFolder(name.toAbsolutePath().resolveSibling(""));
+  }
+
+  /**
+   * Returns true if all names in a directory match. It stops reading at the first that does not.
+   */
+  public static boolean containsOnly(Path folder, Predicate<String> names) {
+    try (var children = Files.list(folder)) {
+      return children.map(PortableFileNames::name).allMatch(names);
+    } catch (IOException e) {
+      throw StorageException.of(folder, e);
+    }
   }
 
   public static boolean isFile(Path path) {

@@ -147,6 +147,11 @@ final class Journal implements AutoCloseable {
     return new WalHistoryReader(indexes, files, persistenceId).run(from, to, sink);
   }
 
+  /** Returns the highest sequence number that has been logged so far, or 0. Does not wait. */
+  long lastLogged(String persistenceId) {
+    return indexes.current().highest(persistenceId);
+  }
+
   /** Returns the lowest sequence number from which the WAL holds this replica's events gap-free. */
   long firstRetained(String persistenceId) {
     return indexes.current().firstRetained(persistenceId);

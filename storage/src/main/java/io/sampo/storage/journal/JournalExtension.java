@@ -114,6 +114,11 @@ public final class JournalExtension implements Extension {
     return journal().firstRetained(persistenceId);
   }
 
+  /** Returns the highest sequence number that the replica has logged so far, or 0. */
+  public long lastLogged(String persistenceId) {
+    return journal().lastLogged(persistenceId);
+  }
+
   private Journal journal() {
     try {
       var journal = started.getNow(null);

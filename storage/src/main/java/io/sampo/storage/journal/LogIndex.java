@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * Only writes that advance {@code d} are synced, after all earlier ones. A machine crash may lose
  * any later batches, so recovery rescans the log from {@code d}. Changes are idempotent.
  *
- * <p>{@link #entries}, {@link #find}, {@link #kept} and {@link #firstRetained} are thread-safe; all
- * other methods are for the commit thread.
+ * <p>{@link #entries}, {@link #find}, {@link #kept}, {@link #highest} and {@link #firstRetained}
+ * are thread-safe; all other methods are for the commit thread.
  */
 final class LogIndex implements AutoCloseable {
   private static final byte[] CHECKPOINT = {'p'};

@@ -72,7 +72,8 @@ public final class IndexSpiller {
     return exceeds(HIGH_WATERMARK);
   }
 
-  boolean exceedsLowWatermark() {
+  /** Returns true if the in-memory indexes are close to being spilled. */
+  public boolean exceedsLowWatermark() {
     return exceeds(LOW_WATERMARK);
   }
 

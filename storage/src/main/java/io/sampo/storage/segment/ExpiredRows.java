@@ -76,9 +76,19 @@ public final class ExpiredRows {
 
   /** Returns a read-only bitmap of the rows that are visible in the view and have expired. */
   RoaringBitmap in(SegmentView view, ExpiryCutoff cutoff, Deadline deadline) {
+    return find(view, cutoff, deadline).rows();
+  }
+
+  /** Returns the cutoff if a row has expired, and otherwise the datetime of the next one. */
+  long earliest(SegmentView view, ExpiryCutoff cutoff, Deadline deadline) {
+    var result = find(view, cutoff, deadline);
+    return result.rows().isEmpty() ? result.untilMicros() : cutoff.epochMicros();
+  }
+
+  private Result find(SegmentView view, ExpiryCutoff cutoff, Deadline deadline) {
     var known = last;
     if (known != null && known.holds(view, cutoff)) {
-      return known.rows();
+      return known;
     }
     acquire(deadline);
     try {
@@ -90,7 +100,7 @@ public final class ExpiredRows {
       if (view.former() == null) {
         last = result;
       }
-      return result.rows();
+      return result;
     } finally {
       lock.unlock();
     }

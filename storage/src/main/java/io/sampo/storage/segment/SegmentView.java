@@ -44,6 +44,11 @@ public record SegmentView(
     return segment.expired(use).in(this, cutoff, deadline);
   }
 
+  /** Returns a lower bound of the earliest datetime in the cutoff's field. */
+  public long earliestDatetime(ExpiryCutoff cutoff, Deadline deadline) {
+    return segment.expired(ExpiredRows.Use.DELETION).earliest(this, cutoff, deadline);
+  }
+
   /** Returns this view with its expired rows hidden, as if they had been deleted. */
   public SegmentView withoutExpired(ExpiryCutoff cutoff, Deadline deadline) {
     var rows = findExpired(cutoff, ExpiredRows.Use.READS, deadline);

@@ -1,12 +1,14 @@
 package io.sampo.storage.shard;
 
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -113,6 +115,36 @@ public interface ShardEngine extends AutoCloseable {
    * briefly.
    */
   CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState);
+
+  /** Returns the disk and memory usage per component. Takes no lock and reads no data. */
+  default List<ShardComponentMemoryUsage> memoryUsage() {
+    return List.of();
+  }
+
+  /**
+   * Returns true if no merge, flush or index maintenance is running or due. Cheap and thread-safe.
+   */
+  default boolean isIdle() {
+    return false;
+  }
+
+  /** Returns true if files are locked in RAM, which closing would undo. Cheap and thread-safe. */
+  default boolean isPinned() {
+    return false;
+  }
+
+  /**
+   * Returns a lower bound of the earliest datetime in the cutoff's field, in epoch microseconds, or
+   * {@link Long#MAX_VALUE} if no point has one. May scan payloads. Thread-safe.
+   */
+  default long earliestDatetime(ExpiryCutoff cutoff, Deadline deadline) {
+    return Long.MAX_VALUE;
+  }
+
+  /** Closes the shard and unmaps its files. Its views then fail with an exception. */
+  default void unload() {
+    close();
+  }
 
   /** Stops background work and releases files; does not flush. */
   @Override

@@ -29,6 +29,9 @@ public record ShardStats(
     Usage usage,
     OptimizerReport optimizer) {
 
+  public static final ShardStats EMPTY =
+      new ShardStats(0, Optimizations.NONE, List.of(), Usage.NONE);
+
   public ShardStats {
     segments = List.copyOf(segments);
   }
@@ -50,6 +53,13 @@ public record ShardStats(
    */
   public record Optimizations(long count, long points, Duration total, @Nullable Instant last) {
     public static final Optimizations NONE = new Optimizations(0, 0, Duration.ZERO, null);
+
+    Optimizations after(Optimizations earlier) {
+      return count == 0
+          ? earlier
+          : new Optimizations(
+              count + earlier.count, points + earlier.points, total.plus(earlier.total), last);
+    }
 
     public Optimizations and(long points, Duration took, Instant ended) {
       return new Optimizations(count + 1, this.points + points, total.plus(took), ended);
@@ -174,6 +184,32 @@ public record ShardStats(
       long indexBytesWritten,
       long vectorBytesCompared) {
     public static final Usage NONE = new Usage(0, 0, 0, 0, 0, 0, 0);
+
+    Usage plus(Usage other) {
+      return new Usage(
+          vectorBytesRead + other.vectorBytesRead,
+          vectorBytesWritten + other.vectorBytesWritten,
+          payloadBytesRead + other.payloadBytesRead,
+          payloadBytesWritten + other.payloadBytesWritten,
+          indexBytesRead + other.indexBytesRead,
+          indexBytesWritten + other.indexBytesWritten,
+          vectorBytesCompared + other.vectorBytesCompared);
+    }
+  }
+
+  /** Returns these statistics with the totals of the shard's earlier openings added. */
+  public ShardStats after(ShardStats earlier) {
+    return new ShardStats(
+        runningOptimizations,
+        optimizations.after(earlier.optimizations),
+        segments,
+        usage.plus(earlier.usage),
+        optimizer);
+  }
+
+  /** Returns only the totals. */
+  public ShardStats totals() {
+    return new ShardStats(0, optimizations, List.of(), usage);
   }
 
   /** Returns the number of live points. */

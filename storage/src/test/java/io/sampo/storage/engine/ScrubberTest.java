@@ -4,6 +4,7 @@ import static io.sampo.storage.engine.SegmentedShardTest.point;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.Condition;
@@ -21,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -112,6 +114,35 @@ class ScrubberTest {
     nanos.addAndGet(Scrubber.PASS_INTERVAL.toNanos());
     scrubber.scrubDue(_ -> true);
     assertOutOfService("rows");
+  }
+
+  @Test
+  void aClosedShardIsScrubbedWithinAWeekAndOpenedOnlyIfItIsDamaged() throws IOException {
+    var openings = new AtomicInteger();
+    scrubber.add(new ClosedShard(LocalDisk.INSTANCE, rig.folder()), openings::incrementAndGet);
+    nanos.addAndGet(Scrubber.PASS_INTERVAL.toNanos());
+    scrubber.scrubDue(_ -> true);
+    assertThat(openings).hasValue(0);
+
+    flipBit("vectors-0");
+    nanos.addAndGet(Scrubber.PASS_INTERVAL.toNanos());
+    scrubber.scrubDue(_ -> true);
+
+    assertThat(openings).hasValue(1);
+    assertThatThrownBy(rig::reopen).hasMessageContaining(file("vectors-0") + " is damaged");
+  }
+
+  @Test
+  void aShardThatClosesAndOpensIsNotScrubbedAgain() {
+    restart();
+    scrubber.scrubDue(_ -> true);
+    scrubber.add(new ClosedShard(LocalDisk.INSTANCE, rig.folder()), () -> {});
+    restart();
+
+    var pauses = new ArrayList<Duration>();
+    scrubber.scrubDue(pauses::add);
+
+    assertThat(pauses).isEmpty();
   }
 
   @Test

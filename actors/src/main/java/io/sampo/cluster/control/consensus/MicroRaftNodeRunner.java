@@ -15,6 +15,8 @@ import io.microraft.impl.statemachine.NoOp;
 import io.microraft.impl.task.QueryTask;
 import io.microraft.impl.task.ReplicateTask;
 import io.microraft.impl.util.OrderedFuture;
+import io.microraft.model.log.SnapshotChunk;
+import io.microraft.model.log.SnapshotEntry;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.persistence.RestoredRaftState;
 import io.microraft.transport.Transport;
@@ -106,7 +108,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     var wanted =
         settings.compactEntries() == 0
             ? RaftSettings.MAX_COMPACT_ENTRIES
-            : settings.compactEntries();
+            : RaftSnapshotIntervalPolicy.forSize(sizeOf(snapshot), settings.compactEntries());
     this.interval =
         guards.contains(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS)
             ? RaftSnapshotIntervalPolicy.after(snapshot == null ? 0 : snapshot.getIndex(), wanted)
@@ -142,6 +144,15 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     this.followers = new FollowerProgress(node, clock);
     this.elections = new MicroRaftElectionBugWorkarounds(node, self, followers, guards, counters);
     this.changes = new MembershipChanger(node, self, followers, guards, counters);
+  }
+
+  private static long sizeOf(@Nullable SnapshotEntry snapshot) {
+    return snapshot == null
+        ? 0
+        : ((List<?>) snapshot.getOperation())
+            .stream()
+                .mapToLong(chunk -> ((byte[]) ((SnapshotChunk) chunk).getOperation()).length)
+                .sum();
   }
 
   private static RaftConfig config(
@@ -232,11 +243,12 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   /**
    * Returns true if the node must restart with a different snapshot interval. This is needed when
    * the next automatic snapshot would be too close to the previous one, which triggers a MicroRaft
-   * bug.
+   * bug, and when the state has outgrown the interval.
    */
   boolean needsNewSnapshotInterval() {
-    return guards.contains(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS)
-        && !RaftSnapshotIntervalPolicy.leavesNoGap(interval, state.log().snapshotIndex());
+    return RaftSnapshotIntervalPolicy.isOutgrown(interval, bridge.snapshotBytes())
+        || (guards.contains(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS)
+            && !RaftSnapshotIntervalPolicy.leavesNoGap(interval, state.log().snapshotIndex()));
   }
 
   /** Returns true if this member has been removed from the group. */

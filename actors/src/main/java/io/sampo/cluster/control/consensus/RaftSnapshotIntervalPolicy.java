@@ -8,7 +8,30 @@ import io.microraft.impl.log.RaftLog;
  * false if the previous snapshot was closer than that.
  */
 final class RaftSnapshotIntervalPolicy {
+  /** A smaller snapshot takes a few milliseconds, and follows the configured interval. */
+  private static final long SMALL_SNAPSHOT_BYTES = 1 << 20;
+
+  /** The bytes of snapshots that a log entry should cause. */
+  private static final long BYTES_PER_ENTRY = 1 << 10;
+
+  /**
+   * Changing the interval restarts the member, so the state must first have grown by this factor.
+   */
+  private static final int GROWTH_FACTOR = 16;
+
   private RaftSnapshotIntervalPolicy() {}
+
+  /** Returns an interval at which the cost of snapshots per entry does not grow with the state. */
+  static int forSize(long snapshotBytes, int configured) {
+    return snapshotBytes <= SMALL_SNAPSHOT_BYTES
+        ? configured
+        : Math.clamp(snapshotBytes / BYTES_PER_ENTRY, configured, RaftSettings.MAX_COMPACT_ENTRIES);
+  }
+
+  /** Returns true if snapshots have become so large that the interval must grow. */
+  static boolean isOutgrown(int interval, long snapshotBytes) {
+    return forSize(snapshotBytes, interval) / GROWTH_FACTOR >= interval;
+  }
 
   /**
    * Returns the smallest snapshot interval, not below {@code wanted}, that keeps the next automatic

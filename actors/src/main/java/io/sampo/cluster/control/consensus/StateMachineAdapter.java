@@ -21,6 +21,7 @@ final class StateMachineAdapter implements StateMachine {
   private final boolean failStop;
   private final Consumer<RuntimeException> failed;
   private long applied;
+  private long snapshotBytes;
   private @Nullable RuntimeException failure;
 
   /**
@@ -55,7 +56,14 @@ final class StateMachineAdapter implements StateMachine {
 
   @Override
   public void takeSnapshot(long index, Consumer<Object> parts) {
-    guarded("make the snapshot", index, () -> chunks(index, state)).forEach(parts);
+    var chunks = guarded("make the snapshot", index, () -> chunks(index, state));
+    snapshotBytes = chunks.stream().mapToLong(chunk -> chunk.length).sum();
+    chunks.forEach(parts);
+  }
+
+  /** Returns the size of the last snapshot that this instance has taken, or 0. */
+  long snapshotBytes() {
+    return snapshotBytes;
   }
 
   private <T> T guarded(String what, long index, Supplier<T> call) {

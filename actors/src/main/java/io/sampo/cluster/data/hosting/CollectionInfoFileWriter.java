@@ -12,6 +12,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -20,7 +21,7 @@ import io.sampo.storage.schema.CollectionConfig;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,8 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes informational JSON files for operators: {@value #CONFIG} per collection, {@value
- * #KEY_MAPPING} with custom sharding, and {@value #REPLICA_STATE} per shard. They are never read
- * back and may lag; a write failure only logs a warning. Files are written only into existing
+ * #KEY_MAPPING} with custom sharding, and {@value #REPLICA_STATE} per shard. They have no effect on
+ * the server and may lag; a write failure only logs a warning. Files are written only into existing
  * folders, so that deleted ones are not recreated. Thread-safe.
  */
 public final class CollectionInfoFileWriter {
@@ -66,17 +67,13 @@ public final class CollectionInfoFileWriter {
   private final Scheduler scheduler;
   private final AtomicBoolean waiting = new AtomicBoolean();
 
-  /** The value last written to each file, to skip unchanged ones. Guarded by {@code this}. */
-  private final Map<Path, Object> written = new HashMap<>();
-
-  /** The shards whose files, or whose collection's files, may be outdated. Guarded likewise. */
+  /**
+   * The shards whose files, or whose collection's files, may be outdated. Guarded by {@code this}.
+   */
   private final PendingShards pending = new PendingShards(this::affectedShards);
 
   /** The collections whose list of shard keys will be written later. Guarded likewise. */
   private final Set<UUID> delayed = new HashSet<>();
-
-  /** The claimed shard folders in each collection's folder. Guarded likewise. */
-  private final Map<Path, Set<Path>> claimed = new HashMap<>();
 
   /**
    * Creates the writer without writing anything.
@@ -109,6 +106,7 @@ public final class CollectionInfoFileWriter {
     this.configJson = configJson;
     this.latest = latest;
     this.executor = executor;
+    pending.skipTo(latest.get()); // those of a stored shard are checked when it opens
   }
 
   /** Schedules a write of the changed files. Calls made before that write starts are coalesced. */
@@ -136,10 +134,7 @@ public final class CollectionInfoFileWriter {
    */
   synchronized void claim(Path shard, UUID collection) {
     new ShardFolderOwnerMarker(disk, folders).claim(shard, collection);
-    written.remove(shard.resolve(REPLICA_STATE));
-    claimed
-        .computeIfAbsent(Objects.requireNonNull(shard.getParent()), _ -> new HashSet<>())
-        .add(shard);
+
     pending.add(new ReplicaId(collection, ShardFolders.shardOf(shard)));
   }
 
@@ -149,15 +144,11 @@ public final class CollectionInfoFileWriter {
    */
   synchronized void remove(Path shard) {
     disk.delete(shard);
-    written.remove(shard.resolve(REPLICA_STATE));
+
     var collection = Objects.requireNonNull(shard.getParent());
-    claimed.computeIfPresent(
-        collection, (_, shards) -> shards.remove(shard) && shards.isEmpty() ? null : shards);
-    if (!claimed.containsKey(collection)
-        && disk.list(collection).stream().allMatch(CollectionInfoFileWriter::isOfCollection)) {
+    if (ImmutableFileOperations.containsOnly(
+        collection, CollectionInfoFileWriter::isOfCollection)) {
       disk.delete(collection);
-      written.remove(collection.resolve(CONFIG));
-      written.remove(collection.resolve(KEY_MAPPING));
     }
   }
 
@@ -180,10 +171,7 @@ public final class CollectionInfoFileWriter {
         continue; // the collection has no local folder
       }
       boolean complete =
-          put(
-              folders.of(entry).resolve(CONFIG),
-              entry.config(),
-              () -> configJson.apply(entry.config()));
+          put(folders.of(entry).resolve(CONFIG), () -> configJson.apply(entry.config()));
       if (entry.keys().size() > MAX_KEYS_WRITTEN_AT_ONCE) {
         writeKeysLater(entry);
       } else if (entry.isKeyed()) {
@@ -200,7 +188,7 @@ public final class CollectionInfoFileWriter {
   private boolean writeReplicaStates(CollectionEntry entry, ShardId shard) {
     var replicas = entry.shards().get(shard.value());
     return replicas == null
-        || put(folders.of(entry, shard).resolve(REPLICA_STATE), replicas, () -> json(replicas));
+        || put(folders.of(entry, shard).resolve(REPLICA_STATE), () -> json(replicas));
   }
 
   private void writeKeysLater(CollectionEntry entry) {
@@ -223,20 +211,22 @@ public final class CollectionInfoFileWriter {
   }
 
   private boolean writeKeys(CollectionEntry entry) {
-    return put(folders.of(entry).resolve(KEY_MAPPING), entry.keys(), () -> json(entry.keys()));
+    return put(folders.of(entry).resolve(KEY_MAPPING), () -> json(entry.keys()));
   }
 
   /**
-   * Writes a file, and returns false if that has failed. It skips a missing folder, whose files are
-   * written once it is claimed.
+   * Writes a file if it has changed, and returns false if that has failed. It skips a missing
+   * folder, whose files are written once it is claimed.
    */
-  private boolean put(Path file, Object value, Supplier<byte[]> content) {
-    if (value.equals(written.get(file)) || !disk.exists(Objects.requireNonNull(file.getParent()))) {
+  private boolean put(Path file, Supplier<byte[]> content) {
+    if (!disk.exists(Objects.requireNonNull(file.getParent()))) {
       return true;
     }
     try {
-      disk.replaceWithoutSync(file, content.get());
-      written.put(file, value);
+      var bytes = content.get();
+      if (!disk.exists(file) || !Arrays.equals(disk.read(file), bytes)) {
+        disk.replaceWithoutSync(file, bytes);
+      }
       return true;
     } catch (StorageException e) {
       LOG.warn("Cannot write {}: {}", file, e.failure().describe());

@@ -2,13 +2,17 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
+import io.sampo.storage.engine.ClosedShard;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.ShardEngine;
+import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 
@@ -59,6 +63,7 @@ public final class LocalShardEngineFactory implements EngineFactory {
 
   @Override
   public ShardEngine open(Path folder, CollectionConfig config) {
+    closed(folder).deleteSummary();
     var shard = SegmentedShard.open(folder, config, settings);
     shard.enableSpilling();
     scrubber.add(shard);
@@ -67,13 +72,43 @@ public final class LocalShardEngineFactory implements EngineFactory {
   }
 
   @Override
+  public void keepClosed(Path folder, Runnable open) {
+    scrubber.add(closed(folder), open);
+  }
+
+  @Override
+  public void writeSummary(Path folder, byte[] summary) {
+    closed(folder).writeSummary(summary);
+  }
+
+  @Override
+  public Optional<byte[]> readSummary(Path folder) {
+    return closed(folder).readSummary();
+  }
+
+  @Override
+  public Optional<ShardSnapshotFiles> freeze(Path folder, Path into) {
+    try {
+      return Optional.of(closed(folder).freeze(into));
+    } catch (StorageException _) {
+      return Optional.empty(); // the open shard repairs or reports the cause
+    }
+  }
+
+  private ClosedShard closed(Path folder) {
+    return new ClosedShard(settings.disk(), folder);
+  }
+
+  @Override
   public void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
+    closed(folder).deleteSummary();
     ShardSnapshotInstaller.adopt(folder, frozen, replicaState);
   }
 
   /** Removes the shard's folder, and also the collection's folder if no other shard remains. */
   @Override
   public void remove(Path folder) {
+    scrubber.remove(folder);
     copies.remove(folder);
   }
 }

@@ -39,6 +39,11 @@ final class PendingShards {
     state = next;
   }
 
+  /** Ignores all changes up to this state. */
+  void skipTo(CatalogState next) {
+    state = next;
+  }
+
   void add(ReplicaId id) {
     shards
         .computeIfAbsent(

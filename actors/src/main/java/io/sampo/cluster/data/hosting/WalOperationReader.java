@@ -24,6 +24,11 @@ public final class WalOperationReader implements RetainedWalReader {
   }
 
   @Override
+  public long lastLogged(String persistenceId) {
+    return log.lastLogged(persistenceId);
+  }
+
+  @Override
   public boolean read(String persistenceId, long from, long to, Predicate<ReplicaEvent> sink) {
     try {
       var end = log.history(persistenceId, from, to, (_, event) -> sink.test((ReplicaEvent) event));

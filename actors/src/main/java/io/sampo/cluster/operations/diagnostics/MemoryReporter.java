@@ -4,7 +4,6 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.storage.engine.ShardMemoryUsageCollector;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
@@ -82,8 +81,6 @@ public final class MemoryReporter {
         ShardComponentMemoryUsage.sum(
             replicas.all().entrySet().stream()
                 .filter(replica -> replica.getKey().collection().equals(collection))
-                .flatMap(
-                    replica ->
-                        ShardMemoryUsageCollector.read(replica.getValue().data()).stream())));
+                .flatMap(replica -> replica.getValue().memoryUsage().stream())));
   }
 }

@@ -2,7 +2,7 @@ package io.sampo.cluster.operations.diagnostics;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.HlcPhysicalClock;
-import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
@@ -34,11 +34,11 @@ public record ReplicaContent(
     return damage.isPresent()
         ? CompletableFuture.completedStage(new ReplicaContent(damage.get(), 0, null, List.of()))
         : replica
-            .replica()
+            .position()
             .thenApplyAsync(state -> of(replica.info().points(), state, now), executor);
   }
 
-  private static ReplicaContent of(long points, ReplicaFsmState state, Instant now) {
+  private static ReplicaContent of(long points, ReplicaPosition state, Instant now) {
     var writers =
         state.versionVector().clocks().entrySet().stream()
             .map(

@@ -142,7 +142,7 @@ public final class ReplicaLagTracker {
             (id, replica) ->
                 pending.add(
                     replica
-                        .replica()
+                        .position()
                         .thenAccept(
                             state ->
                                 positions.put(id.persistenceId(), state.versionVector().size()))

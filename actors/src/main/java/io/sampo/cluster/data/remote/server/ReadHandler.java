@@ -162,6 +162,7 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
             .or(() -> replica.damage().map(_ -> replica.data()))
             .orElseThrow(() -> ReplicaNotServingException.of(replica));
     return read instanceof ShardReadRequest.SingleThreaded<A> direct
+            && (replica.isResident() || replica.damage().isPresent())
         ? CompletableFuture.completedFuture(view.readSync(direct, deadline))
         : view.read(read, deadline);
   }

@@ -1,0 +1,147 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaPosition;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.shard.OptimizerReport;
+import io.sampo.storage.shard.ShardComponentMemoryUsage;
+import io.sampo.storage.shard.ShardComponentMemoryUsage.Kind;
+import io.sampo.storage.shard.ShardInfo;
+import io.sampo.storage.shard.ShardStats;
+import io.sampo.storage.shard.ShardStatusAndSize;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * What a peer knows of a closed replica. It is also stored beside the replica's files, so that a
+ * start need not open them.
+ *
+ * @param lastOperation the sequence number of the last WAL event; a later one outdates the summary
+ * @param earliestDatetimeMicros a lower bound of the datetimes by which the points expire
+ * @param details the encoded info and statistics, which take a fraction of the heap in this form
+ */
+record ReplicaSummary(
+    long lastOperation,
+    ReplicaPosition position,
+    long earliestDatetimeMicros,
+    ShardStatusAndSize size,
+    byte[] details) {
+
+  /** A summary as it is stored, with the shard incarnation of the replica's files. */
+  record Stored(ReplicaSummary summary, long incarnation) {}
+
+  private static final byte FORMAT = 1;
+
+  /** Covers the fields of a fixed size. */
+  private static final int HEADER_BYTES = 128;
+
+  static ReplicaSummary of(
+      ReplicaFsmState state, long earliestDatetimeMicros, ShardInfo info, ShardStats stats) {
+    return new ReplicaSummary(
+        state.lastOperation(),
+        state.position(),
+        earliestDatetimeMicros,
+        info.summary(),
+        ShardStatsCodec.write(info, stats.segments()));
+  }
+
+  ShardInfo info() {
+    return ShardStatsCodec.readInfo(details);
+  }
+
+  /** Returns the statistics without totals. */
+  ShardStats stats() {
+    var segments = ShardStatsCodec.readSegments(details);
+    var idle =
+        segments.stream()
+            .map(one -> new OptimizerReport.SegmentSize(one.number(), one.points()))
+            .toList();
+    return new ShardStats(
+        0,
+        ShardStats.Optimizations.NONE,
+        segments,
+        ShardStats.Usage.NONE,
+        new OptimizerReport(List.of(), List.of(), List.of(), idle));
+  }
+
+  /** Returns the disk usage. Indexes count towards the id tracker, and nothing is in memory. */
+  List<ShardComponentMemoryUsage> memoryUsage() {
+    var parts = Stream.<ShardComponentMemoryUsage>builder();
+    for (var segment : ShardStatsCodec.readSegments(details)) {
+      long rest = segment.diskBytes() - segment.payloadBytes();
+      parts.add(onDisk(Kind.PAYLOAD, "", segment.payloadBytes()));
+      for (var named : segment.vectors().entrySet()) {
+        var vectors = named.getValue();
+        parts.add(
+            onDisk(
+                vectors.isSparse() ? Kind.SPARSE_VECTORS : Kind.VECTORS,
+                named.getKey(),
+                vectors.bytes()));
+        rest -= vectors.bytes();
+      }
+      parts.add(onDisk(Kind.ID_TRACKER, "", Math.max(0, rest)));
+    }
+    return ShardComponentMemoryUsage.sum(parts.build());
+  }
+
+  private static ShardComponentMemoryUsage onDisk(Kind kind, String name, long bytes) {
+    return new ShardComponentMemoryUsage(
+        kind, name, new ShardComponentMemoryUsage.Usage(bytes, 0, 0, 0));
+  }
+
+  byte[] encode(ReplicaId id, long incarnation) {
+    var vector = position.versionVector();
+    var out =
+        ByteBuffer.allocate(HEADER_BYTES + VersionVectorCodec.size(vector) + details.length)
+            .order(ByteOrder.LITTLE_ENDIAN);
+    out.putInt(0)
+        .put(FORMAT)
+        .putLong(id.collection().getMostSignificantBits())
+        .putLong(id.collection().getLeastSignificantBits())
+        .putLong(incarnation);
+    out.putLong(lastOperation).putLong(position.latestHlt());
+    VersionVectorCodec.put(out, vector);
+    out.putLong(earliestDatetimeMicros);
+    ShardStatsCodec.putText(out, size.status().name());
+    out.putLong(size.points()).putLong(size.bytes()).put(details);
+    var bytes = Arrays.copyOf(out.array(), out.position());
+    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(checksum(bytes));
+    return bytes;
+  }
+
+  /** Returns empty if the bytes are torn, of another format, or of another collection. */
+  static Optional<Stored> decode(ReplicaId id, byte[] bytes) {
+    var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    if (bytes.length <= Integer.BYTES
+        || in.getInt() != checksum(bytes)
+        || in.get() != FORMAT
+        || !new UUID(in.getLong(), in.getLong()).equals(id.collection())) {
+      return Optional.empty();
+    }
+    long incarnation = in.getLong();
+    long lastOperation = in.getLong();
+    long latestHlt = in.getLong();
+    var position = new ReplicaPosition(VersionVectorCodec.read(in), latestHlt);
+    long earliest = in.getLong();
+    var size =
+        new ShardStatusAndSize(
+            CollectionInfo.Status.valueOf(ShardStatsCodec.getText(in)), in.getLong(), in.getLong());
+    var details = Arrays.copyOfRange(bytes, in.position(), bytes.length);
+    return Optional.of(
+        new Stored(
+            new ReplicaSummary(lastOperation, position, earliest, size, details), incarnation));
+  }
+
+  private static int checksum(byte[] bytes) {
+    var crc = new CRC32C();
+    crc.update(bytes, Integer.BYTES, bytes.length - Integer.BYTES);
+    return (int) crc.getValue();
+  }
+}

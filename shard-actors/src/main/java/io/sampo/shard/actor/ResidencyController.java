@@ -1,0 +1,259 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.actor.ReplicaLifecycleState.Stage;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.Residency;
+import io.sampo.storage.shard.ShardEngine;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of the {@link LocalReplicaManager} that closes idle replicas, and queues closed ones for
+ * opening. Only the manager's thread may use it, except for the methods of {@link ReplicaHost}.
+ *
+ * <p>A replica closes in three steps. It is flushed and summarized while it still serves. If no
+ * request has come meanwhile, its gate closes. Then its actor stops, and its engine is unloaded.
+ */
+final class ResidencyController implements ReplicaHost {
+  /** The summaries that one task reads at startup. */
+  private static final int SUMMARIES_PER_TASK = 512;
+
+  /** The messages that the controller sends itself through the manager's mailbox. */
+  sealed interface Message {
+    /** Must be sent once per {@link ResidencyController#period}. */
+    record Tick() implements Message {}
+  }
+
+  private record Demanded(ReplicaId id, boolean isUrgent) implements Message {}
+
+  private record Started(ReplicaId id) implements Message {}
+
+  /** A replica has been flushed in order to close it; {@code closable} is null if that failed. */
+  private record Prepared(LocalReplica local, ResidentEngine.@Nullable Closable closable)
+      implements Message {}
+
+  private record SummariesRead(
+      List<ReplicaLifecycleState> replicas, Map<ReplicaId, ReplicaSummary.Stored> found)
+      implements Message {}
+
+  private record Freeze(
+      ReplicaId id, Path into, CompletableFuture<Optional<ShardSnapshotFiles>> files)
+      implements Message {}
+
+  /** The manager. */
+  interface Owner {
+    /** Puts the message into the manager's mailbox. Thread-safe. */
+    void tell(Message message);
+
+    void open(ReplicaLifecycleState replica);
+
+    /** Takes a closed replica of an earlier incarnation out of service. */
+    void supersede(ReplicaLifecycleState replica);
+  }
+
+  private final LocalReplicaManager.Setup setup;
+  private final ReplicaLifecycleTracker hosted;
+  private final ReplicaActorRegistry running;
+  private final Owner owner;
+  private final ResidencyScheduler scheduler;
+
+  ResidencyController(
+      LocalReplicaManager.Setup setup,
+      ReplicaLifecycleTracker hosted,
+      ReplicaActorRegistry running,
+      Owner owner) {
+    this.setup = setup;
+    this.hosted = hosted;
+    this.running = running;
+    this.owner = owner;
+    this.scheduler =
+        new ResidencyScheduler(setup.residency(), new ReplicaUsage(hosted, setup.registry()));
+  }
+
+  Duration period() {
+    return scheduler.period();
+  }
+
+  @Override
+  public void open(ReplicaId id) {
+    owner.tell(new Demanded(id, true));
+  }
+
+  @Override
+  public void started(ReplicaId id) {
+    owner.tell(new Started(id));
+  }
+
+  @Override
+  public CompletionStage<Optional<ShardSnapshotFiles>> freezeClosed(ReplicaId id, Path into) {
+    var files = new CompletableFuture<Optional<ShardSnapshotFiles>>();
+    owner.tell(new Freeze(id, into, files));
+    return files;
+  }
+
+  void handle(Message message) {
+    switch (message) {
+      case Message.Tick _ -> scheduler.tick(setup.memoryPressure().getAsBoolean());
+      case Demanded(var id, var isUrgent) -> onDemanded(id, isUrgent);
+      case Started(var id) -> scheduler.started(id);
+      case Prepared(var local, var closable) -> onPrepared(local, closable);
+      case SummariesRead(var replicas, var found) ->
+          replicas.forEach(replica -> resume(replica, found.get(replica.id())));
+      case Freeze freeze -> onFreeze(freeze);
+    }
+  }
+
+  /** Starts the closings and openings that are due. Call it after each message of the manager. */
+  void advance() {
+    for (var id : scheduler.evict()) {
+      var local = local(id);
+      local
+          .prepareToClose()
+          .whenComplete((closable, _) -> owner.tell(new Prepared(local, closable)));
+    }
+    for (var next = scheduler.admit(); next.isPresent(); next = scheduler.admit()) {
+      owner.open(Objects.requireNonNull(hosted.get(next.get())));
+    }
+  }
+
+  /** Starts the replicas that this peer had when it stopped. Those that were closed stay closed. */
+  void resume(List<ReplicaLifecycleState> replicas) {
+    replicas.forEach(replica -> replica.enter(Stage.RESUMING));
+    replicas.stream()
+        .gather(Gatherers.windowFixed(SUMMARIES_PER_TASK))
+        .forEach(
+            batch -> {
+              var assignments = batch.stream().map(ReplicaLifecycleState::desired).toList();
+              CompletableFuture.supplyAsync(
+                      () -> new SummaryStore(setup).read(assignments), setup.opens())
+                  .whenComplete(
+                      (found, _) ->
+                          owner.tell(
+                              new SummariesRead(
+                                  batch, Objects.requireNonNullElse(found, Map.of()))));
+            });
+  }
+
+  private void resume(ReplicaLifecycleState replica, ReplicaSummary.@Nullable Stored stored) {
+    if (replica.stage() != Stage.RESUMING) {
+      return; // it has been removed meanwhile
+    }
+    if (stored == null) {
+      enqueue(replica, false);
+      return;
+    }
+    setup.registry().setIncarnation(replica.id(), stored.incarnation());
+    running.startClosed(replica, stored.summary());
+    keepClosed(replica);
+    replica.settle();
+  }
+
+  void enqueue(ReplicaLifecycleState replica, boolean isUrgent) {
+    replica.enter(Stage.QUEUED);
+    scheduler.enqueue(replica.id(), isUrgent);
+  }
+
+  /** Counts a replica that opens again at once, on new files. */
+  void reopens(ReplicaId id) {
+    scheduler.opens(id);
+  }
+
+  /** Notes that a replica holds no files, and need not be opened. */
+  void release(ReplicaId id) {
+    scheduler.remove(id);
+  }
+
+  private void onDemanded(ReplicaId id, boolean isUrgent) {
+    var replica = hosted.get(id);
+    if (replica != null && (replica.stage() == Stage.CLOSED || replica.stage() == Stage.QUEUED)) {
+      enqueue(replica, isUrgent);
+    }
+  }
+
+  private void onPrepared(LocalReplica local, ResidentEngine.@Nullable Closable closable) {
+    var id = local.id();
+    var replica = hosted.get(id);
+    if (replica != null
+        && closable != null
+        && local.equals(setup.registry().local(id))
+        && ReplicaUsage.isSteady(replica, local)
+        && local.tryClose(closable)) {
+      replica.enter(Stage.CLOSING);
+      running.abandon(id);
+    } else {
+      scheduler.kept(id);
+    }
+  }
+
+  /**
+   * Returns the blocking action that ends the engine of a closing replica, whose actor has stopped.
+   */
+  Consumer<ShardEngine> unloader(ReplicaLifecycleState replica) {
+    var desired = replica.desired();
+    var summary = Objects.requireNonNull(local(replica.id()).files().gate().summary());
+    return engine -> {
+      engine.unload();
+      new SummaryStore(setup).write(desired, summary);
+    };
+  }
+
+  /** Ends the closing of a replica whose engine has been unloaded. */
+  void unloaded(ReplicaLifecycleState replica) {
+    setup.registry().unloaded(local(replica.id()));
+    keepClosed(replica);
+  }
+
+  private void keepClosed(ReplicaLifecycleState replica) {
+    var id = replica.id();
+    replica.enter(Stage.CLOSED);
+    setup
+        .engines()
+        .keepClosed(replica.desired().folder(), () -> owner.tell(new Demanded(id, false)));
+    update(replica);
+  }
+
+  /** Applies a changed assignment to a replica that is not running, and opens it if it has work. */
+  void update(ReplicaLifecycleState replica) {
+    var local = setup.registry().local(replica.id());
+    if (local == null || local.isResident()) {
+      return;
+    }
+    local.follow(replica.desired());
+    if (replica.stage() != Stage.CLOSED) {
+      return;
+    }
+    if (setup.registry().isSuperseded(replica.id())) {
+      owner.supersede(replica);
+    } else if (local.residency().phase() == Residency.Phase.OPENING || replica.isReconfigured()) {
+      enqueue(replica, local.residency().leases() > 0);
+    }
+  }
+
+  private void onFreeze(Freeze freeze) {
+    var replica = hosted.get(freeze.id());
+    if (replica == null || replica.stage() != Stage.CLOSED) {
+      freeze.files().complete(Optional.empty());
+      return;
+    }
+    var folder = replica.desired().folder();
+    // It verifies index files, which must not keep other replicas from opening.
+    freeze
+        .files()
+        .completeAsync(
+            () -> setup.engines().freeze(folder, freeze.into()), Thread.ofVirtual()::start);
+  }
+
+  private LocalReplica local(ReplicaId id) {
+    return Objects.requireNonNull(setup.registry().local(id));
+  }
+}

@@ -1,0 +1,77 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.ManifestCodec;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+
+/**
+ * The files of a flushed shard that is not open. Methods block, and throw {@link StorageException}.
+ */
+public record ClosedShard(Disk disk, Path folder) {
+  private static final String SUMMARY = "summary";
+
+  /**
+   * Stores what the owner must know of the shard without opening it. A crash may lose or tear it.
+   */
+  public void writeSummary(byte[] summary) {
+    disk.replaceWithoutSync(folder.resolve(SUMMARY), summary);
+  }
+
+  /** Returns the stored summary, unless it or the shard's manifest is missing. */
+  public Optional<byte[]> readSummary() {
+    try {
+      return Optional.of(disk.read(folder.resolve(SUMMARY)))
+          .filter(_ -> disk.exists(folder.resolve(Manifest.NAME)));
+    } catch (StorageException _) {
+      return Optional.empty(); // opening the shard reports the error, if there is one
+    }
+  }
+
+  /** Deletes the summary. Call it before the shard's files change. */
+  public void deleteSummary() {
+    var file = folder.resolve(SUMMARY);
+    if (disk.exists(file)) {
+      disk.delete(file);
+    }
+  }
+
+  /**
+   * Does what {@link SegmentedShard#freeze} does for an open shard. It may fail if the shard opens
+   * meanwhile, and then leaves {@code into} empty.
+   */
+  public ShardSnapshotFiles freeze(Path into) {
+    var manifest = readManifest().frozen();
+    try {
+      HardLinkSnapshot.link(folder, manifest, into);
+      return HardLinkSnapshot.complete(
+          manifest,
+          into,
+          (_, damage) -> {
+            throw damage;
+          });
+    } catch (StorageException e) {
+      disk.delete(into);
+      disk.createFolder(into);
+      throw e;
+    }
+  }
+
+  /**
+   * Verifies all files on the device.
+   *
+   * @param pace receives the size of each verified block, and returns false to stop
+   */
+  void scrub(IntPredicate pace) {
+    new ShardIntegrityChecker(disk, folder).verifyListed(readManifest(), _ -> true, pace);
+  }
+
+  private Manifest readManifest() {
+    var file = folder.resolve(Manifest.NAME);
+    return ManifestCodec.decode(file, disk.read(file));
+  }
+}
