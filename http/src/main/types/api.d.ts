@@ -69,6 +69,7 @@ declare namespace Api {
     state: string;
     points_count?: number | null;
     size_bytes?: number | null;
+    closed?: boolean;
   }
 
   interface Transfer {

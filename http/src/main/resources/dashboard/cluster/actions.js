@@ -44,6 +44,7 @@ export function showReplica(selection) {
         return badge(tone, state);
       },
     ],
+    ["Files", (each) => (each.closed ? "closed" : each.points_count == null ? "–" : "open")],
     ["Points", (each) => (each.points_count == null ? "–" : count(each.points_count)), "number"],
     ["Size", (each) => (each.size_bytes == null ? "–" : bytes(each.size_bytes)), "number"],
   ]);

@@ -53,6 +53,7 @@ function totals(overview) {
   const { peers, collections } = overview;
   const replicas = collections.flatMap(replicasOf);
   const active = replicas.filter((replica) => replicaCondition(overview, replica).tone === "good");
+  const closed = replicas.filter((replica) => replica.closed).length;
   const zones = new Set(peers.flatMap((peer) => peer.zone || []));
   return div(
     "stats",
@@ -66,7 +67,7 @@ function totals(overview) {
       `of ${plural(
         sum(collections, (each) => each.shards.length),
         "shard",
-      )}`,
+      )}${closed ? `, ${count(closed)} closed while idle` : ""}`,
     ),
     stat(
       "Points",

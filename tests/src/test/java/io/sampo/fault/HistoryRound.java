@@ -51,6 +51,7 @@ final class HistoryRound {
   private final History history;
   private final List<ConsistencyViolation> wrong = new ArrayList<>();
   private int restored;
+  private int forks;
 
   /** The action that runs while the clients are active. */
   interface Step {
@@ -78,8 +79,8 @@ final class HistoryRound {
   }
 
   /**
-   * Runs a round while a {@link RandomOperator} moves replicas and reshards, and a schedule makes
-   * backups.
+   * Runs a round while a {@link RandomOperator} moves replicas and reshards, a schedule makes
+   * backups, and an {@link IdleTenant} is forked.
    *
    * @param leaving a peer that is drained and removed during the round
    */
@@ -88,10 +89,17 @@ final class HistoryRound {
     var round = new HistoryRound(cluster, settings, new History());
     var staying = new ArrayList<>(cluster.peers());
     leaving.ifPresent(staying::remove);
+    leaving.ifPresent(round.operator::planDrain);
     var backups = new RoundBackups(round.collection);
     round.attempt(backups::schedule);
+    var tenant = IdleTenant.create(cluster, staying, settings.seed());
     return round.run(
-        staying, () -> round.operate(leaving, backups), () -> round.restoreEach(backups));
+        staying,
+        () -> round.operate(backups, tenant),
+        () -> {
+          round.restoreEach(backups);
+          round.forks = tenant.check();
+        });
   }
 
   /**
@@ -121,9 +129,11 @@ final class HistoryRound {
     }
   }
 
-  private void operate(Optional<Peer> leaving, RoundBackups backups) throws InterruptedException {
-    try (operator) {
-      operator.start(leaving);
+  private void operate(RoundBackups backups, IdleTenant tenant) throws InterruptedException {
+    try (operator;
+        tenant) {
+      operator.start();
+      tenant.start();
       injectFaults();
     }
     backups.suspend();
@@ -176,6 +186,9 @@ final class HistoryRound {
     var commands = new TreeMap<>(operator.accepted());
     if (restored > 0) {
       commands.put("restore_backup", restored);
+    }
+    if (forks > 0) {
+      commands.put("fork", forks);
     }
     if (clocks.jumps() > 0) {
       commands.put("clock_jump", clocks.jumps());

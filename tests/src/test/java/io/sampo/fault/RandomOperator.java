@@ -36,13 +36,13 @@ final class RandomOperator implements AutoCloseable {
     this.random = new Random(seed * 31_337L);
   }
 
-  /**
-   * Starts sending commands.
-   *
-   * @param emptied a peer to drain and remove from the cluster
-   */
-  void start(Optional<Peer> emptied) {
-    leaving = emptied.map(peer -> new Leaving(peer, ShardCommands.id(peer)));
+  /** Names a running peer to drain and remove from the cluster. */
+  void planDrain(Peer peer) {
+    leaving = Optional.of(new Leaving(peer, ShardCommands.id(peer)));
+  }
+
+  /** Starts sending commands. */
+  void start() {
     thread.start();
   }
 

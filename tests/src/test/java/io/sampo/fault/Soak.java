@@ -33,6 +33,8 @@ public final class Soak {
   private final List<SmallDisk> disks = new ArrayList<>();
   private final List<RoundReport> reports = new ArrayList<>();
 
+  private int prepared;
+
   private Soak(SoakOptions options) {
     this.options = options;
   }
@@ -81,6 +83,10 @@ public final class Soak {
   private void prepare(Peer peer, Path folder) throws IOException {
     // Shared, so that backups outlive a drained peer.
     peer.set("storage.snapshots_path", folder.resolve("snapshots").toString());
+    peer.set("storage.residency.idle_sec", "1");
+    if (prepared++ % 2 == 1) {
+      peer.set("storage.residency.max_open_replicas", "2"); // so that busy replicas close too
+    }
     if (!options.hasFencing()) {
       peer.addJavaOption(HistoryRound.WITHOUT_FENCING);
     }

@@ -85,6 +85,7 @@ final class DataPlane {
     plane = node.plane();
     catalog = node.catalog();
     registry = new ReplicaRegistry(SystemClockScheduler.INSTANCE, settings.memory());
+    settings.metrics().watch(registry);
     folders = new ShardFolders(settings.storagePath());
     CollectionFolderMigration.run(folders, catalog.state());
     copies =

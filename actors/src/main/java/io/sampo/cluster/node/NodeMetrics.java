@@ -2,6 +2,7 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.consensus.RaftMetrics;
 import io.sampo.cluster.control.coordinator.TransferMetrics;
+import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.storage.journal.JournalMetrics;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.MemoryMetrics;
@@ -21,7 +22,12 @@ public final class NodeMetrics {
   private final Counter expiredPoints;
   private final Gauge readsQueued;
   private final Gauge readsRunning;
+  private final Gauge replicasOpen;
+  private final Gauge replicasClosed;
+  private final Counter replicaClosings;
   private volatile @Nullable NodeExecutors executors;
+  private volatile @Nullable ReplicaRegistry replicas;
+  private long reportedClosings;
 
   /** Registers the instruments with {@code kamon}, or reuses existing ones. */
   public NodeMetrics(MetricBuilding kamon) {
@@ -44,6 +50,22 @@ public final class NodeMetrics {
             .counter(
                 "sampo_expired_points_deleted_total",
                 "Expired points that this peer deleted as the leader of their shards.")
+            .withoutTags();
+    replicasOpen =
+        kamon
+            .gauge("sampo_replicas_open", "Replicas on this peer whose files are open.")
+            .withoutTags();
+    replicasClosed =
+        kamon
+            .gauge(
+                "sampo_replicas_closed",
+                "Replicas on this peer that are closed until a request needs them.")
+            .withoutTags();
+    replicaClosings =
+        kamon
+            .counter(
+                "sampo_replica_closings_total",
+                "Replicas that were closed because they were idle, or to make room.")
             .withoutTags();
     readsQueued =
         kamon
@@ -84,9 +106,21 @@ public final class NodeMetrics {
     executors = threads;
   }
 
+  void watch(ReplicaRegistry registry) {
+    replicas = registry;
+  }
+
   /** Samples the gauges. Call it before each scrape. */
-  public void refresh() {
+  public synchronized void refresh() {
     memory.refresh();
+    var registry = replicas;
+    if (registry != null) {
+      var counts = registry.counts();
+      replicasOpen.update(counts.open());
+      replicasClosed.update(counts.closed());
+      replicaClosings.increment(counts.closings() - reportedClosings);
+      reportedClosings = counts.closings();
+    }
     var threads = executors;
     if (threads != null) {
       readsQueued.update(threads.readsQueued());

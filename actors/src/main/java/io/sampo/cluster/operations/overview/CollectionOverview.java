@@ -53,6 +53,12 @@ public record CollectionOverview(
   public record Shard(
       int id, @Nullable ShardKey key, List<Replica> replicas, Optional<ShardStatusAndSize> share) {}
 
-  /** A replica; {@code summary} is empty if it is not open or its peer did not respond. */
-  public record Replica(PeerId peer, ReplicaState state, Optional<ShardStatusAndSize> summary) {}
+  /**
+   * A replica.
+   *
+   * @param summary empty if it has not started or its peer did not respond
+   * @param closed true if its files are closed because it is idle
+   */
+  public record Replica(
+      PeerId peer, ReplicaState state, Optional<ShardStatusAndSize> summary, boolean closed) {}
 }

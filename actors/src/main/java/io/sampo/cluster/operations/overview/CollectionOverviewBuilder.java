@@ -141,7 +141,8 @@ record CollectionOverviewBuilder(
               return new CollectionOverview.Replica(
                   peer,
                   replica.getValue(),
-                  report(peer, shard).map(PeerStatsReport.Replica::summary));
+                  report(peer, shard).map(PeerStatsReport.Replica::summary),
+                  report(peer, shard).filter(PeerStatsReport.Replica::closed).isPresent());
             });
   }
 

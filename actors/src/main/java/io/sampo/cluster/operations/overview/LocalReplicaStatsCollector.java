@@ -83,13 +83,14 @@ final class LocalReplicaStatsCollector {
   private static Optional<PeerStatsReport.Replica> report(
       ReplicaHandle replica, Optional<Filter> staying, Deadline deadline) {
     if (replica.damage().isPresent()) {
-      return Optional.of(new PeerStatsReport.Replica(DAMAGED, null));
+      return Optional.of(new PeerStatsReport.Replica(DAMAGED, null, false));
     }
     return replica.isOpen()
         ? Optional.of(
             new PeerStatsReport.Replica(
                 replica.summary(),
-                staying.flatMap(filter -> count(replica, filter, deadline)).orElse(null)))
+                staying.flatMap(filter -> count(replica, filter, deadline)).orElse(null),
+                !replica.isResident()))
         : Optional.empty();
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.overview;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.data.collection.routing.PeerReadLatencyReport;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import java.util.List;
@@ -24,8 +25,12 @@ record PeerStatsReport(
    *
    * @param stayingPoints its points that the running resharding does not move; {@code null} if the
    *     shard is not in both hash rings, or counting failed
+   * @param closed true if its files are closed because it is idle
    */
-  record Replica(ShardStatusAndSize summary, @Nullable Long stayingPoints) {}
+  record Replica(
+      ShardStatusAndSize summary,
+      @Nullable Long stayingPoints,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean closed) {}
 
   Optional<Replica> replica(UUID collection, int shard) {
     return Optional.ofNullable(replicas.getOrDefault(collection, Map.of()).get(shard));

@@ -41,7 +41,7 @@ class CollectionOverviewBuilderTest {
       replicas.put(
           replicas.size(),
           new PeerStatsReport.Replica(
-              new ShardStatusAndSize(Status.GREEN, points, 10 * points), STAYING_POINTS));
+              new ShardStatusAndSize(Status.GREEN, points, 10 * points), STAYING_POINTS, false));
     }
     var unknown = PeerResources.Capacity.UNKNOWN;
     return new PeerStatsReport(

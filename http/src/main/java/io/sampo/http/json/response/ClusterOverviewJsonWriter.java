@@ -125,7 +125,8 @@ public final class ClusterOverviewJsonWriter {
         .field("peer_id", replica.peer().value())
         .field("state", replica.state().label())
         .field("points_count", replica.summary().map(ShardStatusAndSize::points).orElse(null))
-        .field("size_bytes", replica.summary().map(ShardStatusAndSize::bytes).orElse(null));
+        .field("size_bytes", replica.summary().map(ShardStatusAndSize::bytes).orElse(null))
+        .field("closed", replica.closed());
   }
 
   private static void transfer(
