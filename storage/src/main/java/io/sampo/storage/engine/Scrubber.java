@@ -85,7 +85,9 @@ public final class Scrubber implements AutoCloseable {
    */
   public synchronized void add(SegmentedShard shard) {
     var known = entries.get(shard.folder());
-    long due = known != null && known.target instanceof Closed ? known.dueNanos : now();
+    // Opening has just verified the growing files.
+    long first = shard.hasSealedSegments() ? now() : spread(shard.folder());
+    long due = known != null && known.target instanceof Closed ? known.dueNanos : first;
     put(new Entry(shard.folder(), due, new Open(new WeakReference<>(shard))));
   }
 
@@ -96,11 +98,11 @@ public final class Scrubber implements AutoCloseable {
    */
   public synchronized void add(ClosedShard shard, Runnable open) {
     var known = entries.get(shard.folder());
-    long offset = Math.floorMod(shard.folder().hashCode() * SPREAD, PASS_INTERVAL.toNanos());
+
     put(
         new Entry(
             shard.folder(),
-            known != null ? known.dueNanos : now() + offset,
+            known != null ? known.dueNanos : spread(shard.folder()),
             new Closed(shard.disk(), open)));
   }
 
@@ -131,6 +133,10 @@ public final class Scrubber implements AutoCloseable {
 
   private synchronized Optional<Entry> mostOverdue() {
     return queue.stream().findFirst().filter(entry -> entry.dueNanos <= now());
+  }
+
+  private long spread(Path folder) {
+    return now() + Math.floorMod(folder.hashCode() * SPREAD, PASS_INTERVAL.toNanos());
   }
 
   private long now() {

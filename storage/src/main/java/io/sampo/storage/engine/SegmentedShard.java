@@ -741,6 +741,10 @@ public final class SegmentedShard implements ShardEngine {
     }
   }
 
+  boolean hasSealedSegments() {
+    return segments().anyMatch(Segment::isSealed);
+  }
+
   Path folder() {
     return writer.folder();
   }

@@ -14,7 +14,9 @@ import java.util.function.Consumer;
 
 /** Reads files with direct I/O, or through the page cache if the file system has no direct I/O. */
 final class DirectIoReader {
-  /** Size and alignment of a read; a multiple of the block size of common file systems. */
+  /** A multiple of the block size of common file systems. */
+  private static final int ALIGNMENT = 64 << 10;
+
   private static final int CHUNK_BYTES = 1 << 20;
 
   private DirectIoReader() {}
@@ -22,7 +24,13 @@ final class DirectIoReader {
   static void read(Path file, long offsetBytes, long lengthBytes, Consumer<ByteBuffer> chunks) {
     try (var arena = Arena.ofConfined();
         var channel = open(file)) {
-      var buffer = arena.allocate(CHUNK_BYTES, CHUNK_BYTES).asByteBuffer();
+      var buffer =
+          arena
+              .allocate(
+                  Math.clamp(
+                      Math.ceilDiv(lengthBytes, ALIGNMENT) * ALIGNMENT, ALIGNMENT, CHUNK_BYTES),
+                  ALIGNMENT)
+              .asByteBuffer();
       long end = offsetBytes + lengthBytes;
       for (long at = offsetBytes; at < end; at += CHUNK_BYTES) {
         int wanted = (int) Math.min(CHUNK_BYTES, end - at);
@@ -54,7 +62,7 @@ final class DirectIoReader {
 
   private static FileChannel open(Path file) throws IOException {
     try {
-      if (CHUNK_BYTES % Files.getFileStore(file).getBlockSize() == 0) {
+      if (ALIGNMENT % Files.getFileStore(file).getBlockSize() == 0) {
         return FileChannel.open(file, StandardOpenOption.READ, directOption());
       }
     } catch (IOException | UnsupportedOperationException | ReflectiveOperationException _) {

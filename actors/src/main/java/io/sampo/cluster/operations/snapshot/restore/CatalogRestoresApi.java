@@ -1,6 +1,5 @@
 package io.sampo.cluster.operations.snapshot.restore;
 
-import io.grpc.Status;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
