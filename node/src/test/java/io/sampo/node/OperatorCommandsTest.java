@@ -66,6 +66,7 @@ class OperatorCommandsTest {
       run("status", "--url", "https://127.0.0.1:" + node.restPort()).assertExit(3, "TLS failed");
       run("drain", "1", "--yes").assertExit(1, "standalone");
       backUpAndRestore(http);
+      fork();
       schedule();
       run("reshard", NAME, "--shards", "2").assertExit(1, "cluster.enabled");
     }
@@ -93,6 +94,19 @@ class OperatorCommandsTest {
     assertThat(run("backup", "list").out()).contains(backup, NAME);
     run("backup", "delete", backup, "--yes").assertExit(0);
     assertThat(run("backup", "list", "--json").out()).isEqualTo("[]\n");
+  }
+
+  private void fork() throws Exception {
+    run("fork", "absent", "copy").assertExit(1, "`absent` doesn't exist");
+    run("fork", NAME, "copy").assertExit(0);
+    run("fork", NAME, "copy").assertExit(1, "already exists");
+    assertThat(
+            run("status", "copy", "--json")
+                .assertExit(0)
+                .json()
+                .at("/collections/0/points")
+                .asLong())
+        .isEqualTo(1);
   }
 
   private void schedule() throws Exception {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * {@code ./dev bench NAME [--data DIR]}: runs one measurement and prints what it found. {@code
- * start}, {@code container} and {@code consensus} need no data.
+ * start}, {@code container}, {@code consensus} and {@code fork} need no data.
  */
 public final class Benches {
   /** A benchmark that runs on a data set, with a fresh directory for the server. */
@@ -63,6 +63,12 @@ public final class Benches {
           List.of(arguments).subList(1, arguments.length));
       System.exit(0);
     }
+    if (arguments.length > 0 && arguments[0].equals("fork")) {
+      ForkBench.run(
+          Files.createTempDirectory("sampo-bench"),
+          List.of(arguments).subList(1, arguments.length));
+      System.exit(0);
+    }
     if (arguments.length > 2 && arguments[0].equals("cluster") && arguments[1].equals("--data")) {
       ClusterBench.run(
           DataSet.read(Path.of(arguments[2])),
@@ -82,6 +88,7 @@ public final class Benches {
       System.err.println(
           "dev bench start, dev bench container, dev bench tenants PART,"
               + " dev bench consensus [--rounds N] [PART …],"
+              + " dev bench fork [POINTS [PEERS]],"
               + " dev bench cluster --data DIR [PART …], dev bench transfer --data DIR [PART …],"
               + " or dev bench NAME --data DIR with "
               + BENCHES.keySet());

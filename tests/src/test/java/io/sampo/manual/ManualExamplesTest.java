@@ -23,7 +23,7 @@ class ManualExamplesTest {
   void backupExamplesAndReadmeClientWork(@TempDir Path directory) throws Exception {
     try (var server = SampoProcess.start(directory)) {
       var runner = new ExampleRunner(directory, server.httpPort());
-      runner.runShell("docs/tutorial.md", "docs/backups.md");
+      runner.runShell("docs/tutorial.md", "docs/backups.md", "docs/forks.md");
       runner.runPython("README.md");
     }
   }

@@ -220,6 +220,7 @@ final class NodeApiFactory {
                 executors.restores()),
             data.files(),
             plane.files(),
+            plane.client(self, executors.gathers()),
             new BackupService.ClusterAccess(
                 plane.gateway(),
                 plane.peers(),

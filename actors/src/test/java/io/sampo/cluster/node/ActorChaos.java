@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
@@ -26,7 +27,12 @@ final class ActorChaos {
     BALANCER("balancer/balancer"),
     TRANSFER("/transfer-[^/]+"),
     RESHARDING("/resharding-[^/]+"),
-    REPLICA("/replica-host/replica-[^/]+");
+    REPLICA("/replica-host/replica-[^/]+"),
+    SUPERVISOR("/(collection/[^/]+/|supervisor-)[-0-9a-f]{36}"),
+    REPLICA_MANAGER("/replica-host"),
+    RESTORE("/restore"),
+    /** The same actor as for a restore, which the caller strikes during a fork. */
+    FORK("/restore");
 
     private final Pattern path;
 
@@ -38,7 +44,8 @@ final class ActorChaos {
   /** The fault to inject into an actor. */
   enum Fault {
     /**
-     * Stops the actor. For a singleton, terminates its actor system, since nothing else stops it.
+     * Stops the actor. Nothing but the end of its actor system stops a singleton or the replica
+     * manager, so that system is restarted.
      */
     KILLED,
     /** Makes the actor's behavior throw an exception. */
@@ -49,8 +56,10 @@ final class ActorChaos {
 
   private final List<TestNode> peers;
   private final SplittableRandom random;
+  private final Consumer<TestNode> restart;
 
-  ActorChaos(List<TestNode> peers, SplittableRandom random) {
+  ActorChaos(List<TestNode> peers, SplittableRandom random, Consumer<TestNode> restart) {
+    this.restart = restart;
     this.peers = peers;
     this.random = random;
   }
@@ -73,6 +82,8 @@ final class ActorChaos {
       case KILLED -> {
         if (victim == Victim.COORDINATOR || victim == Victim.BALANCER) {
           actor.underlying().system().terminate();
+        } else if (victim == Victim.REPLICA_MANAGER) {
+          restart.accept(peers.get(random.nextInt(peers.size())));
         } else {
           actor.stop();
         }

@@ -11,6 +11,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.operations.schedule.BackupSchedule;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
@@ -367,6 +368,21 @@ class LocalSnapshotsTest {
 
     assertThat(points("c")).isEqualTo(before);
     assertThat(folder.resolve("snapshots/tmp/restores")).isEmptyDirectory();
+  }
+
+  @Test
+  void aStandaloneNodeRunsItsBackupSchedules() {
+    var backups = node().snapshots().backups();
+
+    await(backups.schedules().put("s", new BackupSchedule(List.of(), 86_400, 0, 1, false)));
+
+    await(
+        node()
+            .metadataPlane()
+            .metadata()
+            .catalog()
+            .await(_ -> backups.schedules().list().getFirst().lastBackup() != null, PATIENCE));
+    assertThat(await(backups.list())).isNotEmpty();
   }
 
   @Test

@@ -78,6 +78,31 @@ record TestNode(
     get(node.collections().create("c", settings, PATIENCE));
   }
 
+  /** Starts creating a fork of collection {@code c}. */
+  CompletionStage<Boolean> fork(String name) {
+    return node.collections()
+        .create(name, forkRequest(null, Map.of("sampo_fork_of", "c")), PATIENCE);
+  }
+
+  static NewCollection forkRequest(
+      @Nullable Integer shards, Map<String, @Nullable Object> metadata) {
+    return new NewCollection(
+        new VectorsConfig(false, Map.of()),
+        Map.of(),
+        shards,
+        null,
+        null,
+        null,
+        null,
+        null,
+        HnswConfig.UNSET,
+        OptimizersConfig.UNSET,
+        WalConfig.UNSET,
+        null,
+        null,
+        metadata);
+  }
+
   /** Starts the peers of a cluster, and adds each to the list as soon as it runs. */
   static void startAll(Path folder, int number, List<TestNode> peers) throws IOException {
     for (int id = 1; id <= number; id++) {

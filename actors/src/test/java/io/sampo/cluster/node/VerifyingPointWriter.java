@@ -75,7 +75,7 @@ final class VerifyingPointWriter {
       case 8 -> delete(some());
       default -> deleteGroup();
     }
-    check(random.nextInt(3), peer());
+    check(random.nextInt(3), peer(), "c");
   }
 
   /** Performs an unconditional write, retrying until it succeeds. */
@@ -166,17 +166,22 @@ final class VerifyingPointWriter {
 
   /** Checks the points with every kind of read on every peer. */
   void checkAll() {
+    checkAll("c");
+  }
+
+  /** Checks that a copy of the collection has this client's points. */
+  void checkAll(String collection) {
     for (var peer : peers) {
-      IntStream.range(0, 3).forEach(kind -> check(kind, peer));
+      IntStream.range(0, 3).forEach(kind -> check(kind, peer, collection));
     }
   }
 
-  private void check(int kind, TestNode peer) {
+  private void check(int kind, TestNode peer, String collection) {
     var points = peer.node().points();
     var own = Filter.must(is("client", client));
     switch (kind) {
       case 0 ->
-          assertThat(get(points.count("c", new ReadRequest.Count(own, true, keys), READ)))
+          assertThat(get(points.count(collection, new ReadRequest.Count(own, true, keys), READ)))
               .as("count of client %d at peer %s", client, peer.id())
               .isEqualTo(book.size());
       case 1 -> {
@@ -184,14 +189,14 @@ final class VerifyingPointWriter {
             new ReadRequest.Scroll(
                 null, 2 * IDS, own, PayloadSelector.ALL, VectorSelector.NONE, null, keys);
         var found =
-            get(points.scroll("c", scroll, READ)).points().stream()
+            get(points.scroll(collection, scroll, READ)).points().stream()
                 .collect(
                     Collectors.toMap(point -> number(point.id()), point -> value(point.payload())));
         assertThat(found).as("scroll of client %d at %s", client, peer.id()).isEqualTo(book);
       }
       default -> {
         var found =
-            get(points.query("c", nearest(own), READ)).stream()
+            get(points.query(collection, nearest(own), READ)).stream()
                 .map(hit -> number(hit.id()))
                 .sorted()
                 .toList();

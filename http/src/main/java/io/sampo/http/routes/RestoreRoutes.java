@@ -30,7 +30,8 @@ public final class RestoreRoutes {
 
   private static CompletionStage<RestResponse> get(RestoresApi restores, RestCall call) {
     var status = restores.get(RequestParamParser.collection(call));
-    return RestResponseFactory.now(out -> RestoreStatusWriter.status(status, out));
+    return RestResponseFactory.now(
+        out -> RestoreStatusWriter.status(status, call.rights().isGlobal(), out));
   }
 
   private static CompletionStage<RestResponse> abort(RestoresApi restores, RestCall call) {

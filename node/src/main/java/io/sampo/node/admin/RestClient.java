@@ -118,8 +118,19 @@ public final class RestClient implements AutoCloseable {
 
   public JsonNode post(String path, Map<String, ?> body, Duration timeout)
       throws AdminException, InterruptedException {
+    return send("POST", path, body, timeout);
+  }
+
+  public JsonNode put(String path, Map<String, ?> body, Duration timeout)
+      throws AdminException, InterruptedException {
+    return send("PUT", path, body, timeout);
+  }
+
+  private JsonNode send(String method, String path, Map<String, ?> body, Duration timeout)
+      throws AdminException, InterruptedException {
     var json = BodyPublishers.ofString(JSON.valueToTree(body).toString());
-    return send(request(path).header("Content-Type", "application/json").POST(json), timeout);
+    return send(
+        request(path).header("Content-Type", "application/json").method(method, json), timeout);
   }
 
   /** Sends JSON that is already encoded, and returns the whole body of a successful response. */

@@ -1,7 +1,9 @@
 package io.sampo.node.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -9,14 +11,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A client for the endpoints that show and abort restores. */
+/** A client for the endpoints that show and abort restores, and for forks. */
 public record RestoreProgressClient(RestClient client) {
   private static final long POLL_SECONDS = 1;
 
   /**
    * A restore that is running or has failed.
    *
-   * @param name the backup, or {@code null} for a snapshot
+   * @param name the backup or the forked collection; {@code null} for a snapshot
    */
   public record Restore(
       String collection,
@@ -43,8 +45,14 @@ public record RestoreProgressClient(RestClient client) {
       return new Progress(
           shardsDone,
           shardsTotal,
-          "'%s'%s: %s%s"
-              .formatted(collection, turn, doing, error == null ? "" : ". Retrying: " + error));
+          "'%s'%s: %s, %s of %s shards%s"
+              .formatted(
+                  collection,
+                  turn,
+                  doing,
+                  shardsDone,
+                  shardsTotal,
+                  error == null ? "" : ". Retrying: " + error));
     }
   }
 
@@ -56,6 +64,15 @@ public record RestoreProgressClient(RestClient client) {
 
   public List<Restore> list() throws AdminException, InterruptedException {
     return client.get("/restores").valueStream().map(RestoreProgressClient::restore).toList();
+  }
+
+  /** Creates a collection as a fork of another, and waits until it is filled. */
+  public void fork(String source, String name, Duration timeout)
+      throws AdminException, InterruptedException {
+    client.put(
+        "/collections/" + RestClient.segment(name),
+        Map.of("metadata", Map.of("sampo_fork_of", source)),
+        timeout);
   }
 
   /** Returns false if the collection has no running or failed restore. */

@@ -23,6 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ReshardCommand.class,
       BackupCommands.class,
       RestoreCommand.class,
+      ForkCommand.class,
       PromoteReplicaCommand.class,
       ImportCommand.class,
       CompletionCommand.class

@@ -78,6 +78,20 @@ public record CollectionConfig(
     this(params, hnsw, optimizers, wal, quantization, strictMode, metadata, null);
   }
 
+  /** Returns a copy with another creation time, in epoch microseconds. */
+  public CollectionConfig createdAt(long micros) {
+    return new CollectionConfig(
+        params.createdAt(micros),
+        hnsw,
+        optimizers,
+        wal,
+        quantization,
+        strictMode,
+        metadata,
+        rescoring,
+        settings);
+  }
+
   public CollectionConfig withShardNumber(int shards) {
     return new CollectionConfig(
         params.withShardNumber(shards),

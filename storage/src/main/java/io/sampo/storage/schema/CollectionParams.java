@@ -30,6 +30,22 @@ public record CollectionParams(
     sparseVectors = Collections.unmodifiableMap(new LinkedHashMap<>(sparseVectors));
   }
 
+  CollectionParams createdAt(long micros) {
+    return new CollectionParams(
+        vectors,
+        sparseVectors,
+        shardNumber,
+        shardingMethod,
+        replicationFactor,
+        writeConsistencyFactor,
+        readFanOutFactor,
+        readFanOutDelayMs,
+        onDiskPayload,
+        payloadMemory,
+        idTracker,
+        micros);
+  }
+
   CollectionParams withShardNumber(int changed) {
     return new CollectionParams(
         vectors,

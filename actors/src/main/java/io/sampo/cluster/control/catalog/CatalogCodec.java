@@ -128,6 +128,7 @@ public final class CatalogCodec {
         new NamedType(CatalogEvent.ReshardingAdvanced.class, "resharding_advanced"),
         new NamedType(CatalogEvent.ReshardingEnded.class, "resharding_ended"),
         new NamedType(CatalogEvent.RestoreChanged.class, "restore_changed"),
+        new NamedType(CatalogEvent.CollectionForked.class, "collection_forked"),
         new NamedType(CatalogEvent.PeerRemoved.class, "peer_removed"),
         new NamedType(CatalogEvent.KeySet.class, "key_set"),
         new NamedType(CatalogEvent.KeyRemoved.class, "key_removed"));
@@ -168,6 +169,8 @@ public final class CatalogCodec {
         new NamedType(CatalogCommand.AbortRestore.class, "abort_restore"),
         new NamedType(RestoreEntry.Source.Backup.class, "backup"),
         new NamedType(RestoreEntry.Source.Snapshot.class, "snapshot"),
+        new NamedType(RestoreEntry.Source.Fork.class, "fork"),
+        new NamedType(CatalogCommand.StartFork.class, "start_fork"),
         new NamedType(CatalogCommand.DropReplica.class, "drop_replica"),
         new NamedType(CatalogCommand.ReviveShard.class, "revive_shard"),
         new NamedType(CatalogCommand.ReviveShard.Renewal.Restore.class, "restore"),

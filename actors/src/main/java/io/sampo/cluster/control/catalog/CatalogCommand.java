@@ -250,13 +250,44 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {}
 
   /**
+   * Creates a collection like another one, and starts filling it with that one's files.
+   *
+   * @param metadata merged into the source's, or {@code null}
+   * @param peer the peer that runs the steps
+   */
+  record StartFork(
+      String name,
+      UUID uuid,
+      UUID source,
+      @Nullable Map<String, @Nullable Object> metadata,
+      long createdMicros,
+      UUID job,
+      PeerId peer)
+      implements CatalogCommand {}
+
+  /**
    * Moves a restore to its next step, or reports why the current one is being repeated.
    *
    * @param since the catalog index at which the expected current step began
+   * @param failed by shard, the peers whose replicas of a fork have not got the shard's content
    */
   record AdvanceRestore(
-      UUID collection, long since, RestoreEntry.Step next, @Nullable Rejection error)
-      implements CatalogCommand {}
+      UUID collection,
+      long since,
+      RestoreEntry.Step next,
+      @Nullable Rejection error,
+      Map<ShardId, List<PeerId>> failed)
+      implements CatalogCommand {
+
+    public AdvanceRestore {
+      failed = failed == null ? Map.of() : failed; // the JSON omits an empty map
+    }
+
+    public AdvanceRestore(
+        UUID collection, long since, RestoreEntry.Step next, @Nullable Rejection error) {
+      this(collection, since, next, error, Map.of());
+    }
+  }
 
   /** Aborts a collection's running or failed restore; yields false if it has none. */
   record AbortRestore(UUID collection) implements CatalogCommand {}

@@ -6,6 +6,7 @@ import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.UUID;
 
 /** A committed change to the catalog. {@code index} numbers events consecutively from 1. */
 public sealed interface CatalogEvent {
@@ -100,7 +101,17 @@ public sealed interface CatalogEvent {
   /** Resharding ended. The shards dropped by a scale-down or an aborted scale-up were removed. */
   record ReshardingEnded(long index, String collection) implements CatalogEvent {}
 
-  /** A restore started, advanced or ended. */
+  /**
+   * A collection was created with the shards, shard keys and payload indexes of {@code source}. Its
+   * replicas are Partial where those of the source are Active, and otherwise Dead.
+   */
+  record CollectionForked(
+      long index, String collection, UUID uuid, CollectionConfig config, String source)
+      implements CatalogEvent {}
+
+  /**
+   * A restore started, advanced or ended. When a fork finishes, its Partial replicas become Active.
+   */
   record RestoreChanged(long index, String collection, RestoreEntry restore)
       implements CatalogEvent {}
 

@@ -80,6 +80,7 @@ final class CatalogJacksonModule extends SimpleModule {
     setMixInAnnotation(TransferEntry.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CatalogCommand.RecoverReplica.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CatalogCommand.StartResharding.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(CatalogCommand.AdvanceRestore.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(ReshardingEntry.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CatalogState.class, IndexedMixin.class);
     setMixInAnnotation(CollectionEntry.class, IndexedMixin.class);

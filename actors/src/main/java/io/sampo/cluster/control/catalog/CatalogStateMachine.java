@@ -134,6 +134,8 @@ public final class CatalogStateMachine {
       case CatalogCommand.AbortResharding abort -> ReshardingRules.abort(state, abort);
       case CatalogCommand.StartRestore start ->
           RestoreRules.start(state, start, creation -> follow(state, creation, maxCollections));
+      case CatalogCommand.StartFork start ->
+          ForkRules.start(state, start, creation -> follow(state, creation, maxCollections));
       case CatalogCommand.AdvanceRestore advance -> RestoreRules.advance(state, advance);
       case CatalogCommand.AbortRestore abort -> RestoreRules.abort(state, abort);
       case CatalogCommand.ReviveShard revive -> ReplicaCommandRules.revive(state, revive);
@@ -334,7 +336,9 @@ public final class CatalogStateMachine {
       case CatalogEvent.ReshardingEnded(_, var name) ->
           state.with(ReshardingRules.ended(entry(state, name)));
       case CatalogEvent.RestoreChanged(_, var name, var restore) ->
-          state.with(entry(state, name).withRestore(restore));
+          state.with(ForkRules.activatedBy(restore, entry(state, name)).withRestore(restore));
+      case CatalogEvent.CollectionForked forked ->
+          state.with(ForkRules.created(entry(state, forked.source()), forked));
       case PeerRemoved(_, var peer) -> state.withoutPeer(peer);
       case KeySet(_, var key, var json) -> state.withKey(key, json);
       case KeyRemoved(_, var key) -> state.withKey(key, null);

@@ -2,10 +2,13 @@ package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.RescoringStrategy;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,10 @@ interface OmitUnsetCatalogFieldsMixin {
   /** A collection's running or last restore. */
   @JsonInclude(Include.NON_NULL)
   @Nullable RestoreEntry restore();
+
+  /** The replicas that a step of a fork could not fill. */
+  @JsonInclude(Include.NON_EMPTY)
+  Map<ShardId, List<PeerId>> failed();
 
   /** The shards that a resharding adds or removes besides the first. */
   @JsonInclude(Include.NON_NULL)

@@ -79,6 +79,7 @@ final class ReplicaStateTransitionValidator {
           CatalogEvent.LeaderElected _,
           CatalogEvent.IncarnationRaised _,
           CatalogEvent.RestoreChanged _,
+          CatalogEvent.CollectionForked _,
           CatalogEvent.PeerRemoved _,
           CatalogEvent.KeySet _,
           CatalogEvent.KeyRemoved _ ->

@@ -9,7 +9,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection's running or last restore. Its size does not depend on the number of shards.
+ * A collection's running or last restore. A fork is a restore from another collection. The entry's
+ * size does not depend on the number of shards.
  *
  * @param started the index of the event that started it
  * @param since the index of the event that began the current step, which fences earlier steps
@@ -51,6 +52,9 @@ public record RestoreEntry(
 
     /** A snapshot that one peer has received, and retains until the restore ends. */
     record Snapshot() implements Source {}
+
+    /** Another collection, whose replicas link their files into the replicas on the same peers. */
+    record Fork(UUID collection, String name) implements Source {}
   }
 
   /**
@@ -85,6 +89,11 @@ public record RestoreEntry(
 
   public RestoreStage stage() {
     return step.stage();
+  }
+
+  /** Returns the collection that is forked, unless this is the restore of a backup or snapshot. */
+  public Optional<Source.Fork> fork() {
+    return job.source() instanceof Source.Fork fork ? Optional.of(fork) : Optional.empty();
   }
 
   /** Returns true while it runs, and after a failure that has left the collection incomplete. */

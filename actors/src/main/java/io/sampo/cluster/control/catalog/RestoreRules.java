@@ -32,7 +32,12 @@ public final class RestoreRules {
 
   private static Rejection busy(CollectionEntry entry) {
     return new Rejection.Precondition(
-        "collection %s is being restored; try again when that is over".formatted(entry.name()));
+        "collection %s is being %s; try again when that is over"
+            .formatted(
+                entry.name(),
+                entry.runningRestore().flatMap(RestoreEntry::fork).isPresent()
+                    ? "filled as a fork"
+                    : "restored"));
   }
 
   /**
@@ -104,10 +109,12 @@ public final class RestoreRules {
           true, new CatalogEvent.CollectionDeleted(state.index() + 1, entry.name()));
     }
     var next = advance.next();
-    if (next.stage() == RestoreStage.FAILED && restore.created() && !restore.incomplete()) {
+    boolean isUseless = restore.fork().isPresent() || (restore.created() && !restore.incomplete());
+    if (next.stage() == RestoreStage.FAILED && isUseless) {
       next = next.at(RestoreStage.DISCARDING, next.done());
     }
     var events = new ArrayList<CatalogEvent>();
+    ForkRules.exclude(state, entry, advance.failed(), events);
     var installation = next.installation();
     if (installation != null && !restore.installs(installation.shard())) {
       if (!entry
@@ -162,16 +169,21 @@ public final class RestoreRules {
           case REPLICATING, FINISHED, FAILED, ABORTED -> RestoreStage.ABORTED;
         };
     var error =
-        new Rejection.BadRequest("the restore of collection " + entry.name() + " was aborted");
+        new Rejection.BadRequest(
+            "the %s of collection %s was aborted"
+                .formatted(restore.fork().isPresent() ? "creation" : "restore", entry.name()));
     return CatalogCommandDecision.accept(
         true,
         changed(state.index() + 1, entry, restore.step().at(stage, restore.step().done()), error));
   }
 
-  /** Rejects a decision that would reshard a collection, or copy a replica, under a restore. */
+  /** Rejects a decision that would change the shards, or copy a replica, under a restore. */
   static CatalogCommandDecision guard(CatalogState state, CatalogCommandDecision decision) {
     for (var event : decision.events()) {
-      var entry = ReplicaStateTransitionValidator.collection(event).map(state.collections()::get);
+      var entry =
+          keyedCollection(event)
+              .or(() -> ReplicaStateTransitionValidator.collection(event))
+              .map(state.collections()::get);
       if (entry
           .flatMap(CollectionEntry::runningRestore)
           .filter(restore -> disturbs(event, restore))
@@ -182,7 +194,19 @@ public final class RestoreRules {
     return decision;
   }
 
+  private static Optional<String> keyedCollection(CatalogEvent event) {
+    if (event instanceof CatalogEvent.ShardKeyCreated created) {
+      return Optional.of(created.collection());
+    }
+    return event instanceof CatalogEvent.ShardKeyDropped dropped
+        ? Optional.of(dropped.collection())
+        : Optional.empty();
+  }
+
   private static boolean disturbs(CatalogEvent event, RestoreEntry restore) {
+    if (keyedCollection(event).isPresent()) {
+      return restore.fork().isPresent(); // its progress counts its shards
+    }
     if (event instanceof CatalogEvent.TransferStarted(_, _, var transfer)) {
       return restore.installs(new ShardId(transfer.shard()))
           || restore.installs(new ShardId(transfer.target()));

@@ -9,11 +9,12 @@ import java.util.Locale;
 /// | validating | preparing |
 /// | preparing | copying |
 /// | copying | copying the next shard, installing, replicating; preparing if a shard is lost |
-/// | installing | copying the next shard; preparing if the shard is lost |
+/// | installing | copying the next shard; preparing if that replica is lost |
 /// | replicating | finished; preparing if a shard is lost |
 /// | discarding | none: the collection is deleted |
 ///
-/// Each of the first five can also end as failed or aborted, or in discarding.
+/// Each of the first five can also end as failed or aborted, or in discarding. A fork only copies,
+/// and then finishes.
 public enum RestoreStage {
   /** Peers download and check all shards of a backup. No point has changed yet. */
   VALIDATING,

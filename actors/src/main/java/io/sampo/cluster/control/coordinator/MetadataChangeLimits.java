@@ -43,18 +43,33 @@ final class MetadataChangeLimits {
 
   /** Returns an error if the command is too large, or some peer could not parse it. */
   static Optional<Rejection> rejection(CatalogCommand command, ProtocolVersionCheck readers) {
-    if (command instanceof CatalogCommand.Batch || command instanceof CatalogCommand.StartRestore) {
-      var older = readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_3);
-      if (older.isPresent()) {
-        var content = command instanceof CatalogCommand.Batch ? "a batch of commands" : "a restore";
-        return Optional.of(unreadable(command, older.get(), content));
-      }
+    var unknown =
+        addedInRelease03(command)
+            .flatMap(
+                content ->
+                    readers
+                        .unsupportedBy(PeerProtocolVersions.RELEASE_0_3)
+                        .map(peer -> unreadable(command, peer, content)));
+    if (unknown.isPresent()) {
+      return unknown;
     }
     var json = CatalogCodec.write(command, CatalogCommand.class);
     if (json.length > MAX_COMMAND_BYTES) {
       return Optional.of(tooLarge(command, "%d bytes", json.length, MAX_COMMAND_BYTES));
     }
     return unreadableValues(command, json, readers);
+  }
+
+  private static Optional<String> addedInRelease03(CatalogCommand command) {
+    if (command instanceof CatalogCommand.Batch) {
+      return Optional.of("a batch of commands");
+    }
+    if (command instanceof CatalogCommand.StartFork) {
+      return Optional.of("a fork");
+    }
+    return command instanceof CatalogCommand.StartRestore
+        ? Optional.of("a restore")
+        : Optional.empty();
   }
 
   /** Returns the error if the command's resulting change must not enter the Raft log. */
@@ -155,6 +170,7 @@ final class MetadataChangeLimits {
   private static boolean addsUserMetadata(CatalogCommand command) {
     return command instanceof CatalogCommand.CreateCollection
         || command instanceof CatalogCommand.StartRestore
+        || command instanceof CatalogCommand.StartFork
         || command instanceof CatalogCommand.UpdateCollection
         || command instanceof CatalogCommand.ChangeAliases
         || command instanceof CatalogCommand.SetKey;
@@ -205,6 +221,7 @@ final class MetadataChangeLimits {
           CatalogCommand.StartRestore _,
           CatalogCommand.AdvanceRestore _,
           CatalogCommand.AbortRestore _,
+          CatalogCommand.StartFork _,
           CatalogCommand.DropReplica _,
           CatalogCommand.ReviveShard _,
           CatalogCommand.RemovePeer _ ->

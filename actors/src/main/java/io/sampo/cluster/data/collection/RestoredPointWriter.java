@@ -8,6 +8,7 @@ import io.sampo.cluster.data.collection.change.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -91,6 +92,11 @@ public final class RestoredPointWriter {
   /** Waits, for a limited time, until the new replicas of a collection have opened. */
   public CompletionStage<Void> awaitReplicas(CollectionEntry entry) {
     return collections.usable(entry.name(), entry.uuid(), MetadataCommandClient.DEFAULT_TIMEOUT);
+  }
+
+  /** Completes when a replica that is assigned to this peer has opened. */
+  public CompletionStage<Void> awaitLocalReplica(ReplicaId id) {
+    return collections.opened(id);
   }
 
   /** Creates or replaces a payload index, bypassing strict mode, and waits for completion. */

@@ -26,6 +26,7 @@ import io.sampo.cluster.operations.snapshot.backup.ScheduledBackups;
 import io.sampo.cluster.operations.snapshot.download.HttpSnapshotDownloader;
 import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
 import io.sampo.cluster.operations.snapshot.restore.CatalogRestoresApi;
+import io.sampo.cluster.operations.snapshot.restore.LocalForkReplicas;
 import io.sampo.cluster.operations.snapshot.restore.PartialSnapshotSynchronizer;
 import io.sampo.cluster.operations.snapshot.restore.RestorePlan;
 import io.sampo.cluster.operations.snapshot.restore.RestoreService;
@@ -42,6 +43,7 @@ import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
 import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
@@ -105,6 +107,7 @@ public final class SnapshotService implements SnapshotsApi {
       RestoreService.Dependencies restores,
       LocalReplicaFileStore files,
       Optional<RemoteFileDownloader> others,
+      ReplicaClient otherReplicas,
       BackupService.ClusterAccess cluster,
       MemoryBudget memory,
       SnapshotOperationCounters counts,
@@ -191,12 +194,19 @@ public final class SnapshotService implements SnapshotsApi {
             new BackupRepository(store, temporary, dependencies.memory()),
             holds,
             replicaFiles,
+            new LocalForkReplicas(
+                dependencies.restores(),
+                replicaFiles,
+                dependencies.otherReplicas(),
+                dependencies.shortTasks()),
             () -> restores);
   }
 
   private RestoreSource reopen(RestoreEntry.Job job) {
     return switch (job.source()) {
       case RestoreEntry.Source.Backup backup -> backups.open(job.id(), backup);
+      case RestoreEntry.Source.Fork fork ->
+          throw new IllegalArgumentException(fork + " is not read");
       case RestoreEntry.Source.Snapshot() -> staged.reopen(job.id());
     };
   }
@@ -211,8 +221,9 @@ public final class SnapshotService implements SnapshotsApi {
 
   /** Starts running steps of restores, and returns the workflow for this peer's supervisors. */
   public CollectionWorkflow startRestores() {
-    restores.start();
-    return new RestoreWorkflow(backups.restoreClient());
+    var client = backups.restoreClient();
+    restores.start(client);
+    return new RestoreWorkflow(client);
   }
 
   @Override

@@ -14,23 +14,36 @@ public final class RestoreStatusWriter {
   public static void list(List<RestoresApi.Status> restores, JsonGenerator out) throws IOException {
     out.writeStartArray();
     for (var restore : restores) {
-      status(restore, out);
+      status(restore, true, out);
     }
     out.writeEndArray();
   }
 
-  public static void status(RestoresApi.Status status, JsonGenerator out) throws IOException {
+  /** Writes a restore; {@code withName} is false for a client that may not know of its source. */
+  public static void status(RestoresApi.Status status, boolean withName, JsonGenerator out)
+      throws IOException {
     var restore = status.restore();
     var job = restore.job();
     out.writeStartObject();
     out.writeStringField("id", job.id().toString());
     out.writeStringField("collection", status.collection());
-    switch (job.source()) {
-      case RestoreEntry.Source.Backup backup -> {
-        out.writeStringField("source", "backup");
-        out.writeStringField("name", backup.name());
-      }
-      case RestoreEntry.Source.Snapshot() -> out.writeStringField("source", "snapshot");
+    var name =
+        switch (job.source()) {
+          case RestoreEntry.Source.Backup backup -> {
+            out.writeStringField("source", "backup");
+            yield backup.name();
+          }
+          case RestoreEntry.Source.Fork fork -> {
+            out.writeStringField("source", "collection");
+            yield fork.name();
+          }
+          case RestoreEntry.Source.Snapshot() -> {
+            out.writeStringField("source", "snapshot");
+            yield null;
+          }
+        };
+    if (withName && name != null) {
+      out.writeStringField("name", name);
     }
     out.writeStringField("stage", restore.stage().label());
     out.writeNumberField("shards_done", restore.step().done());

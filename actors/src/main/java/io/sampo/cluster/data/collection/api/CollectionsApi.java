@@ -42,7 +42,10 @@ public interface CollectionsApi {
   /** Returns the optimizer activity of the collection's local replicas. */
   CompletionStage<CollectionOptimizerReport> optimizations(String collection);
 
-  /** Creates a collection and waits until its replicas are ready. */
+  /**
+   * Creates a collection and waits until its replicas are ready. With {@code sampo_fork_of} in its
+   * metadata, it is a copy of that collection, which the caller must be allowed to read.
+   */
   CompletionStage<Boolean> create(
       String collection, NewCollection settings, @Nullable Duration timeout);
 

@@ -23,6 +23,7 @@ import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.index.field.NestedFieldPathResolver;
@@ -209,6 +210,9 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   @Override
   public CompletionStage<Boolean> create(
       String collection, NewCollection settings, @Nullable Duration timeout) {
+    if (CollectionForker.isFork(settings)) {
+      return new CollectionForker(dependencies).fork(collection, settings, timeout);
+    }
     return create(
         collection,
         dependencies
@@ -280,6 +284,11 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
                   failure.toString());
               return null;
             });
+  }
+
+  /** Completes when a replica that is assigned to this peer has opened. */
+  public CompletionStage<Void> opened(ReplicaId id) {
+    return shards.opened(new ShardReadinessWaiter.Group(id.collection(), _ -> List.of(id.shard())));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.snapshot.backup;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
+import io.sampo.cluster.operations.snapshot.restore.ForkTask;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.NewVector;
@@ -12,7 +13,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A request for a peer's part in a backup or restore. The kinds and component names are wire
+ * A request for a peer's part in a backup, restore or fork. The kinds and component names are wire
  * format.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
@@ -31,6 +32,7 @@ import java.util.UUID;
   @JsonSubTypes.Type(name = "hosts", value = BackupRequest.Hosts.class),
   @JsonSubTypes.Type(name = "install", value = BackupRequest.Install.class),
   @JsonSubTypes.Type(name = "run_step", value = BackupRequest.RunStep.class),
+  @JsonSubTypes.Type(name = "fork", value = BackupRequest.Fork.class),
   @JsonSubTypes.Type(name = "discard", value = BackupRequest.Discard.class)
 })
 sealed interface BackupRequest<R> {
@@ -142,6 +144,14 @@ sealed interface BackupRequest<R> {
 
   /** Runs the step of a restore that began at catalog index {@code since}. */
   record RunStep(UUID collection, long since) implements BooleanRequest {}
+
+  /** Fills the peer's replicas of some shards of a fork. */
+  record Fork(ForkTask task) implements BackupRequest<ForkTask.Result> {
+    @Override
+    public Class<ForkTask.Result> responseType() {
+      return ForkTask.Result.class;
+    }
+  }
 
   /** Deletes the shards that were staged for a restore. */
   record Discard(UUID operation) implements BooleanRequest {}

@@ -9,6 +9,7 @@ import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
 import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
+import io.sampo.cluster.operations.snapshot.restore.LocalForkReplicas;
 import io.sampo.cluster.operations.snapshot.restore.RestoreClient;
 import io.sampo.cluster.operations.snapshot.restore.RestoreService;
 import io.sampo.cluster.operations.snapshot.restore.RestoreSource;
@@ -79,6 +80,7 @@ public final class BackupService implements BackupsApi {
   private final Dependencies node;
   private final Supplier<RestoreService> restores;
   private final SoleReplicaFiles files;
+  private final LocalForkReplicas forks;
   private final BackupRepository repository;
   private final BackupSweeper sweeper;
   private final BackupPeers peers;
@@ -96,11 +98,13 @@ public final class BackupService implements BackupsApi {
       BackupRepository repository,
       ReplicaFilePinner pinner,
       SoleReplicaFiles files,
+      LocalForkReplicas forks,
       Supplier<RestoreService> restores) {
     this.node = node;
     this.restores = restores;
     this.repository = repository;
     this.files = files;
+    this.forks = forks;
     sweeper = new BackupSweeper(repository, SystemClockScheduler.INSTANCE, node.ids());
     peers =
         new BackupPeers(
@@ -286,6 +290,7 @@ public final class BackupService implements BackupsApi {
           shortTask(done(() -> restoreHere(backup, collections)));
       case BackupRequest.RunStep(var collection, var since) ->
           restores.get().runStep(collection, since).thenApply(_ -> true);
+      case BackupRequest.Fork(var task) -> forks.run(task);
       case BackupRequest.Verify(var backup) -> exclusively(() -> verifyHere(backup));
       case BackupRequest.Delete(var backup) -> exclusively(done(() -> deleteHere(backup)));
       case BackupRequest.Expire(var backup) -> exclusively(done(() -> expireHere(backup)));

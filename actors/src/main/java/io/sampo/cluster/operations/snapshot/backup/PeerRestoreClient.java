@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.snapshot.backup;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.operations.snapshot.restore.ForkTask;
 import io.sampo.cluster.operations.snapshot.restore.RestoreClient;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -33,8 +34,15 @@ record PeerRestoreClient(
   public CompletionStage<Optional<PeerId>> findPeerWith(RestoreEntry.Source source) {
     return switch (source) {
       case RestoreEntry.Source.Backup backup -> stores.apply(backup.name());
+      case RestoreEntry.Source.Fork _ ->
+          CompletableFuture.completedStage(Optional.of(peers.self()));
       case RestoreEntry.Source.Snapshot() -> CompletableFuture.completedStage(Optional.empty());
     };
+  }
+
+  @Override
+  public CompletionStage<ForkTask.Result> runForkTask(PeerId peer, ForkTask task) {
+    return peers.ask(peer, new BackupRequest.Fork(task));
   }
 
   @Override

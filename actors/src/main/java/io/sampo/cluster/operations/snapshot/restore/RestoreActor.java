@@ -127,7 +127,7 @@ final class RestoreActor {
   /** A step that has succeeded is repeated too, unless the catalog shows the next one by then. */
   private void ended(@Nullable Throwable failure) {
     if (failure != null && restore.stage() != RestoreStage.DISCARDING) {
-      failed(errorOf(FutureExceptionUnwrapper.cause(failure)));
+      failed(errorOf(failure));
     } else {
       workLater();
     }
@@ -171,7 +171,8 @@ final class RestoreActor {
     return client.commit(new CatalogCommand.AdvanceRestore(collection, from.since(), next, error));
   }
 
-  private static Rejection errorOf(Throwable failure) {
+  static Rejection errorOf(Throwable thrown) {
+    var failure = FutureExceptionUnwrapper.cause(thrown);
     var error =
         failure instanceof RejectedException rejected
             ? rejected.rejection()

@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreOutcome;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -86,7 +87,9 @@ public final class RestoreService {
   private final PerKeyTaskQueue<UUID> turns = new PerKeyTaskQueue<>();
 
   private final Object withoutCatalogLock = new Object();
-  private volatile boolean started;
+
+  /** Set once this peer has opened its shards. */
+  private volatile @Nullable RestoreClient client;
 
   /** Creates the service; {@code reopen} opens the source of a job that this peer takes up. */
   public RestoreService(
@@ -99,8 +102,8 @@ public final class RestoreService {
   }
 
   /** Accepts steps from now on, and starts deleting the sources that no restore needs. */
-  public void start() {
-    started = true;
+  public void start(RestoreClient peers) {
+    client = peers;
     SystemClockScheduler.INSTANCE.repeat(SWEEP_INTERVAL, node.steps(), this::sweep);
   }
 
@@ -282,7 +285,8 @@ public final class RestoreService {
    * over.
    */
   public CompletionStage<Void> runStep(UUID collection, long since) {
-    if (!started || !node.opensShards()) {
+    var peers = client;
+    if (peers == null || !node.opensShards()) {
       return CompletableFuture.failedStage(
           new RejectedException(
               new Rejection.ShardUnavailable(
@@ -299,7 +303,7 @@ public final class RestoreService {
                                 restore.job().id(),
                                 () ->
                                     current(collection, since)
-                                        .ifPresent(now -> run(collection, now))))
+                                        .ifPresent(now -> run(collection, now, peers))))
                     .orElseGet(() -> CompletableFuture.completedStage(null)));
   }
 
@@ -311,7 +315,20 @@ public final class RestoreService {
         .filter(restore -> restore.since() == since);
   }
 
-  private void run(UUID collection, RestoreEntry restore) {
+  private void run(UUID collection, RestoreEntry restore, RestoreClient peers) {
+    if (restore.fork().isEmpty()) {
+      runFromSource(collection, restore);
+    } else {
+      node.catalog()
+          .state()
+          .collection(collection)
+          .ifPresent(
+              entry ->
+                  node.commit(new ForkStepRunner(node.catalog(), peers, entry, restore).next()));
+    }
+  }
+
+  private void runFromSource(UUID collection, RestoreEntry restore) {
     var job = restore.job();
     var source = sources.get(job.id());
     if (source == null) {

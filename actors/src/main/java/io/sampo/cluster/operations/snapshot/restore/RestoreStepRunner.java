@@ -73,7 +73,9 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
       RestoreEntry.Step step, RestoreEntry.Installation installation) {
     var entry = run.entry();
     var target = installation.shard();
-    if (!entry.hasActive(target)) {
+    if (entry.stateAt(installation.holder(), target).filter(ReplicaState::isActive).isEmpty()) {
+      // Its peer was removed, or another replica was promoted.
+
       return step.at(RestoreStage.PREPARING, step.done());
     }
     var plan = run.plan();

@@ -51,7 +51,7 @@ public record SoleReplicaFiles(
   }
 
   /** Shares only sealed files with {@code copy}, because the replica appends to the others. */
-  private void install(ReplicaId id, Path copy, BooleanSupplier wanted) {
+  void install(ReplicaId id, Path copy, BooleanSupplier wanted) {
     var folder = files.frozen().resolve(ids.get().toString());
     try {
       var manifest = LocalDisk.INSTANCE.read(copy.resolve(ShardSnapshotFileEntry.MANIFEST));

@@ -1,8 +1,5 @@
-package io.sampo.cluster.operations.snapshot.restore;
+package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.List;
@@ -14,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Follows a job through the catalog's versions, and accepts the one in which it has ended.
  * Thread-safe.
  */
-final class RestoreOutcome implements Predicate<CatalogState> {
+public final class RestoreOutcome implements Predicate<CatalogState> {
   private final UUID job;
   private final List<String> collections;
   private int position;
@@ -23,19 +20,19 @@ final class RestoreOutcome implements Predicate<CatalogState> {
   private boolean ended;
   private @Nullable Rejection error;
 
-  RestoreOutcome(UUID job, List<String> collections) {
+  public RestoreOutcome(UUID job, List<String> collections) {
     this.job = job;
     this.collections = collections;
   }
 
   /** Notes that the catalog has the job from {@code startIndex} on. */
-  synchronized void startedBy(long startIndex) {
+  public synchronized void startedBy(long startIndex) {
     started = true;
     index = Math.max(index, startIndex);
   }
 
   /** Accepts every further version, because the job has not started. */
-  synchronized void cancel() {
+  public synchronized void cancel() {
     ended = true;
   }
 
@@ -77,7 +74,7 @@ final class RestoreOutcome implements Predicate<CatalogState> {
   }
 
   /** Throws the error with which the job has ended, if any. */
-  synchronized void requireSuccess() {
+  public synchronized void requireSuccess() {
     if (error != null) {
       throw new RejectedException(error);
     }

@@ -1,0 +1,66 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.AdminException.Kind;
+import io.sampo.node.admin.RestoreProgressClient;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The {@code sampo fork} command, which copies a collection by sharing its files. */
+@Command(
+    name = "fork",
+    description = "Create a writable copy of a collection that shares its files.")
+final class ForkCommand extends ClientCommand {
+  private static final String IF_UNFINISHED =
+      "The fork may continue. Check with 'sampo restore --status'.";
+
+  @Parameters(
+      index = "0",
+      paramLabel = "SOURCE",
+      converter = NonEmptyNameConverter.class,
+      description = "A collection or alias.")
+  private String source = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      converter = NonEmptyNameConverter.class,
+      description = "The name of the new collection.")
+  private String name = "";
+
+  @Mixin private LongOperationRunner operation = new LongOperationRunner();
+
+  @Override
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    var restores = new RestoreProgressClient(session.client());
+    requireSupport(restores);
+    operation.run(
+        session,
+        "Forking '" + source + "'",
+        IF_UNFINISHED,
+        poller ->
+            restores.follow(
+                () -> restores.fork(source, name, operation.timeout()),
+                restore -> restore.collection().equals(name),
+                poller));
+    return session.succeed(
+        Map.of("source", source, "collection", name),
+        "Created '%s' as a fork of '%s'.".formatted(name, source));
+  }
+
+  /** An earlier release would take the request for that of an empty collection. */
+  private static void requireSupport(RestoreProgressClient restores)
+      throws CommandFailure, AdminException, InterruptedException {
+    try {
+      restores.list();
+    } catch (AdminException e) {
+      if (e.kind() == Kind.BAD_RESPONSE || e.kind() == Kind.NOT_FOUND) {
+        throw CommandFailure.failed(
+            "This server cannot fork collections", "Upgrade all peers, and check the URL.");
+      }
+      throw e;
+    }
+  }
+}
