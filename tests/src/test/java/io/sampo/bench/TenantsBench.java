@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
-import io.sampo.storage.io.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,11 +33,17 @@ final class TenantsBench {
 
   /** The resources of a node without requests. */
   private record Footprint(
-      long heapBytes, long files, long mappings, double cpuPercent, double restartSeconds) {
+      long heapBytes,
+      long files,
+      long mappings,
+      double cpuPercent,
+      double restartSeconds,
+      double restartCpuSeconds) {
     @Override
     public String toString() {
-      return "heap %.1f MB, %d files, %d mappings, idle CPU %.2f %%, restart %.2f s"
-          .formatted(heapBytes / 1e6, files, mappings, cpuPercent, restartSeconds);
+      return "heap %.1f MB, %d files, %d mappings, idle CPU %.2f %%, restart %.2f s (%.2f s of CPU)"
+          .formatted(
+              heapBytes / 1e6, files, mappings, cpuPercent, restartSeconds, restartCpuSeconds);
     }
   }
 
@@ -63,7 +68,7 @@ final class TenantsBench {
             arguments.size() > 1 ? Integer.parseInt(arguments.get(1)) : 50_000);
       }
     }
-    LocalDisk.INSTANCE.delete(folder);
+    System.out.println("files in " + folder);
   }
 
   private void fill(boolean asKeys, int count) throws IOException {
@@ -199,7 +204,13 @@ final class TenantsBench {
     http.close();
     long began = System.nanoTime();
     server.start();
-    return new Footprint(heap, files, mappings, percent, (System.nanoTime() - began) / 1e9);
+    return new Footprint(
+        heap,
+        files,
+        mappings,
+        percent,
+        (System.nanoTime() - began) / 1e9,
+        server.cpuTime().toMillis() / 1e3);
   }
 
   private Path proc(String name) {

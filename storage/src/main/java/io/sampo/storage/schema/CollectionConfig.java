@@ -107,6 +107,9 @@ public record CollectionConfig(
 
   /** Returns a copy with the non-null optimizer settings of {@code over} applied. */
   public CollectionConfig withOptimizers(OptimizersConfig over) {
+    if (over.equals(OptimizersConfig.UNSET)) {
+      return this;
+    }
     return new CollectionConfig(
         params,
         hnsw,

@@ -53,6 +53,16 @@ public record CollectionEntry(
     PersistentMap<Integer, ShardEpochs> epochs,
     ReplicaIndex replicaIndex) {
 
+  /** A collection with more shards is unlikely to have an equal, and costs more to compare. */
+  private static final int MAX_SHARED_SHARDS = 4;
+
+  private static final SharedValues<CollectionConfig> CONFIGS =
+      new SharedValues<>(CollectionEntry::isSame);
+  private static final SharedValues<Map<String, FieldSchema>> INDEXES = new SharedValues<>();
+  private static final SharedValues<PersistentMap<Integer, Map<Long, ReplicaState>>> SHARDS =
+      new SharedValues<>();
+  private static final SharedValues<ReplicaIndex> REPLICA_INDEXES = new SharedValues<>();
+
   public CollectionEntry(
       String name,
       UUID uuid,
@@ -89,6 +99,25 @@ public record CollectionEntry(
       shards = withAll(PersistentMap.empty(), shards);
       replicaIndex = ReplicaIndex.of(shards);
     }
+    if (shards.size() <= MAX_SHARED_SHARDS) {
+      indexes = INDEXES.share(indexes);
+      shards = SHARDS.share(shards);
+      replicaIndex = REPLICA_INDEXES.share(replicaIndex);
+      var metadata = config.metadata();
+      config = metadata == null || metadata.isEmpty() ? CONFIGS.share(config) : config;
+    }
+  }
+
+  /** Equality ignores the order of the vector names, which clients see. */
+  private static boolean isSame(CollectionConfig one, CollectionConfig other) {
+    return one.equals(other) && vectorNames(one).equals(vectorNames(other));
+  }
+
+  private static List<String> vectorNames(CollectionConfig config) {
+    return Stream.concat(
+            config.params().vectors().byName().keySet().stream(),
+            config.params().sparseVectors().keySet().stream())
+        .toList();
   }
 
   /** Adds shards, with their replicas sorted by peer so that all JVMs iterate them alike. */

@@ -103,6 +103,7 @@ public record CollectionAndPointApis(
                 dependencies.replication().deactivation(),
                 new ReshardingWriteFence(dependencies.catalog()),
                 SystemClockScheduler.INSTANCE));
+    dependencies.replicas().onClosed(routes::evictIdle);
     var infos =
         new CollectionInfoCollector(
             dependencies.self(),

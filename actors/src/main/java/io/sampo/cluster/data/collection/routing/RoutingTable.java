@@ -82,7 +82,7 @@ public final class RoutingTable {
         : -change.number();
   }
 
-  /** Returns the shard's router. There is one instance per shard. */
+  /** Returns the shard's router. There is one instance per shard in use. */
   public ShardRouter router(ReplicaId replica) {
     var router = routers.get(replica);
     if (router == null) {
@@ -98,6 +98,16 @@ public final class RoutingTable {
   public List<PeerReadLatencyReport> readLatencies() {
     var ofShards = routers.values().stream().flatMap(router -> router.latencies().stream());
     return List.copyOf(PeerReadLatencyReport.combine(ofShards).values());
+  }
+
+  /** Drops what is cached for a shard whose local replica has closed. A request rebuilds it. */
+  public void evictIdle(ReplicaId replica) {
+    routers.remove(replica);
+    catalog
+        .state()
+        .collection(replica.collection())
+        .filter(entry -> entry.shards().size() == 1)
+        .ifPresent(entry -> routes.remove(entry.name()));
   }
 
   private synchronized void evictDeleted(CatalogState state) {
