@@ -230,6 +230,7 @@ final class DataPlane {
             registry,
             executors.joins());
     replication.start();
+    registry.onClosed(replication.sets()::evict); // after the listeners that fill this cache
     expiredPoints.start(executors.gathers());
     catalog.listenToCollections(_ -> desired.publish(new CompletableFuture<>()));
     catalog.listenToCollections(_ -> copies.refresh());

@@ -196,7 +196,7 @@ public final class ReplicaSetTracker {
   }
 
   /** Drops a shard's cache entry, which its next use rebuilds. */
-  void evict(ReplicaId id) {
+  public void evict(ReplicaId id) {
     known.remove(id);
   }
 

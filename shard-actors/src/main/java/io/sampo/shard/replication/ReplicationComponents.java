@@ -39,7 +39,7 @@ public record ReplicationComponents(
 
   /** Creates the components without starting them. */
   public static ReplicationComponents of(ReplicaSetTracker sets, Dependencies dependencies) {
-    dependencies.replicas().onClosed(sets::evict);
+
     var deactivation =
         new ReplicaDeactivator(
             sets,

@@ -27,7 +27,26 @@ public record CollectionParams(
     @Nullable Long createdMicros) {
 
   public CollectionParams {
-    sparseVectors = Collections.unmodifiableMap(new LinkedHashMap<>(sparseVectors));
+    sparseVectors =
+        sparseVectors.isEmpty()
+            ? Collections.emptyMap()
+            : Collections.unmodifiableMap(new LinkedHashMap<>(sparseVectors));
+  }
+
+  public CollectionParams withVectors(VectorsConfig changed) {
+    return new CollectionParams(
+        changed,
+        sparseVectors,
+        shardNumber,
+        shardingMethod,
+        replicationFactor,
+        writeConsistencyFactor,
+        readFanOutFactor,
+        readFanOutDelayMs,
+        onDiskPayload,
+        payloadMemory,
+        idTracker,
+        createdMicros);
   }
 
   CollectionParams createdAt(long micros) {

@@ -56,8 +56,6 @@ public record CollectionEntry(
   /** A collection with more shards is unlikely to have an equal, and costs more to compare. */
   private static final int MAX_SHARED_SHARDS = 4;
 
-  private static final SharedValues<CollectionConfig> CONFIGS =
-      new SharedValues<>(CollectionEntry::isSame);
   private static final SharedValues<Map<String, FieldSchema>> INDEXES = new SharedValues<>();
   private static final SharedValues<PersistentMap<Integer, Map<Long, ReplicaState>>> SHARDS =
       new SharedValues<>();
@@ -75,7 +73,7 @@ public record CollectionEntry(
     this(
         name,
         uuid,
-        config,
+        SharedConfigs.share(config),
         indexes,
         withAll(PersistentMap.empty(), shards),
         transfers,
@@ -98,26 +96,13 @@ public record CollectionEntry(
     if (replicaIndex == null) { // the entry was deserialized
       shards = withAll(PersistentMap.empty(), shards);
       replicaIndex = ReplicaIndex.of(shards);
+      config = SharedConfigs.share(config);
     }
     if (shards.size() <= MAX_SHARED_SHARDS) {
       indexes = INDEXES.share(indexes);
       shards = SHARDS.share(shards);
       replicaIndex = REPLICA_INDEXES.share(replicaIndex);
-      var metadata = config.metadata();
-      config = metadata == null || metadata.isEmpty() ? CONFIGS.share(config) : config;
     }
-  }
-
-  /** Equality ignores the order of the vector names, which clients see. */
-  private static boolean isSame(CollectionConfig one, CollectionConfig other) {
-    return one.equals(other) && vectorNames(one).equals(vectorNames(other));
-  }
-
-  private static List<String> vectorNames(CollectionConfig config) {
-    return Stream.concat(
-            config.params().vectors().byName().keySet().stream(),
-            config.params().sparseVectors().keySet().stream())
-        .toList();
   }
 
   /** Adds shards, with their replicas sorted by peer so that all JVMs iterate them alike. */

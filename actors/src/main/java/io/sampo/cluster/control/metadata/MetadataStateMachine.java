@@ -13,6 +13,12 @@ import java.util.Optional;
  * publishes it. Confined to the Raft thread.
  */
 public final class MetadataStateMachine implements RaftStateMachine {
+  /**
+   * Raft keeps its snapshot on the heap, which takes over a kilobyte per collection unless it is
+   * compressed. Release 0.2.0 reads only uncompressed ones.
+   */
+  static final int MAX_UNCOMPRESSED_COLLECTIONS = 10_000;
+
   private final MetadataStore store;
   private final ClusterStateHolder metadata;
   private final Optional<JoiningPeerInitialState> admission;
@@ -51,7 +57,11 @@ public final class MetadataStateMachine implements RaftStateMachine {
 
   @Override
   public List<byte[]> snapshot() {
-    var bytes = RaftLogEntryCodec.bytes(new Snapshot(applied, state), Snapshot.class);
+    var snapshot = new Snapshot(applied, state);
+    var bytes =
+        state.catalog().collections().size() > MAX_UNCOMPRESSED_COLLECTIONS
+            ? RaftLogEntryCodec.compressed(snapshot, Snapshot.class)
+            : RaftLogEntryCodec.bytes(snapshot, Snapshot.class);
     var chunks = new ArrayList<byte[]>();
     for (int from = 0; from < bytes.length; from += MAX_CHUNK_BYTES) {
       chunks.add(Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + MAX_CHUNK_BYTES)));
@@ -66,7 +76,7 @@ public final class MetadataStateMachine implements RaftStateMachine {
     }
     var bytes = new ByteArrayOutputStream();
     chunks.forEach(bytes::writeBytes);
-    var snapshot = RaftLogEntryCodec.read(bytes.toByteArray(), Snapshot.class);
+    var snapshot = RaftLogEntryCodec.readCompressedOrPlain(bytes.toByteArray(), Snapshot.class);
     take(Math.max(index, snapshot.applied()), snapshot.state());
   }
 

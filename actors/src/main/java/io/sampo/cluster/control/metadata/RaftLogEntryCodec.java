@@ -6,8 +6,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogCodec;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 
 /**
  * The JSON codec for Raft log operations and their results. Old operations must stay readable
@@ -22,6 +26,8 @@ public final class RaftLogEntryCodec {
 
   /** An upper bound on the overhead of a log entry around its catalog change. */
   public static final int ENTRY_OVERHEAD_BYTES = 1024;
+
+  private static final int GZIP_BUFFER_BYTES = 64 << 10;
 
   private RaftLogEntryCodec() {}
 
@@ -90,6 +96,29 @@ public final class RaftLogEntryCodec {
       return JSON.readValue(bytes, as);
     } catch (IOException e) {
       throw new UncheckedIOException("an entry of the log cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the value's JSON in gzip format, without holding the JSON in memory. */
+  static byte[] compressed(Object value, Class<?> as) {
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new GZIPOutputStream(bytes, GZIP_BUFFER_BYTES)) {
+      JSON.writerFor(as).writeValue(out, value);
+    } catch (IOException e) {
+      throw new IllegalStateException("it has no JSON form", e);
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Reads the output of {@link #compressed} or of {@link #bytes}. */
+  static <T> T readCompressedOrPlain(byte[] bytes, Class<T> as) {
+    if (bytes.length == 0 || bytes[0] != (byte) GZIPInputStream.GZIP_MAGIC) {
+      return read(bytes, as);
+    }
+    try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes), GZIP_BUFFER_BYTES)) {
+      return JSON.readValue(in, as);
+    } catch (IOException e) {
+      throw new UncheckedIOException("a snapshot cannot be read: " + e.getMessage(), e);
     }
   }
 }
