@@ -184,8 +184,10 @@ storage:
     # Maximum number of concurrent client updates; further ones wait. If unset, unlimited.
     update_rate_limit: null
     # Concurrent replica recoveries to one peer, per collection. `null` means unlimited.
+    # Small shards have 32 times this limit.
     incoming_shard_transfers_limit: 1
     # Concurrent replica recoveries from one peer, per collection. `null` means unlimited.
+    # Small shards have 32 times this limit.
     outgoing_shard_transfers_limit: 1
 
   # Defaults for `optimizers_config` of new collections. The suffix `_kb` is optional.
@@ -280,7 +282,8 @@ cluster:
     # `on` moves shards to balance the peers, `plan` only proposes moves in `GET /cluster/plan`,
     # and `off` does neither.
     auto: plan
-    # The balancer starts no transfer while this many are running.
+    # The balancer starts no transfer while this many are running. Small shards have a separate
+    # limit, 32 times as high.
     max_transfers: 2
     # Mean shard size above which a collection is split, or with `auto: plan` proposed for a split.
     # 0 means never.
@@ -295,7 +298,8 @@ cluster:
     max_voters: 5
     # How long a joining peer waits for the bootstrap peer.
     bootstrap_timeout_sec: 15
-    # Number of applied entries after which the Raft log is compacted. 0 means never.
+    # Number of applied entries after which the Raft log is compacted. 0 means never. It is
+    # raised automatically for a catalog of more than a megabyte.
     compact_wal_entries: 128
     # Only reported in telemetry. Use `silence_limit_ms` to tune failure detection.
     tick_period_ms: 100

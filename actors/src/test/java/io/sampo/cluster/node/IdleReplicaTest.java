@@ -10,6 +10,7 @@ import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -25,6 +26,7 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.segment.ShardHeapOverhead;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.io.IOException;
@@ -147,6 +149,9 @@ class IdleReplicaTest {
       assertThat(Files.readString(Path.of("/proc/self/maps"))).doesNotContain(shards);
       assertThat(openFiles()).noneMatch(file -> file.startsWith(shards));
     }
+
+    assertThat(peer.memory().usedBytes(MemoryBudget.Use.INDEX))
+        .isEqualTo(2 * ShardHeapOverhead.REPLICA_BYTES);
 
     assertThat(count(peer)).isEqualTo(100);
     awaitClosed();

@@ -5,6 +5,8 @@ import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.segment.ShardHeapOverhead;
 import io.sampo.storage.shard.ShardEngine;
 import java.util.Collections;
 import java.util.HashMap;
@@ -45,6 +47,7 @@ public final class ReplicaRegistry {
   /** The replicas that have an engine. */
   private final Set<ReplicaId> resident = ConcurrentHashMap.newKeySet();
 
+  private final Reservation overhead;
   private final LongAdder closings = new LongAdder();
   private volatile ReplicaHost host = ReplicaHost.NONE;
   private volatile Predicate<ReplicaId> readable = _ -> true;
@@ -58,10 +61,11 @@ public final class ReplicaRegistry {
     this(scheduler, MemoryBudget.unlimited());
   }
 
-  /** Creates a registry whose unapplied writes count against the memory budget. */
+  /** Creates a registry whose replicas and unapplied writes count against the memory budget. */
   public ReplicaRegistry(Scheduler scheduler, MemoryBudget memory) {
 
     this.backlog = new WriteBackpressure(memory, scheduler);
+    this.overhead = memory.open(MemoryBudget.Use.INDEX);
     this.dependencies =
         new LocalReplica.Dependencies(
             this::opened,
@@ -189,11 +193,19 @@ public final class ReplicaRegistry {
   void setAside(ReplicaId id, DamagedReplicaPlaceholder damaged) {
     leftOut.put(id, damaged);
     resident.remove(id);
-    var open = replicas.remove(id);
+    var open = unregister(id);
     if (open != null) {
       open.close(new Rejection.ShardUnavailable(damaged.why()));
     }
     notifyOpened(id);
+  }
+
+  private @Nullable LocalReplica unregister(ReplicaId id) {
+    var removed = replicas.remove(id);
+    if (removed != null) {
+      overhead.shrink(ShardHeapOverhead.REPLICA_BYTES);
+    }
+    return removed;
   }
 
   boolean hasServed(ReplicaId id) {
@@ -222,6 +234,7 @@ public final class ReplicaRegistry {
         id,
         (_, known) -> {
           if (known == null) {
+            overhead.force(ShardHeapOverhead.REPLICA_BYTES);
             return new LocalReplica(id, engine, history, reads, applying, dependencies);
           }
           known.files().install(engine, applying);
@@ -246,6 +259,7 @@ public final class ReplicaRegistry {
     var id = assignment.id();
     var replica = LocalReplica.closed(id, summary, history, reads, dependencies);
     replica.follow(assignment);
+    overhead.force(ShardHeapOverhead.REPLICA_BYTES);
     replicas.put(id, replica);
     opened(id);
     closeListeners.forEach(listener -> listener.accept(id));
@@ -292,7 +306,7 @@ public final class ReplicaRegistry {
   void remove(ReplicaId id, Rejection why) {
     close(id, why);
     leftOut.remove(id);
-    replicas.remove(id);
+    var _ = unregister(id);
     incarnations.remove(id);
     resident.remove(id);
   }

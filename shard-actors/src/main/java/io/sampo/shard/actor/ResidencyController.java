@@ -122,8 +122,25 @@ final class ResidencyController implements ReplicaHost {
           .whenComplete((closable, _) -> owner.tell(new Prepared(local, closable)));
     }
     for (var next = scheduler.admit(); next.isPresent(); next = scheduler.admit()) {
-      owner.open(Objects.requireNonNull(hosted.get(next.get())));
+      var replica = Objects.requireNonNull(hosted.get(next.get()));
+      if (isAbandoned(replica)) {
+        scheduler.remove(replica.id());
+        replica.enter(Stage.CLOSED);
+      } else {
+        owner.open(replica);
+      }
     }
+  }
+
+  /**
+   * Returns true if the requests for a queued replica have timed out, and nothing else needs it.
+   */
+  private boolean isAbandoned(ReplicaLifecycleState replica) {
+    var local = setup.registry().local(replica.id());
+    return local != null
+        && !replica.isReconfigured()
+        && !setup.registry().isSuperseded(replica.id())
+        && local.files().gate().withdraw();
   }
 
   /** Starts the replicas that this peer had when it stopped. Those that were closed stay closed. */

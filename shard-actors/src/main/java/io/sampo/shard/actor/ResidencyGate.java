@@ -83,6 +83,16 @@ final class ResidencyGate {
     return true;
   }
 
+  /** Withdraws the demand and returns true if all the leases that waited have been released. */
+  synchronized boolean withdraw() {
+    if (!residency.isAbandoned()) {
+      return false;
+    }
+    residency = residency.close();
+    opening = null;
+    return true;
+  }
+
   /** Lets the waiting leases proceed, on the calling thread. */
   void open() {
     CompletableFuture<Void> waiting;

@@ -57,6 +57,7 @@ final class ResidencyScheduler {
   private final Queue<ReplicaId> idle = new ArrayDeque<>();
 
   private long idleNanos = Long.MAX_VALUE;
+  private boolean takesNewest;
 
   /** Describes the open replicas. */
   interface Usage {
@@ -102,7 +103,9 @@ final class ResidencyScheduler {
         || (resident.size() >= settings.maxOpen() && !closing.isEmpty())) {
       return Optional.empty();
     }
-    var id = queue.removeFirst();
+    // Taking from both ends keeps a read of all tenants from holding up each later request.
+    takesNewest = !takesNewest && !urgent.isEmpty();
+    var id = takesNewest ? queue.removeLast() : queue.removeFirst();
     opens(id);
     return Optional.of(id);
   }

@@ -8,6 +8,7 @@ package io.sampo.shard.model;
 /// |---|---|---|
 /// | `OPEN` | {@link #close}, which requires that no lease is held | `CLOSED` |
 /// | `CLOSED` | {@link #acquire} | `OPENING` |
+/// | `OPENING` | {@link #close}, after all leases have given up | `CLOSED` |
 /// | `CLOSED`, `OPENING` | {@link #open} | `OPEN` |
 ///
 /// A lease may be taken in any phase, and its holder may use the files once they are open.
@@ -36,6 +37,10 @@ public record Residency(Phase phase, int leases) {
     return equals(OPEN);
   }
 
+  public boolean isAbandoned() {
+    return phase == Phase.OPENING && leases == 0;
+  }
+
   public Residency acquire() {
     return new Residency(phase == Phase.CLOSED ? Phase.OPENING : phase, leases + 1);
   }
@@ -49,7 +54,7 @@ public record Residency(Phase phase, int leases) {
   }
 
   public Residency close() {
-    if (!mayClose()) {
+    if (!mayClose() && !isAbandoned()) {
       throw new IllegalStateException("cannot close " + this);
     }
     return CLOSED;

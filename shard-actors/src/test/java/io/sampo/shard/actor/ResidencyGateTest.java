@@ -44,6 +44,19 @@ class ResidencyGateTest {
   }
 
   @Test
+  void aDemandEndsWithItsLastLeaseAndCanBeRepeated() {
+    gate.close(SUMMARY, () -> true);
+    var _ = gate.acquire();
+    assertThat(gate.withdraw()).isFalse();
+
+    gate.release();
+    assertThat(gate.withdraw()).isTrue();
+
+    assertThat(gate.acquire()).isNotDone();
+    assertThat(demands).hasValue(2);
+  }
+
+  @Test
   void aReplicaThatCannotOpenFailsWaitingAndLaterLeases() {
     gate.close(SUMMARY, () -> true);
     var waiting = gate.acquire();

@@ -7,6 +7,7 @@ import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -111,6 +112,14 @@ class ResidencySchedulerTest implements ResidencyScheduler.Usage {
     assertThat(scheduler.evict()).isEmpty();
     scheduler.tick(false);
     assertThat(scheduler.evict()).containsExactly(id(0));
+  }
+
+  @Test
+  void aRequestDoesNotWaitForAllShardsOfAnEarlierOne() {
+    IntStream.range(0, 100).forEach(shard -> scheduler.enqueue(id(shard), true));
+
+    assertThat(List.of(scheduler.admit(), scheduler.admit()))
+        .containsExactlyInAnyOrder(Optional.of(id(0)), Optional.of(id(99)));
   }
 
   @Test

@@ -9,6 +9,9 @@ public final class ShardHeapOverhead {
   /** Overhead of the engine and of the replica actor with its queues. */
   public static final long SHARD_BYTES = 16 << 10;
 
+  /** What a node keeps for a replica even while it is closed, including its part of the catalog. */
+  public static final long REPLICA_BYTES = 4 << 10;
+
   private static final long SEGMENT_BYTES = 6 << 10;
   private static final long DENSE_VECTOR_BYTES = 2 << 10;
   private static final long SPARSE_VECTOR_BYTES = 7 << 10;

@@ -11,8 +11,11 @@ import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogCommand.ChangeAliases;
 import io.sampo.cluster.control.catalog.CatalogEvent.KeySet;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.CommandOutcome;
+import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.consensus.RaftStateMachine;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Acquire;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
@@ -23,6 +26,9 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -191,6 +197,43 @@ class MetadataStateMachineTest {
     assertThat(other.applied()).isEqualTo(index);
     assertThat(new MetadataStore(otherStore).load()).isEqualTo(new MetadataStore(store).load());
     assertThat(other.snapshot()).containsExactlyElementsOf(new ArrayList<>(chunks));
+  }
+
+  @Test
+  void aSnapshotOfManyCollectionsIsCompressed() {
+    fill();
+    var before = metadata.state();
+    var model = before.catalog().resolve("ä/😀").orElseThrow();
+    var collections = new TreeMap<String, CollectionEntry>();
+    for (int i = 0; i <= MetadataStateMachine.MAX_UNCOMPRESSED_COLLECTIONS; i++) {
+      collections.put(
+          "c" + i,
+          new CollectionEntry(
+              "c" + i,
+              new UUID(1, i),
+              model.config(),
+              Map.of(),
+              model.shards(),
+              List.of(),
+              List.of(),
+              0));
+    }
+    var catalog =
+        new CatalogState(
+            before.catalog().index() + 1,
+            collections,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            RecentCommandOutcomes.NONE);
+    state.replace(new ClusterState(catalog, before.peers(), before.formation(), before.journal()));
+
+    var chunks = state.snapshot();
+
+    assertThat(chunks.stream().mapToInt(chunk -> chunk.length).sum())
+        .isLessThan(100 * collections.size());
+    var otherMetadata = new ClusterStateHolder(ClusterState.EMPTY);
+    new MetadataStateMachine(new MemoryStore(), otherMetadata).install(index, chunks);
+    assertThat(otherMetadata.state().catalog().collections().equals(collections)).isTrue();
   }
 
   @Test
