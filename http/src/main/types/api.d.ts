@@ -138,6 +138,7 @@ declare namespace Api {
       vectors?: VectorParams | Record<string, VectorParams>;
       sparse_vectors?: Record<string, object>;
     };
+    metadata?: { sampo_expiry?: { field: string; after_sec: number } | null } | null;
     quantization_config?: object | null;
     strict_mode_config?: { enabled?: boolean; max_query_limit?: number };
   }
@@ -216,6 +217,17 @@ declare namespace Api {
     collections: string[];
     added: number;
     schedule?: string;
+  }
+
+  interface Restore {
+    collection: string;
+    source: "backup" | "snapshot" | "collection";
+    name?: string;
+    stage: string;
+    shards_done: number;
+    shards_total: number;
+    creates_collection: boolean;
+    error?: string;
   }
 
   interface Verification {

@@ -2,6 +2,7 @@ import { can } from "../api/access.js";
 import { div, h } from "../ui/dom.js";
 import { empty, pageHeader } from "../ui/widgets.js";
 import { Backups } from "./backups.js";
+import { Restores } from "./restores.js";
 import { Schedules } from "./schedules.js";
 import { Snapshots } from "./snapshots.js";
 
@@ -16,7 +17,11 @@ export function BackupsView({ overview, params }) {
       "Backups",
       "Backups protect the whole cluster. Snapshots export one peer's data as a file.",
     ),
-    can.readAll() && [h(Schedules, { collections }), h(Backups, { collections })],
+    can.readAll() && [
+      h(Restores, null),
+      h(Schedules, { collections }),
+      h(Backups, { collections }),
+    ],
     can.readAll() || collections.length > 0
       ? h(Snapshots, { overview, collections, initial: params.get("collection") })
       : div("card", empty("No access", "Your token does not allow reading snapshots.")),

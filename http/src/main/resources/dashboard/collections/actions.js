@@ -55,6 +55,19 @@ export function createCollection({ peers, distributed }) {
 }
 
 /** @param {Api.Collection} collection */
+export function forkCollection({ name }) {
+  ask({
+    title: "Fork collection",
+    text: `A fork is an independent copy of “${name}” that shares its files. It is not a backup.`,
+    fields: input("Name", "name"),
+    verb: "Fork",
+    run: (value) =>
+      request("PUT", path`/collections/${value("name")}`, { metadata: { sampo_fork_of: name } }),
+    done: "The fork was created.",
+  });
+}
+
+/** @param {Api.Collection} collection */
 export function deleteCollection({ name, points_count }) {
   ask({
     title: "Delete collection",

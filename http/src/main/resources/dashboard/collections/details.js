@@ -6,7 +6,7 @@ import { div, h } from "../ui/dom.js";
 import { bytes, count, plural } from "../ui/format.js";
 import { loaded, useGet } from "../ui/resource.js";
 import { badge, button, link, notice, pageHeader, stat } from "../ui/widgets.js";
-import { deleteCollection } from "./actions.js";
+import { deleteCollection, forkCollection } from "./actions.js";
 import { aliasesCard } from "./aliases.js";
 import { indexesCard } from "./indexes.js";
 import { MemoryReport } from "./memory.js";
@@ -25,11 +25,13 @@ export function CollectionDetails({ overview, collection }) {
       name,
       badge(...collectionCondition(overview, collection)),
       can.manage() && button("Delete collection", () => deleteCollection(collection), "danger"),
+      can.manage() && button("Fork", () => forkCollection(collection)),
       link("Browse points", routeTo("points", { collection: name }), "button primary"),
     ),
     loaded(resource, "the collection", (info) => [
       info.optimizer_status !== "ok" && notice("bad", info.optimizer_status.error),
       info.warnings?.map(({ message }) => notice("warn", message)),
+      expiryNotice(info.config),
       div(
         "stats",
         stat(
@@ -58,4 +60,16 @@ export function CollectionDetails({ overview, collection }) {
       ),
     ]),
   ];
+}
+
+/** @param {Api.Config} config */
+function expiryNotice({ metadata }) {
+  const expiry = metadata?.sampo_expiry;
+  return (
+    typeof expiry?.after_sec === "number" &&
+    notice(
+      "busy",
+      `Points expire ${plural(expiry.after_sec, "second")} after the time in “${expiry.field}”.`,
+    )
+  );
 }

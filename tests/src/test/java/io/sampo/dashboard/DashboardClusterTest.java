@@ -154,6 +154,54 @@ class DashboardClusterTest {
   }
 
   @Test
+  void aCollectionWithExpiryIsForked() {
+    create("origin", 1, 2);
+    send(
+        "PATCH",
+        "/collections/origin",
+        "{'metadata': {'sampo_expiry': {'field': 'at', 'after_sec': 90}}}");
+
+    open("collections?collection=origin")
+        .shows("Points expire 90 seconds after the time in “at”")
+        .click("Fork");
+    browser.dialog().fill("name", "trial");
+    browser.confirm("Fork");
+
+    assertThat(count("trial")).isEqualTo(POINTS);
+    send("DELETE", "/collections/origin", "");
+    send("DELETE", "/collections/trial", "");
+  }
+
+  /** A real restore of this size ends too soon, so the page's requests for it are intercepted. */
+  @Test
+  void aRunningRestoreIsShownAndAborted() {
+    open("backups").shows("Snapshots").lacks("Restores and forks");
+    browser.evaluate(
+        """
+      (() => {
+        const real = window.fetch;
+        let running = [{collection: "big", source: "backup", name: "monday", stage: "copying",
+                        shards_done: 3, shards_total: 8, creates_collection: true}];
+        window.fetch = async (target, options) => {
+          if (String(target).endsWith("/collections/big/restore") && options.method === "DELETE") {
+            running = [];
+            window.fetch = real;
+          } else if (!String(target).endsWith("/restores")) {
+            return real(target, options);
+          }
+          return Response.json({result: running});
+        };
+          return true;
+      })()""");
+
+    browser.region("Restores and forks").shows("backup monday", "copying", "3 / 8").click("Abort");
+    browser.dialog().shows("deletes “big”");
+    browser.confirm("Abort");
+
+    browser.page().lacks("Restores and forks");
+  }
+
+  @Test
   void aBackupIsRestored() {
     create("saved", 3, 1);
     open("backups").shows("saved").click("New backup");

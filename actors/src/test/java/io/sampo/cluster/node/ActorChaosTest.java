@@ -101,8 +101,7 @@ class ActorChaosTest {
         strikes.add(new Strike(victim, fault));
       }
     }
-    // The replica manager has no supervisor strategy, so an exception stops it for good.
-    strikes.remove(new Strike(Victim.REPLICA_MANAGER, Fault.FAILED));
+
     Collections.shuffle(strikes, random);
     return strikes;
   }

@@ -22,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -132,8 +133,13 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   private boolean isStarting = true;
 
   public static Behavior<Command> create(Setup setup) {
-    return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new LocalReplicaManager(context, timers, setup)));
+    // A restart would stop every replica of this peer, and forget their assignments.
+    return Behaviors.supervise(
+            Behaviors.<Command>setup(
+                context ->
+                    Behaviors.withTimers(
+                        timers -> new LocalReplicaManager(context, timers, setup))))
+        .onFailure(RuntimeException.class, SupervisorStrategy.resume());
   }
 
   private LocalReplicaManager(

@@ -110,6 +110,9 @@ public final class RecoveryScheduler {
             : Objects.requireNonNullElse(shards.higherKey(examined.getLast().getKey()), 0);
     for (var one : examined) {
       var shard = new ShardId(one.getKey());
+      if (entry.runningRestore().filter(restore -> restore.installs(shard)).isPresent()) {
+        continue; // the catalog would reject its recovery, and with it the whole batch
+      }
       var recovery = one.getValue();
       recovery
           .next(entry, (from, to) -> admit(entry, shard, running, from, to))
