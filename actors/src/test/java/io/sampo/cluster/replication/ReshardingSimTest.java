@@ -50,6 +50,12 @@ class ReshardingSimTest {
     assertThat(run(5359, Set.of()).acknowledged()).isPositive();
   }
 
+  /** In this seed, a delete by filter is routed before a resharding and runs after a migration. */
+  @Test
+  void aFilterDoesNotMatchMigratedCopies() {
+    assertThat(run(7933, Set.of()).acknowledged()).isPositive();
+  }
+
   private static void runSeeds(long first, long count) {
     var all = SimulationCounts.NONE;
     for (long seed = first; seed < first + count; seed++) {

@@ -105,6 +105,13 @@ public final class ReshardingHashRings {
     return Filter.mustNot((change.stage().readsUseNewRing() ? newRing : old).owns(shard));
   }
 
+  /** Returns the hash ranges that a shard serves, if it also stores points that others serve. */
+  public Optional<Condition.HashIn> served(ShardId shard) {
+    return hidesPoints() && readers().contains(shard)
+        ? Optional.of((change.stage().readsUseNewRing() ? newRing : old).owns(shard))
+        : Optional.empty();
+  }
+
   /** Returns a filter for the points that stay in a shard, if it is in both rings. */
   public Optional<Filter> staying(ShardId shard) {
     return before.contains(shard) && after.contains(shard)

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a routed write with the local replica as its leader. */
@@ -88,9 +89,14 @@ record LocalWrite(
                     && (writeId.request().hasKey()
                         || ReplicaWriteRequestFactory.readsPoints(points.part())));
         var identified = new WriteTerms(mayBegin, WriteTag.NONE, writeId, 0);
+        boolean hasFilter = UpdateSelections.hasFilter(points.part());
+        Supplier<UpdateRequest> part =
+            () -> hasFilter ? dependencies.gate().excludeCopies(id, points.part()) : points.part();
         if (writeId == null || !mayOverlapOtherParts(points, writeId)) {
           yield lead.apply(
-              ReplicaWriteRequestFactory.of(points.part(), findsMissing, local::hideExpired),
+              hasFilter
+                  ? ReplicaWriteRequestFactory.deferred(part, findsMissing, local::hideExpired)
+                  : ReplicaWriteRequestFactory.of(points.part(), findsMissing, local::hideExpired),
               identified);
         }
         // The receipts are read in the replica's order, since another attempt may be queued.
@@ -99,7 +105,7 @@ record LocalWrite(
             ReplicaWriteRequestFactory.deferred(
                 () -> {
                   var rest =
-                      RemainingUpdate.of(points.part(), writeId, local.receipts(writeId.request()));
+                      RemainingUpdate.of(part.get(), writeId, local.receipts(writeId.request()));
                   left.complete(rest);
                   return rest.part();
                 },

@@ -56,6 +56,18 @@ public final class ReshardingWriteFence {
   }
 
   /**
+   * Keeps an update by filter from matching the copies of points that another shard serves. Its
+   * sender has not excluded them if it routed the update before the resharding began.
+   */
+  UpdateRequest excludeCopies(ReplicaId shard, UpdateRequest part) {
+    return Optional.ofNullable(known(catalog.state()).get(shard.collection()))
+        .flatMap(RingState::division)
+        .flatMap(now -> now.served(shard.shard()))
+        .map(ranges -> UpdateSelections.within(part, ranges))
+        .orElse(part);
+  }
+
+  /**
    * Returns true while the shard's points are about to be read from, and written to, other shards.
    */
   boolean isHandingOver(ReplicaId shard) {

@@ -39,6 +39,10 @@ public final class UpdateSelections {
     };
   }
 
+  static boolean hasFilter(UpdateRequest request) {
+    return !(request instanceof UpdateRequest.Upsert) && ids(request).isEmpty();
+  }
+
   private static Optional<List<PointId>> ids(PointSelector selector) {
     return selector instanceof PointSelector.Ids(var ids) ? Optional.of(ids) : Optional.empty();
   }
