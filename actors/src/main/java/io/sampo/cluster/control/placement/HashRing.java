@@ -7,6 +7,8 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * Maps points to shards by consistent hashing, with 100 virtual nodes per shard. When a shard is
@@ -17,12 +19,30 @@ public final class HashRing {
   private static final int VIRTUAL_NODES = 100;
 
   /**
+   * During a resharding, each change of the catalog and each retried write needs the same rings.
+   */
+  private static final AtomicReferenceArray<Recent> RECENT = new AtomicReferenceArray<>(32);
+
+  private record Recent(List<ShardId> shards, HashRing ring) {}
+
+  /**
    * The sorted hash positions of the virtual nodes. The hashes are unsigned, so their sign bit is
    * flipped to make Java's signed binary search work.
    */
   private final long[] positions;
 
   private final ShardId[] owners;
+
+  /** Returns the ring of these shards, which may be one that was built recently. */
+  public static HashRing of(List<ShardId> shards) {
+    int slot = Math.floorMod(shards.hashCode(), RECENT.length());
+    var known = RECENT.get(slot);
+    if (known == null || !known.shards.equals(shards)) {
+      known = new Recent(List.copyOf(shards), new HashRing(shards));
+      RECENT.set(slot, known);
+    }
+    return known.ring;
+  }
 
   public HashRing(Collection<ShardId> shards) {
     var ids = shards.toArray(ShardId[]::new);

@@ -25,8 +25,8 @@ public final class ReshardingHashRings {
     var others = all.stream().filter(shard -> !change.changes(shard.value())).toList();
     before = change.up() ? others : all;
     after = change.up() ? all : others;
-    old = new HashRing(before);
-    newRing = new HashRing(after);
+    old = HashRing.of(before);
+    newRing = HashRing.of(after);
   }
 
   /** Returns the rings of the collection's running resharding, if any. */

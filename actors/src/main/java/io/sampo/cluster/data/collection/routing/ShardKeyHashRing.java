@@ -22,7 +22,7 @@ public record ShardKeyHashRing(
     @Nullable ShardKey key, List<ShardId> shards, HashRing ring, Map<ShardId, Filter> own) {
   public static ShardKeyHashRing of(@Nullable ShardKey key, List<ShardId> shards) {
     return new ShardKeyHashRing(
-        key, List.copyOf(shards), new HashRing(shards.size() == 1 ? List.of() : shards), Map.of());
+        key, List.copyOf(shards), HashRing.of(shards.size() == 1 ? List.of() : shards), Map.of());
   }
 
   /**
@@ -30,7 +30,7 @@ public record ShardKeyHashRing(
    * During resharding, shards also store points that they do not own.
    */
   static ShardKeyHashRing hiding(@Nullable ShardKey key, List<ShardId> shards) {
-    var ring = new HashRing(shards);
+    var ring = HashRing.of(shards);
     return new ShardKeyHashRing(
         key,
         List.copyOf(shards),

@@ -50,7 +50,7 @@ public final class UpdateSelections {
   /** Returns the hash ranges of the points that are in all slices. */
   public static Condition.HashIn ranges(List<RingSlice> scope) {
     return scope.stream()
-        .map(slice -> new HashRing(slice.ring()).owns(new ShardId(slice.shard())))
+        .map(slice -> HashRing.of(slice.ring()).owns(new ShardId(slice.shard())))
         .reduce(PointIdShardingHash::both)
         .orElseThrow();
   }
