@@ -32,7 +32,7 @@ public final class MetadataStateMachine implements RaftStateMachine {
   public MetadataStateMachine(KeyValueStore store, ClusterStateHolder metadata) {
     this.store = new MetadataStore(store);
     this.metadata = metadata;
-    var stored = this.store.load();
+    var stored = this.store.load(metadata.state().catalog());
     this.state = stored.state();
     this.applied = stored.applied();
     this.admission = this.store.admission();

@@ -109,20 +109,44 @@ public final class MetadataStore {
 
   /** Loads the persisted state, which is empty at the first startup. Must precede {@link #save}. */
   public Stored load() {
+    return load(CatalogState.EMPTY);
+  }
+
+  /**
+   * Does the same, but does not decode the catalog again if it is still at the index of {@code
+   * known}.
+   */
+  Stored load(CatalogState known) {
     var bytes = store.get(HEAD);
     if (bytes == null) {
       return new Stored(0, ClusterState.EMPTY);
     }
     var head = RaftLogEntryCodec.read(bytes, Head.class);
     var catalog =
-        new CatalogState(
-            head.index(),
-            map(COLLECTION, this::readCollection),
-            map(ALIAS, value -> new String(value, UTF_8)),
-            map(KEY, value -> new String(value, UTF_8)),
-            head.outcomes());
+        head.index() > 0 && head.index() == known.index() ? reuse(known) : readCatalog(head);
     return new Stored(
         head.applied(), new ClusterState(catalog, head.peers(), head.formation(), head.journal()));
+  }
+
+  private CatalogState readCatalog(Head head) {
+    return new CatalogState(
+        head.index(),
+        map(COLLECTION, this::readCollection),
+        map(ALIAS, value -> new String(value, UTF_8)),
+        map(KEY, value -> new String(value, UTF_8)),
+        head.outcomes());
+  }
+
+  private CatalogState reuse(CatalogState known) {
+    var prefix = key(SHARD, "");
+    store.scan(
+        prefix,
+        (key, _) ->
+            split.add(
+                UUID.fromString(
+                    new String(
+                        key, prefix.length, key.length - prefix.length - Integer.BYTES, UTF_8))));
+    return known;
   }
 
   private CollectionEntry readCollection(byte[] value) {

@@ -95,6 +95,19 @@ class MetadataStoreTest {
   }
 
   @Test
+  void aKnownCatalogIsNotDecodedAgainAndItsCollectionsStaySplit() {
+    var outdated = ShardKeyFixtures.withTenants(200);
+    save(outdated);
+    apply(ShardKeyFixtures.tenant(0, ReplicaState.ACTIVE));
+    store = new MetadataStore(disk);
+
+    assertThat(store.load(saved.catalog()).state().catalog()).isSameAs(saved.catalog());
+    apply(new CatalogCommand.DropShardKey("c", new ShardKey.Num(7)));
+    assertThat(disk.touched()).as("head and shard").hasSize(2);
+    assertThat(store.load(outdated).state()).isEqualTo(saved);
+  }
+
+  @Test
   void anOlderReleaseReadsASmallCollectionAndFailsOnASplitOne() {
     save(ShardKeyFixtures.withTenants(MetadataStore.MAX_INLINE_SHARDS));
     assertThat(readAsOlderRelease()).isEqualTo(CatalogFixtures.entry(saved.catalog()));
