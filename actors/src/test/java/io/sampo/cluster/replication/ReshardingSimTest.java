@@ -56,6 +56,12 @@ class ReshardingSimTest {
     assertThat(run(7933, Set.of()).acknowledged()).isPositive();
   }
 
+  /** In this seed, a dropped replica hands over a moved point after the source has been cleaned. */
+  @Test
+  void aDroppedReplicaDoesNotBringBackAMovedPoint() {
+    assertThat(run(10621, Set.of()).acknowledged()).isPositive();
+  }
+
   private static void runSeeds(long first, long count) {
     var all = SimulationCounts.NONE;
     for (long seed = first; seed < first + count; seed++) {

@@ -27,6 +27,13 @@ public interface ReplicaMetadataView {
   Predicate<PointId> foreign(ReplicaId id);
 
   /**
+   * Like {@link #foreign}, and also matches the ids that a resharding is deleting from the shard.
+   */
+  default Predicate<PointId> foreignOrLeaving(ReplicaId id) {
+    return foreign(id);
+  }
+
+  /**
    * Returns a filter that matches the points that this shard does not own. Returns empty if the
    * collection was never resharded.
    */

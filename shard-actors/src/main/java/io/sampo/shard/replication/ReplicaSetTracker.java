@@ -165,6 +165,13 @@ public final class ReplicaSetTracker {
   }
 
   /**
+   * Like {@link #foreign}, and also matches the ids that a resharding is deleting from the shard.
+   */
+  Predicate<PointId> foreignOrLeaving(ReplicaId id) {
+    return committed.foreignOrLeaving(id);
+  }
+
+  /**
    * Returns a filter that matches the points that this shard does not own. Returns empty if the
    * collection was never resharded.
    */

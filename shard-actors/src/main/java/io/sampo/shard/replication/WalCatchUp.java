@@ -267,14 +267,15 @@ public final class WalCatchUp {
 
   /**
    * Returns true if operations from an out-of-sync replica would create points that resharding has
-   * moved to other shards. Applying them would duplicate those points.
+   * moved to other shards. Applying them would duplicate those points. A resharding waits for Dead
+   * replicas before it deletes the moved points, but not for removed ones.
    */
   private boolean hasForeignPoints(PeerId source, ReplicaId id, WalDelta.Operations lacking) {
     var state = sets.of(id).states().get(source);
     return (state == null || !state.mayLeadWrites())
         && lacking.operations().stream()
             .flatMap(taken -> created(taken.update()))
-            .anyMatch(sets.foreign(id));
+            .anyMatch(state == null ? sets.foreignOrLeaving(id) : sets.foreign(id));
   }
 
   /** Returns the ids of the points that the operation may create. */

@@ -63,6 +63,28 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
   }
 
   @Override
+  public Predicate<PointId> foreignOrLeaving(ReplicaId id) {
+    var entry = catalog.state().collection(id.collection()).orElse(null);
+    var change = entry == null ? null : entry.resharding();
+    if (entry == null
+        || change == null
+        || !change.stage().mayEnd()
+        || !entry.hasShard(id.shard())) {
+      return foreign(id);
+    }
+    boolean keepsChanged = change.up() == change.stage().readsUseNewRing();
+    var remaining =
+        ReshardingRules.shards(entry, entry.keyOf(id.shard()).orElse(null)).stream()
+            .filter(shard -> keepsChanged || !change.changes(shard.value()))
+            .toList();
+    if (!remaining.contains(id.shard())) {
+      return foreign(id); // the shard is deleted as a whole
+    }
+    var ring = HashRing.of(remaining);
+    return point -> !ring.owner(point).equals(id.shard());
+  }
+
+  @Override
   public Optional<Filter> foreignFilter(ReplicaId id) {
     return reshardedRing(id).map(ring -> Filter.mustNot(ring.owns(id.shard())));
   }
@@ -82,7 +104,7 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
    */
   private static HashRing ring(CollectionEntry entry, ShardId shard) {
     var change = entry.resharding();
-    return new HashRing(
+    return HashRing.of(
         ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)).stream()
             .filter(
                 other ->

@@ -6,8 +6,8 @@ import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.core.HlcPhysicalClock;
-import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -155,7 +155,7 @@ public final class DeferredReplicaDeleter {
       return;
     }
     here.get()
-        .replica()
+        .position()
         .whenComplete(
             (now, failure) -> {
               if (failure != null) {
@@ -168,7 +168,7 @@ public final class DeferredReplicaDeleter {
             });
   }
 
-  private boolean isTooOldToSync(ReplicaFsmState now) {
+  private boolean isTooOldToSync(ReplicaPosition now) {
     var time = peers.bounded(peers.now());
     long shiftMillis = HlcPhysicalClock.shiftMillis(now.latestHlt(), time.toEpochMilli());
     var last = Instant.ofEpochMilli((now.latestHlt() >> COUNTER_BITS) - shiftMillis);
