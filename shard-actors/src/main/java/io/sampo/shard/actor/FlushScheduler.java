@@ -114,8 +114,9 @@ final class FlushScheduler {
   }
 
   private long tombstoneMillis(ReplicaFsmState state) {
-    boolean wasShifted = shardTime.isShifted();
+
     long millis = shardTime.forTombstones(state.latestHlt(), settings.time().millis());
+    boolean wasShifted = replica.getAndSetClockShifted(shardTime.isShifted());
     if (shardTime.isShifted() && !wasShifted) {
       LOG.warn(
           "{} holds timestamps from the future: a clock was far ahead, or is far behind now. New"

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -79,6 +80,7 @@ final class LocalReplica implements ReplicaHandle {
   private volatile boolean paused;
   private volatile ReplicaFsmState logged = ReplicaFsmState.NEW;
   private final AtomicInteger epoch = new AtomicInteger();
+  private final AtomicBoolean isClockShifted = new AtomicBoolean();
   private int lastClock;
 
   /** True if the next actor may continue with the last clock id, because no write was in flight. */
@@ -337,6 +339,11 @@ final class LocalReplica implements ReplicaHandle {
     }
     keepsClock = false;
     return lastClock;
+  }
+
+  /** Remembers across reopenings whether the replica's clock runs ahead of the wall clock. */
+  boolean getAndSetClockShifted(boolean isShifted) {
+    return isClockShifted.getAndSet(isShifted);
   }
 
   /** Applies changed collection settings to the engine. */

@@ -293,11 +293,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     }
     switch (replica.stage()) {
       case RUNNING -> stop(replica);
-      case RESUMING, QUEUED -> {
-        remove(replica);
-        replica.fail(new RejectedException(REMOVED));
-      }
-      case CLOSED, WAITING, LEFT_OUT -> remove(replica);
+      case RESUMING, QUEUED, CLOSED, WAITING, LEFT_OUT -> remove(replica);
       case OPENING, CLOSING, STOPPING, REMOVING -> {}
     }
   }
@@ -573,6 +569,8 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
         gone.retry();
         hosted.add(gone);
         open(gone);
+      } else {
+        gone.fail(new RejectedException(REMOVED));
       }
       hosted.waitsForFolderOf(gone).ifPresent(this::open);
     }

@@ -117,7 +117,7 @@ final class ReplicaLifecycleState {
   void reassign(LocalReplicaAssignment next) {
     desired = next;
     again = true;
-    settled = new CompletableFuture<>();
+    begin();
   }
 
   /** Unassigns the replica from this peer, and returns true if it was assigned. */
@@ -203,9 +203,14 @@ final class ReplicaLifecycleState {
     return taken;
   }
 
-  /** Marks the replica as not ready, so that callers wait until it has reopened on new files. */
+  /**
+   * Makes callers wait until the replica has reopened on new files. Those that wait already keep
+   * waiting for the same outcome.
+   */
   void begin() {
-    settled = new CompletableFuture<>();
+    if (settled.isDone()) {
+      settled = new CompletableFuture<>();
+    }
   }
 
   /** Clears a failure to open the replica, so that callers wait for the next attempt. */

@@ -85,6 +85,8 @@ class LocalReplicaManagerTest {
   private final ReplicaRegistry registry = new ReplicaRegistry();
   private final CompletableFuture<CompletableFuture<Long>> meanwhile = new CompletableFuture<>();
   private volatile long available = Long.MAX_VALUE;
+  private final CompletableFuture<Void> opening = new CompletableFuture<>();
+  private volatile CompletableFuture<Void> mayOpen = CompletableFuture.completedFuture(null);
   private volatile boolean broken;
   private volatile @Nullable StorageFailure openFails;
   private volatile boolean replayFails;
@@ -125,6 +127,8 @@ class LocalReplicaManagerTest {
         new EngineFactory() {
           @Override
           public ShardEngine open(Path folder, CollectionConfig config) {
+            opening.complete(null);
+            await(mayOpen);
             if (broken) {
               throw new StorageException(new StorageFailure.Corrupt(folder, 0, "torn"));
             }
@@ -761,13 +765,36 @@ class LocalReplicaManagerTest {
   void aReplicaThatIsWantedAgainWhileItIsRemovedIsMadeAnew() {
     want(true);
     await(submit(upsert(1)).here().applied().toCompletableFuture());
-    host.tell(
-        new LocalReplicaManager.Command.SetDesired(
-            List.of(), List.of(ID), new CompletableFuture<>()));
+    unassign();
     wantIn(ReplicaState.PARTIAL);
     eventually(() -> removed.size() == 1 && registry.find(ID).isPresent() && handle().isOpen());
     await(submit(upsert(2)).here().applied().toCompletableFuture());
     assertThat(engines.getLast().numbers()).hasSize(1);
+  }
+
+  @Test
+  void endsTheWaitForAReplicaThatIsRemovedWhileItOpens() {
+    mayOpen = new CompletableFuture<>();
+    var assigned = wantIn(ReplicaState.ACTIVE);
+    await(opening);
+    await(unassign());
+    mayOpen.complete(null);
+
+    assertThat(assigned).succeedsWithin(PATIENCE);
+  }
+
+  @Test
+  void endsEachWaitForAReplicaThatIsReassignedWhileItOpens() {
+    mayOpen = new CompletableFuture<>();
+    var assigned = wantIn(ReplicaState.ACTIVE);
+    await(opening);
+    unassign();
+    var reassigned = wantIn(ReplicaState.PARTIAL);
+    await(assign(List.of(), List.of()));
+    mayOpen.complete(null);
+
+    assertThat(assigned).succeedsWithin(PATIENCE);
+    assertThat(reassigned).succeedsWithin(PATIENCE);
   }
 
   private ReplicaHandle handle() {
@@ -804,10 +831,19 @@ class LocalReplicaManagerTest {
   }
 
   private CompletableFuture<Void> wantIn(ReplicaState state, boolean alone) {
-    var outcome = new CompletableFuture<Void>();
     var wish =
         new LocalReplicaAssignment(ID, Path.of("shard"), ReplicaFixture.config(), state, alone);
-    host.tell(new LocalReplicaManager.Command.SetDesired(List.of(wish), List.of(), outcome));
+    return assign(List.of(wish), List.of());
+  }
+
+  private CompletableFuture<Void> unassign() {
+    return assign(List.of(), List.of(ID));
+  }
+
+  private CompletableFuture<Void> assign(
+      List<LocalReplicaAssignment> replicas, List<ReplicaId> unassigned) {
+    var outcome = new CompletableFuture<Void>();
+    host.tell(new LocalReplicaManager.Command.SetDesired(replicas, unassigned, outcome));
     return outcome;
   }
 
