@@ -58,9 +58,9 @@ class ReplicaLifecycleStateTest {
   void whatIsWantedAgainWhileItIsRemovedComesBackOnce() {
     assertThat(replica.unassign()).isTrue();
     assertThat(replica.unassign()).as("again").isFalse();
-    var before = replica.settled();
+    replica.settle();
     replica.reassign(wish(ReplicaState.PARTIAL));
-    assertThat(replica.settled()).isNotSameAs(before);
+    assertThat(replica.settled()).isNotDone();
     assertThat(replica.isWanted()).as("it is removed first").isFalse();
     assertThat(replica.isReassigned()).isTrue();
     assertThat(replica.isWanted()).isTrue();
