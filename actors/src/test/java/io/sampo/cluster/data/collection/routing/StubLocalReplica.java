@@ -10,6 +10,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** A stub of the local replica of a shard. Also creates stub views to compare by identity. */
 final class StubLocalReplica {
@@ -41,7 +42,7 @@ final class StubLocalReplica {
             Proxy.newProxyInstance(
                 ReplicaHandle.class.getClassLoader(),
                 new Class<?>[] {ReplicaHandle.class},
-                (_, method, _) ->
+                (_, method, arguments) ->
                     switch (method.getName()) {
                       case "view" ->
                           Optional.of(data)
@@ -52,6 +53,7 @@ final class StubLocalReplica {
                       case "leads" -> leads;
                       case "leadershipEpoch" -> 1;
                       case "submit" -> submit();
+                      case "whileOpen" -> ((Supplier<?>) arguments[0]).get();
                       default -> throw new UnsupportedOperationException(method.getName());
                     });
   }
