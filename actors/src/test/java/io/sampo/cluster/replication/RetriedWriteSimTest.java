@@ -99,6 +99,31 @@ class RetriedWriteSimTest {
     assertThat(responses).allMatch(response -> response.getNow(false));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aRetriedEditOfAMissingPointIsNotReportedAsCompleted(int leader) {
+    ReplicationSimulation.begin(cluster, 2, 1);
+    var entry = cluster.peers().getLast();
+    var responses = new ArrayList<CompletableFuture<UpdateResult>>();
+    for (int id = 0; id < 100; id++) {
+      var edit =
+          new UpdateRequest.SetPayload(
+              Payload.EMPTY, new PointSelector.Ids(List.of(PointId.num(id))), null, null);
+      responses.add(send(entry, edit, WriteOptions.WAIT));
+      cluster.pass(MILLI / 2);
+    }
+    cluster.peers().get(leader).crash();
+    cluster.pass(10 * SECOND);
+
+    assertThat(responses)
+        .allSatisfy(
+            response ->
+                assertThat(response)
+                    .failsWithin(Duration.ZERO)
+                    .withThrowableThat()
+                    .withMessageContaining("No point with id"));
+  }
+
   @Test
   void aDeposedLeadersClaimIsNeverReportedAsWon() {
     ReplicationSimulation.begin(cluster, 3, 1);

@@ -82,11 +82,13 @@ record LocalWrite(
       case ShardWriteRequest.Points points -> {
         var writeId = identity(points, set);
         boolean linearizable = set.settings().isLinearizable();
+        // A retry responds from the receipt, which must therefore know of missing points.
         boolean findsMissing =
             linearizable
                 || editsExpiringPoints(points.part(), set)
                 || (writeId != null
-                    && (writeId.request().hasKey()
+                    && (options.await()
+                        || writeId.request().hasKey()
                         || ReplicaWriteRequestFactory.readsPoints(points.part())));
         var identified = new WriteTerms(mayBegin, WriteTag.NONE, writeId, 0);
         boolean hasFilter = UpdateSelections.hasFilter(points.part());
