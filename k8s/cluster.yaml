@@ -1,4 +1,4 @@
-# A cluster of three peers. Generated from k8s/chart by k8s/render; see docs/kubernetes.md.
+# A cluster of three peers. Generated from k8s/chart by k8s/render; see docs/operations/kubernetes.md.
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

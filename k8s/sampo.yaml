@@ -1,4 +1,4 @@
-# One standalone node. Generated from k8s/chart by k8s/render; see docs/kubernetes.md.
+# One standalone node. Generated from k8s/chart by k8s/render; see docs/operations/kubernetes.md.
 ---
 apiVersion: v1
 kind: ServiceAccount

@@ -1,4 +1,4 @@
-# Prometheus alert rules for Sampo. docs/monitoring.md says what to do for each alert.
+# Prometheus alert rules for Sampo. docs/operations/monitoring.md says what to do for each alert.
 # They expect job="sampo", and tell clusters apart by the optional label "namespace".
 groups:
   - name: sampo

@@ -1,4 +1,4 @@
-"""Uses each package in target/packages as docs/install.md describes."""
+"""Uses each package in target/packages as docs/operations/install.md describes."""
 
 import json
 import os

@@ -67,7 +67,8 @@ class MetricsReferenceTest {
   void everyAlertHasARunbookAndAUnitTest() throws IOException {
     assertThat(find("alert: (\\w+)", Files.readString(MONITORING.resolve("alerts.yaml"))))
         .isNotEmpty()
-        .isEqualTo(find("### (Sampo\\w+)", Files.readString(Path.of("../docs/monitoring.md"))))
+        .isEqualTo(
+            find("### (Sampo\\w+)", Files.readString(Path.of("../docs/operations/monitoring.md"))))
         .isEqualTo(
             find("alertname: (\\w+)", Files.readString(MONITORING.resolve("alerts.test.yaml"))));
   }

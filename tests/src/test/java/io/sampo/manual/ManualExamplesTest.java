@@ -14,7 +14,7 @@ class ManualExamplesTest {
   @Test
   void tutorialWorks(@TempDir Path directory) throws Exception {
     try (var server = SampoProcess.start(directory)) {
-      new ExampleRunner(directory, server.httpPort()).runShell("docs/tutorial.md");
+      new ExampleRunner(directory, server.httpPort()).runShell("docs/guides/tutorial.md");
     }
   }
 
@@ -23,7 +23,8 @@ class ManualExamplesTest {
   void backupExamplesAndReadmeClientWork(@TempDir Path directory) throws Exception {
     try (var server = SampoProcess.start(directory)) {
       var runner = new ExampleRunner(directory, server.httpPort());
-      runner.runShell("docs/tutorial.md", "docs/backups.md", "docs/forks.md");
+      runner.runShell(
+          "docs/guides/tutorial.md", "docs/operations/backups.md", "docs/operations/forks.md");
       runner.runPython("README.md");
     }
   }
@@ -34,10 +35,10 @@ class ManualExamplesTest {
     try (var server = SampoProcess.start(directory)) {
       var runner = new ExampleRunner(directory, server.httpPort());
       runner.runPython("docs/reference/collection-settings.md");
-      runner.runShell("docs/safe-updates.md");
-      runner.runPython("docs/safe-updates.md");
+      runner.runShell("docs/guides/safe-updates.md");
+      runner.runPython("docs/guides/safe-updates.md");
       runner.runPython("docs/consistency.md");
-      runner.runPython("docs/expiry.md");
+      runner.runPython("docs/guides/expiry.md");
     }
   }
 
@@ -47,7 +48,7 @@ class ManualExamplesTest {
     try (var cluster = LocalCluster.direct(directory, 3)) {
       cluster.start();
       new ExampleRunner(directory, cluster.leader().process().httpPort())
-          .runShell("docs/clusters.md", "docs/self-healing.md");
+          .runShell("docs/operations/clusters.md", "docs/operations/self-healing.md");
     }
   }
 
@@ -56,6 +57,6 @@ class ManualExamplesTest {
   void productionGuideBuildsASecuredCluster(@TempDir Path directory) throws Exception {
     Files.copy(Page.ROOT.resolve("k8s/monitoring/alerts.yaml"), directory.resolve("alerts.yaml"));
     new ExampleRunner(directory, FreePortAllocator.next())
-        .runShell("docs/production.md", "docs/security.md");
+        .runShell("docs/operations/production.md", "docs/operations/security.md");
   }
 }

@@ -23,7 +23,7 @@ class MultitenancyExamplesTest {
             "QDRANT__SERVICE__API_KEY", "secret",
             "QDRANT__SERVICE__JWT_RBAC", "true");
     try (var server = SampoProcess.start(directory, environment)) {
-      new ExampleRunner(directory, server.httpPort()).runPython("docs/multitenancy.md");
+      new ExampleRunner(directory, server.httpPort()).runPython("docs/guides/multitenancy.md");
     }
   }
 }

@@ -68,7 +68,7 @@ class CommandUsageTest {
 
   @Test
   void theManualListsEveryExitCode() throws Exception {
-    var manual = Files.readString(Path.of("../docs/commands.md"));
+    var manual = Files.readString(Path.of("../docs/reference/commands.md"));
 
     for (var exit : CommandExitCode.values()) {
       assertThat(manual.replace("`", ""))

@@ -77,9 +77,9 @@ public record CollectionSetting<T>(
               List.of(),
               RELEASE_0_3,
               """
-              A point [expires](../expiry.md) `after_sec` seconds after the datetime in its payload
-              at `field`. Reads and updates no longer see it, and it is deleted soon afterwards. With
-              `{}`, no point expires.
+              A point [expires](../guides/expiry.md) `after_sec` seconds after the datetime in its
+              payload at `field`. Reads and updates no longer see it, and it is deleted soon
+              afterwards. With `{}`, no point expires.
               """));
 
   private static <T> CollectionSetting<T> declare(CollectionSetting<T> setting) {
