@@ -1,11 +1,9 @@
 package io.sampo.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.contract.SampoProcess;
 import io.sampo.manual.Page.Example;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,17 +12,27 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Runs the code blocks of pages as written, except that Sampo's ports become free ones. */
 final class ExampleRunner {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern PORT = Pattern.compile("\\b633\\d\\b");
   private static final int TIMEOUT_MINUTES = 10;
 
-  /** The manual rounds scores to three decimals. */
-  private static final double TOLERANCE = 0.001;
+  /** The commands that run a block as a program, by the block's language. */
+  private static final Map<String, List<String>> INTERPRETERS =
+      new TreeMap<>(
+          Map.of(
+              "python", List.of(System.getenv().getOrDefault("PYTHON", "python3")),
+              "java",
+                  List.of(
+                      Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                      "-XX:TieredStopAtLevel=1",
+                      "--source=17",
+                      "--class-path",
+                      System.getProperty("java.class.path"))));
 
   /** Makes every failed command or request fatal, and stops the servers that an example starts. */
   private static final String SHELL_PRELUDE =
@@ -44,27 +52,41 @@ final class ExampleRunner {
     ports.put("6333", httpPort);
   }
 
-  /** Runs the pages' shell blocks in one shell, and checks the responses that the pages show. */
+  /** Runs examples in {@code directory}, with the server's ports in place of 6333 and 6334. */
+  ExampleRunner(Path directory, SampoProcess server) {
+    this(directory, server.httpPort());
+    ports.put("6334", server.grpcPort());
+  }
+
+  /** Runs a page's shell blocks and then its programs, and checks the results that it shows. */
+  void run(String name) throws IOException, InterruptedException {
+    var page = Page.read(Page.ROOT.resolve(name));
+    assertThat(hasExamples(page)).as("%s has examples", name).isTrue();
+    if (!page.examples("sh").isEmpty()) {
+      runShell(name);
+    }
+    for (var interpreter : INTERPRETERS.entrySet()) {
+      for (var example : page.examples(interpreter.getKey())) {
+        ShownResult.check(example, execute(interpreter.getValue(), example.code()));
+      }
+    }
+  }
+
+  static boolean hasExamples(Page page) {
+    return !page.examples("sh").isEmpty()
+        || INTERPRETERS.keySet().stream().anyMatch(language -> !page.examples(language).isEmpty());
+  }
+
+  /** Runs the pages' shell blocks in one shell, and checks the results that the pages show. */
   void runShell(String... pages) throws IOException, InterruptedException {
     var examples = examples("sh", pages);
     var script = new StringBuilder(SHELL_PRELUDE);
     for (int i = 0; i < examples.size(); i++) {
       script.append("{\n%s} >\"$OUTPUTS/%d.out\"\n".formatted(examples.get(i).code(), i));
     }
-    run("bash", script.toString());
+    execute(List.of("bash"), script.toString());
     for (int i = 0; i < examples.size(); i++) {
-      var example = examples.get(i);
-      if (example.expectedJson() != null) {
-        var response = lastResponse(directory.resolve(i + ".out"));
-        var context = example.code() + "returned " + response;
-        assertContains(response, JSON.readTree(example.expectedJson()), context);
-      }
-    }
-  }
-
-  void runPython(String page) throws IOException, InterruptedException {
-    for (var example : examples("python", page)) {
-      run(System.getenv().getOrDefault("PYTHON", "python3"), example.code());
+      ShownResult.check(examples.get(i), directory.resolve(i + ".out"));
     }
   }
 
@@ -78,18 +100,24 @@ final class ExampleRunner {
     return all;
   }
 
-  private void run(String interpreter, String code) throws IOException, InterruptedException {
+  /** Runs a program, which must succeed, and returns the file with its standard output. */
+  private Path execute(List<String> interpreter, String code)
+      throws IOException, InterruptedException {
     var script = Files.writeString(directory.resolve("examples"), withFreePorts(code));
     var log = directory.resolve("examples.log");
+    var output = directory.resolve("examples.out");
+    var command = new ArrayList<>(interpreter);
+    command.add(script.toString());
     var builder =
-        new ProcessBuilder(interpreter, script.toString())
+        new ProcessBuilder(command)
             .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
+            .redirectError(log.toFile())
+            .redirectOutput(output.toFile());
     var environment = builder.environment();
     environment.put("PATH", Page.ROOT.resolve("bin") + ":" + environment.get("PATH"));
     environment.put("OUTPUTS", directory.toString());
     environment.put("no_proxy", "*");
+    environment.put("SAMPO_URL", withFreePorts("http://localhost:6333"));
     environment.put("SAMPO_BUILD", "never");
     environment.put("SAMPO_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
     var process = builder.start();
@@ -97,7 +125,11 @@ final class ExampleRunner {
       process.getOutputStream().close();
       boolean passed =
           process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES) && process.exitValue() == 0;
-      assertThat(passed).withFailMessage("An example failed:%n%s", Files.readString(log)).isTrue();
+      assertThat(passed)
+          .withFailMessage(
+              "An example failed:%n%s%s", Files.readString(output), Files.readString(log))
+          .isTrue();
+      return output;
     } finally {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();
@@ -108,28 +140,5 @@ final class ExampleRunner {
     return PORT.matcher(code)
         .replaceAll(
             port -> ports.computeIfAbsent(port.group(), _ -> FreePortAllocator.next()).toString());
-  }
-
-  private static JsonNode lastResponse(Path output) throws IOException {
-    try (var responses = JSON.readerFor(JsonNode.class).<JsonNode>readValues(output.toFile())) {
-      return responses.readAll().getLast();
-    }
-  }
-
-  /** Compares two JSON values, allowing fields that {@code expected} omits. */
-  private static void assertContains(JsonNode actual, JsonNode expected, String context) {
-    assertThat(actual.getNodeType()).as(context).isEqualTo(expected.getNodeType());
-    if (expected.isObject()) {
-      expected.forEachEntry((name, value) -> assertContains(actual.path(name), value, context));
-    } else if (expected.isArray()) {
-      assertThat(actual.size()).as(context).isEqualTo(expected.size());
-      for (int i = 0; i < expected.size(); i++) {
-        assertContains(actual.path(i), expected.path(i), context);
-      }
-    } else if (expected.isNumber()) {
-      assertThat(actual.asDouble()).as(context).isCloseTo(expected.asDouble(), within(TOLERANCE));
-    } else {
-      assertThat(actual.asText()).as(context).isEqualTo(expected.asText());
-    }
   }
 }

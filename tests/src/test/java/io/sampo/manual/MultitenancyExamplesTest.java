@@ -10,6 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the multitenancy guide against a single peer with an API key. */
 class MultitenancyExamplesTest {
+  static final String PAGE = "docs/guides/multitenancy.md";
+
   @Test
   @Tag("long")
   void examplesWork(@TempDir Path directory) throws Exception {
@@ -23,7 +25,7 @@ class MultitenancyExamplesTest {
             "QDRANT__SERVICE__API_KEY", "secret",
             "QDRANT__SERVICE__JWT_RBAC", "true");
     try (var server = SampoProcess.start(directory, environment)) {
-      new ExampleRunner(directory, server.httpPort()).runPython("docs/guides/multitenancy.md");
+      new ExampleRunner(directory, server).run(PAGE);
     }
   }
 }

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 record Page(Path file, Node document) {
   static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-  /** A code block, and the JSON block that directly follows it, if any. */
-  record Example(String code, @Nullable String expectedJson) {}
+  /** A code block, and the JSON or text block that directly follows it, if any. */
+  record Example(String code, @Nullable String shownJson, @Nullable String shownText) {}
 
   static Page read(Path file) {
     try {
@@ -64,7 +64,9 @@ record Page(Path file, Node document) {
   List<Example> examples(String language) {
     return nodes(FencedCodeBlock.class)
         .filter(block -> block.getInfo().equals(language) && !isExcluded(block))
-        .map(block -> new Example(block.getLiteral(), expectedJson(block)))
+        .map(
+            block ->
+                new Example(block.getLiteral(), following(block, "json"), following(block, "text")))
         .toList();
   }
 
@@ -73,8 +75,8 @@ record Page(Path file, Node document) {
         && comment.getLiteral().startsWith("<!-- not run: ");
   }
 
-  private static @Nullable String expectedJson(Node block) {
-    return block.getNext() instanceof FencedCodeBlock next && next.getInfo().equals("json")
+  private static @Nullable String following(Node block, String language) {
+    return block.getNext() instanceof FencedCodeBlock next && next.getInfo().equals(language)
         ? next.getLiteral()
         : null;
   }

@@ -1,0 +1,41 @@
+package io.sampo.manual;
+
+import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.contract.SampoProcess;
+import io.sampo.peers.LocalCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the pages for operators against real servers. */
+class OperationsExamplesTest {
+  @Test
+  @Tag("long")
+  void backupAndForkExamplesWork(@TempDir Path directory) throws Exception {
+    try (var server = SampoProcess.start(directory)) {
+      new ExampleRunner(directory, server)
+          .runShell(
+              "docs/guides/tutorial.md", "docs/operations/backups.md", "docs/operations/forks.md");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void clusterExamplesWork(@TempDir Path directory) throws Exception {
+    try (var cluster = LocalCluster.direct(directory, 3)) {
+      cluster.start();
+      new ExampleRunner(directory, cluster.leader().process().httpPort())
+          .runShell("docs/operations/clusters.md", "docs/operations/self-healing.md");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void productionGuideBuildsASecuredCluster(@TempDir Path directory) throws Exception {
+    Files.copy(Page.ROOT.resolve("k8s/monitoring/alerts.yaml"), directory.resolve("alerts.yaml"));
+    new ExampleRunner(directory, FreePortAllocator.next())
+        .runShell("docs/operations/production.md", "docs/operations/security.md");
+  }
+}

@@ -1,0 +1,76 @@
+package io.sampo.manual;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.manual.Page.Example;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+/** Compares an example's output with the result that its page shows. */
+final class ShownResult {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** The manual rounds scores to three decimals. */
+  private static final double TOLERANCE = 0.001;
+
+  private ShownResult() {}
+
+  static void check(Example example, Path output) throws IOException {
+    if (example.shownJson() != null) {
+      var response = lastResponse(output);
+      var context = example.code() + "returned " + response;
+      assertContains(response, JSON.readTree(example.shownJson()), context);
+    }
+    if (example.shownText() != null) {
+      var printed = Files.readString(output);
+      assertThat(ending(example.shownText()).matcher(withSingleSpaces(printed)).find())
+          .withFailMessage(
+              "%sprinted%n%sinstead of%n%s", example.code(), printed, example.shownText())
+          .isTrue();
+    }
+  }
+
+  /** Matches a text whose last lines are the shown ones, in which an ellipsis matches anything. */
+  private static Pattern ending(String shown) {
+    var parts = Arrays.stream(withSingleSpaces(shown).split("…", -1)).map(Pattern::quote);
+    return Pattern.compile(
+        parts.collect(joining(".*", "^", "\\z")), Pattern.DOTALL | Pattern.MULTILINE);
+  }
+
+  private static String withSingleSpaces(String text) {
+    return text.strip()
+        .lines()
+        .map(line -> line.strip().replaceAll("\\s+", " "))
+        .collect(joining("\n"));
+  }
+
+  private static JsonNode lastResponse(Path output) throws IOException {
+    try (var responses = JSON.readerFor(JsonNode.class).<JsonNode>readValues(output.toFile())) {
+      return responses.readAll().getLast();
+    }
+  }
+
+  /** Compares two JSON values, allowing fields that {@code expected} omits. */
+  private static void assertContains(JsonNode actual, JsonNode expected, String context) {
+    assertThat(actual.getNodeType()).as(context).isEqualTo(expected.getNodeType());
+    if (expected.isObject()) {
+      expected.forEachEntry((name, value) -> assertContains(actual.path(name), value, context));
+    } else if (expected.isArray()) {
+      assertThat(actual.size()).as(context).isEqualTo(expected.size());
+      for (int i = 0; i < expected.size(); i++) {
+        assertContains(actual.path(i), expected.path(i), context);
+      }
+    } else if (expected.isNumber()) {
+      assertThat(actual.asDouble()).as(context).isCloseTo(expected.asDouble(), within(TOLERANCE));
+    } else {
+      assertThat(actual.asText()).as(context).isEqualTo(expected.asText());
+    }
+  }
+}
