@@ -6,7 +6,7 @@ package io.sampo.cluster.wire;
  */
 public final class PeerProtocolVersions {
   /** The oldest release that can run in one cluster with this build. */
-  static final String MIN_SUPPORTED_RELEASE = "efaf6ca";
+  static final String MIN_SUPPORTED_RELEASE = "0.1.0";
 
   /** The protocol version of the oldest supported release. Older peers are disconnected. */
   public static final int MIN_SUPPORTED = 9;

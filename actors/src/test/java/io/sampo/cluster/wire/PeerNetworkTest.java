@@ -465,7 +465,7 @@ class PeerNetworkTest {
     assertThat(served).isNotDone();
     assertThat(log.list)
         .map(ILoggingEvent::getFormattedMessage)
-        .anyMatch(line -> line.matches("Peer old:6335 .* Upgrade all peers to efaf6ca first.*"));
+        .anyMatch(line -> line.matches("Peer old:6335 .* Upgrade all peers to 0.1.0 first.*"));
   }
 
   /** The first release sends no echo, so its response is the first frame on the connection. */
