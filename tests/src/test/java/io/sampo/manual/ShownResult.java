@@ -30,18 +30,17 @@ final class ShownResult {
     }
     if (example.shownText() != null) {
       var printed = Files.readString(output);
-      assertThat(ending(example.shownText()).matcher(withSingleSpaces(printed)).find())
+      assertThat(pattern(example.shownText()).matcher(withSingleSpaces(printed)).matches())
           .withFailMessage(
               "%sprinted%n%sinstead of%n%s", example.code(), printed, example.shownText())
           .isTrue();
     }
   }
 
-  /** Matches a text whose last lines are the shown ones, in which an ellipsis matches anything. */
-  private static Pattern ending(String shown) {
+  /** Matches the shown text, in which an ellipsis matches anything. */
+  private static Pattern pattern(String shown) {
     var parts = Arrays.stream(withSingleSpaces(shown).split("…", -1)).map(Pattern::quote);
-    return Pattern.compile(
-        parts.collect(joining(".*", "^", "\\z")), Pattern.DOTALL | Pattern.MULTILINE);
+    return Pattern.compile(parts.collect(joining(".*")), Pattern.DOTALL);
   }
 
   private static String withSingleSpaces(String text) {
