@@ -288,6 +288,22 @@ declare namespace Api {
     request_name: string;
     approx_count: number;
     request_body: object;
+    explain: Profile;
+  }
+
+  interface Profile {
+    advice: { code: string; message: string }[];
+    truncated: boolean;
+    root: ProfileStep;
+  }
+
+  interface ProfileStep {
+    name: string;
+    peer: number;
+    start_ms: number;
+    duration_ms: number;
+    details: Record<string, string | number | boolean>;
+    steps: ProfileStep[];
   }
 
   interface OpenApi {

@@ -3,7 +3,7 @@ import { parseVerbatim, pretty } from "../api/json.js";
 import { count } from "../ui/format.js";
 import { asError } from "../ui/resource.js";
 
-/** @typedef {{tone: Tone, status: string, text: string}} Outcome */
+/** @typedef {{tone: Tone, status: string, text: string, profile?: Api.Profile}} Outcome */
 
 /** The console stops reading here, because a response may be a whole snapshot. */
 const MAX_CHARACTERS = 2_000_000;
@@ -25,6 +25,20 @@ async function readText(response) {
 }
 
 /**
+ * Returns the profile in the response to an explained request.
+ * @param {string} text
+ */
+function profileOf(text) {
+  try {
+    /** @type {unknown} */
+    const body = JSON.parse(text);
+    return /** @type {{explain?: Api.Profile}} */ (body).explain;
+  } catch {
+    return undefined; // The response is not JSON, or was cut off.
+  }
+}
+
+/**
  * Sends a request as it was typed, and describes the response or the failure.
  * @param {string} method
  * @param {string} target
@@ -40,6 +54,7 @@ export async function execute(method, target, body) {
       tone: response.ok ? "good" : "bad",
       status: `${response.status} · ${count(performance.now() - start)} ms`,
       text,
+      profile: profileOf(text),
     };
   } catch (thrown) {
     return { tone: "bad", status: "Failed", text: asError(thrown).message };

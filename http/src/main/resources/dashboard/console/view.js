@@ -2,6 +2,7 @@ import { Code } from "../ui/code.js";
 import { ask } from "../ui/dialog.js";
 import { div, h, p, span, useState, valueOf } from "../ui/dom.js";
 import { form, picker, submitButton } from "../ui/fields.js";
+import { timeline } from "../ui/profile.js";
 import { loaded, useGet } from "../ui/resource.js";
 import { badge, button, captioned, card, pageHeader } from "../ui/widgets.js";
 import { BodyEditor } from "./editor.js";
@@ -104,6 +105,7 @@ export function ConsoleView({ overview, params }) {
               }),
           ),
         ),
+        outcome?.profile && card("Profile", null, timeline(outcome.profile)),
         card(
           "Response",
           outcome && badge(outcome.tone, outcome.status),

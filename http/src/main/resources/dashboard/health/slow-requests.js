@@ -4,6 +4,7 @@ import { Code } from "../ui/code.js";
 import { showDetails } from "../ui/dialog.js";
 import { h, p, span } from "../ui/dom.js";
 import { count, rounded } from "../ui/format.js";
+import { timeline } from "../ui/profile.js";
 import { loaded, useGet } from "../ui/resource.js";
 import { table, usePages } from "../ui/table.js";
 import { age, button, card } from "../ui/widgets.js";
@@ -15,10 +16,10 @@ export function SlowRequests() {
   const [rows, pages] = usePages(resource.data?.requests ?? [], 8);
   /** @param {Api.SlowRequest} row */
   const inspect = (row) =>
-    showDetails(
-      `${row.request_name} in ${row.collection_name}`,
+    showDetails(`${row.request_name} in ${row.collection_name}`, [
+      timeline(row.explain),
       h(Code, { text: pretty(row.request_body) }),
-    );
+    ]);
   return card(
     "Slow requests",
     span("small muted", "This peer, last 24 hours"),

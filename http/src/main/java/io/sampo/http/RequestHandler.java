@@ -6,10 +6,15 @@ import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.response.ResponseMemoryReleaser;
+import io.sampo.cluster.operations.telemetry.ProfileWriter;
+import io.sampo.cluster.operations.telemetry.RequestProfile;
+import io.sampo.cluster.operations.telemetry.RequestProfiler;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestErrorException;
+import io.sampo.http.json.JsonFragmentWriter;
+import io.sampo.http.json.JsonValueWriter;
 import io.sampo.http.routes.MultipartUpload;
 import io.sampo.http.routes.ParsedRequestUri;
 import io.sampo.http.routes.RestCall;
@@ -19,6 +24,7 @@ import io.sampo.http.routes.Router;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.MissingShards;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -146,7 +152,7 @@ final class RequestHandler {
       return request.getHeader(name).map(HttpHeader::value).orElse(null);
     }
 
-    CompletionStage<RestResponse> answer(byte[] body, MultipartUpload upload) {
+    CompletionStage<RestResponse> answer(byte[] body, MultipartUpload upload, ProfileStep step) {
       var given = request.entity().getContentType();
       var contentType =
           given.equals(ContentTypes.NO_CONTENT_TYPE) ? "" : given.mediaType().toString();
@@ -168,7 +174,8 @@ final class RequestHandler {
                   upload,
                   usage,
                   memory,
-                  audit));
+                  audit,
+                  step));
     }
   }
 
@@ -280,7 +287,7 @@ final class RequestHandler {
             > RequiredAccess.MAX_OPEN_REQUEST_BYTES
         ? discarded.thenCompose(
             _ -> fail(new RequestErrorException(new RequestError.BodyWithoutKey())))
-        : call.answer(new byte[0], MultipartUpload.NONE);
+        : call.answer(new byte[0], MultipartUpload.NONE, ProfileStep.NONE);
   }
 
   private CompletionStage<RestResponse> withForm(AuthenticatedRequest call) {
@@ -294,7 +301,7 @@ final class RequestHandler {
     return once(
         call.memory().growAsync(bodies.chunkAllowance(request)),
         call,
-        () -> call.answer(new byte[0], upload));
+        () -> call.answer(new byte[0], upload, ProfileStep.NONE));
   }
 
   private CompletionStage<RestResponse> withBody(AuthenticatedRequest call) {
@@ -311,21 +318,44 @@ final class RequestHandler {
                     system.executionContext()));
   }
 
-  /** Calls the endpoint, and reports the duration of the call to the slow request log. */
+  /** Calls the endpoint, and records the profile of the call. */
   private CompletionStage<RestResponse> profiled(AuthenticatedRequest call, byte[] body) {
     var clock = settings.nanoClock();
     long start = clock.getAsLong();
-    return call.answer(body, MultipartUpload.NONE)
-        .whenComplete(
-            (_, _) ->
-                recorder
-                    .slowRequests()
-                    .record(
-                        call.match().route().name(),
-                        call.collection(),
-                        clock.getAsLong() - start,
-                        body,
-                        JsonRequestLogAbbreviator::of));
+    var explain =
+        call.target().query().getOrDefault("explain", call.header(RequestProfiler.EXPLAIN_HEADER));
+    var profile =
+        recorder
+            .profiler()
+            .begin(call.match().route().name(), call.collection(), call.rights(), explain);
+    var response =
+        call.answer(body, MultipartUpload.NONE, profile.root())
+            .whenComplete(
+                (_, failure) ->
+                    profile.finish(
+                        clock.getAsLong() - start, failure, body, JsonRequestLogAbbreviator::of));
+    return profile.isExplained()
+        ? response.thenApply(result -> explain(result, profile))
+        : response;
+  }
+
+  /** Adds the profile to the envelope, after the last page of the result. */
+  private static RestResponse explain(RestResponse response, RequestProfile profile) {
+    JsonValueWriter field =
+        out -> {
+          out.writeFieldName("explain");
+          ProfileWriter.write(profile.snapshot(), out);
+        };
+    if (response instanceof RestResponse.Pages(var first, var memory, var missing)) {
+      return new RestResponse.Pages(first.then(JsonFragmentWriter.of(field)), memory, missing);
+    }
+    return response instanceof RestResponse.Result(var result)
+        ? new RestResponse.Result(
+            out -> {
+              result.write(out);
+              field.write(out);
+            })
+        : response;
   }
 
   /**

@@ -74,7 +74,8 @@ public final class RestServer {
     routes.addAll(RestoreRoutes.of(apis.snapshots()));
     routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));
     routes.addAll(TelemetryRoutes.of(telemetry, settings.metricsPrefix()));
-    routes.addAll(DiagnosticRoutes.of(apis.diagnostics(), telemetry.rest().slowRequests()));
+    routes.addAll(
+        DiagnosticRoutes.of(apis.diagnostics(), telemetry.rest().profiler().slowRequests()));
     routes.addAll(
         DashboardApiRoutes.of(apis.overview(), settings.clientSecurity().keys().areRequired()));
     return routes;

@@ -11,6 +11,7 @@ import io.sampo.cluster.node.NodeRoleAndLimits;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
+import io.sampo.cluster.operations.telemetry.RequestProfiler;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.cluster.operations.telemetry.SlowRequestLog;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
@@ -284,6 +285,7 @@ final class ModuleSettingsFactory {
             Collections.min(
                 List.of(SlowRequestLog.DEFAULT_THRESHOLD, settings.service().slowRead())),
             clock);
+    var profiler = new RequestProfiler(node.self(), slowRequests);
     var process = new ProcessMetrics(storage.storagePath(), storage.snapshotsPath());
     return new NodeTelemetry(
         new NodeTelemetry.Dependencies(
@@ -310,8 +312,8 @@ final class ModuleSettingsFactory {
                     : Optional.empty()),
             node.telemetry(),
             node.cluster(),
-            new ResponseMetricsRecorder(clock, slowRequests, history),
-            new ResponseMetricsRecorder(clock, slowRequests, history),
+            new ResponseMetricsRecorder(clock, profiler, history),
+            new ResponseMetricsRecorder(clock, profiler, history),
             new ProcessTelemetryReader(),
             new HostTelemetryReader(storage.storagePath()),
             node.upkeep().quotas()::status,

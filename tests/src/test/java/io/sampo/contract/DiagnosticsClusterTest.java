@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.qdrant.client.PointIdFactory;
 import io.qdrant.client.QdrantClient;
 import io.qdrant.client.QdrantGrpcClient;
@@ -19,10 +22,14 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -30,6 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the diagnostic endpoints on two peers, each with one shard, against the OpenAPI schemas.
@@ -220,16 +229,115 @@ class DiagnosticsClusterTest {
     }
 
     assertThat(ok("GET", "/profiler/slow_requests?request=query", "").path("requests"))
+        .filteredOn(entry -> entry.path("request_body").path("limit").asInt() == 7)
         .hasSize(2)
         .allSatisfy(
             entry -> {
               assertThat(entry.path("approx_count").asInt()).isEqualTo(2);
-              assertThat(entry.path("request_body").toString())
-                  .contains("<2 numbers>", "\"limit\":7");
+              assertThat(entry.path("request_body").toString()).contains("<2 numbers>");
+              assertThat(peersOf(entry.path("explain"), "segment")).hasSize(2);
             });
     assertThat(ok("GET", "/profiler/slow_requests?request=update", "").toString())
         .contains("<292 more>", "<1 points>")
         .doesNotContain("private");
+  }
+
+  private static List<JsonNode> steps(JsonNode profile, String name) {
+    var all = new ArrayList<>(List.of(profile.path("root")));
+    for (int i = 0; i < all.size(); i++) {
+      all.get(i).path("steps").forEach(all::add);
+    }
+    return all.stream().filter(step -> step.path("name").asText().equals(name)).toList();
+  }
+
+  private static Set<Long> peersOf(JsonNode profile, String name) {
+    return steps(profile, name).stream()
+        .map(step -> step.path("peer").asLong())
+        .collect(Collectors.toSet());
+  }
+
+  private static JsonNode explain(String path, String body) throws IOException {
+    var target = COLLECTION + path + "?wait=true&explain=true";
+    ok("POST", target, body);
+    return JSON.readTree(send(peer, "POST", target, body).text()).path("explain");
+  }
+
+  @Test
+  void explainsTheStagesAndSegmentsOfBothPeers() throws IOException {
+    var filter =
+        "{'must_not':{'key':'other','match':{'value':'hidden'}},'must':{'key':'k','match':{'value':'private'}}}";
+    var profile =
+        explain(
+            "/points/query",
+            "{'prefetch':[{'query':[1,2],'filter':"
+                + filter
+                + "},{'query':[2,1]}],'query':{'fusion':'rrf'},'with_payload':true}");
+
+    var fusion = steps(profile, "fusion").getFirst();
+    assertThat(fusion.path("steps"))
+        .extracting(step -> step.path("name").asText())
+        .containsExactly("nearest", "nearest");
+    assertThat(peersOf(profile, "segment")).hasSize(2);
+    assertThat(
+            steps(profile, "segment").stream()
+                .mapToLong(step -> step.at("/details/actual_rows").asLong())
+                .sum())
+        .isEqualTo(2 * POINTS);
+    assertThat(profile.path("advice"))
+        .filteredOn(advice -> advice.path("code").asText().equals("missing_index"))
+        .singleElement()
+        .asString()
+        .contains("`other`", "keyword");
+    assertThat(profile.toString()).doesNotContain("private", "hidden");
+    assertThat(send(peer, "POST", COLLECTION + "/points/query", "{}").text())
+        .doesNotContain("explain");
+    assertThat(send(peer, "POST", COLLECTION + "/points/query?explain=1", "{}").status())
+        .isEqualTo(400);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+      /points/search | {'vector':[1,2],'limit':3} | replica
+      /points/query/batch | {'searches':[{'query':[1,2]},{'query':{'sample':'random'}}]} | segment
+      /points/query/groups | {'query':[1,2],'group_by':'k','limit':1} | segment
+      /points/query | {'query':{'recommend':{'positive':[1],'strategy':'best_score'}}} | segment
+      /points/search/matrix/pairs | {'sample':20} | replica
+      /points/scroll | {'limit':2000,'with_vector':true} | segment
+      /points/count | {} | segment
+      /facet | {'key':'k'} | segment
+      /points | {'ids':[1,2,3,4,5,6,7,8,9]} | replica
+      /points/payload/delete | {'keys':['absent'],'filter':{}} | store
+      """)
+  void explainsEveryKindOfRequestOnBothPeers(String path, String body, String step)
+      throws IOException {
+    assertThat(peersOf(explain(path, body), step)).hasSize(2);
+  }
+
+  @Test
+  void explainsAGrpcCallInItsTrailer() throws Exception {
+    var key = Metadata.Key.of("x-sampo-explain", Metadata.ASCII_STRING_MARSHALLER);
+    var headers = new Metadata();
+    headers.put(key, "true");
+    var trailers = new AtomicReference<Metadata>();
+    var channel =
+        ManagedChannelBuilder.forAddress("127.0.0.1", peer.process().grpcPort())
+            .usePlaintext()
+            .intercept(
+                MetadataUtils.newAttachHeadersInterceptor(headers),
+                MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers))
+            .build();
+    try (var client = new QdrantClient(QdrantGrpcClient.newBuilder(channel, true, false).build())) {
+      var query =
+          QueryPoints.newBuilder().setCollectionName("c").setQuery(QueryFactory.nearest(1f, 2f));
+      assertThat(client.queryAsync(query.build()).get()).hasSize(10);
+    }
+
+    var profile = JSON.readTree(Objects.requireNonNull(trailers.get()).get(key));
+    assertThat(peersOf(profile, "segment")).hasSize(2);
   }
 
   @Test

@@ -257,11 +257,24 @@ class DashboardClusterTest {
         "/collections/items/points/count",
         "{'filter': {'must': {'key': 'city', 'match': {'value': 'Oulu'}}}}");
     open("health").shows("Requests per second", "Read p99");
-    browser.region("Slow requests").shows("points-update");
+    browser.region("Slow requests").shows("points-update").click("Details");
+    browser.region("Steps").shows("request", "shard · 0");
+    browser.dialog().click("Close");
     browser.region("Issues").shows("city").click("Fix");
     browser.confirm("Apply");
     browser.await(
         () -> assertThat(get("/collections/items").path("payload_schema").has("city")).isTrue());
+  }
+
+  @Test
+  void theConsoleDrawsTheProfileOfAnExplainedRequest() {
+    open("console")
+        .click("POST")
+        .fill("target", "/collections/items/points/count?explain=true")
+        .fill("body", "{\"filter\": {\"must\": {\"key\": \"unknown\", \"match\": {\"value\": 1}}}}")
+        .click("Send");
+    browser.region("Profile").shows("reads `unknown`", "shard · 0 · count", "actual rows 0");
+    browser.restartSession(); // forgets the draft
   }
 
   @Test

@@ -241,6 +241,10 @@ public final class LocalNode {
     return context.executors();
   }
 
+  public PeerId self() {
+    return context.self();
+  }
+
   public CollectionsApi collections() {
     return apis.collections();
   }

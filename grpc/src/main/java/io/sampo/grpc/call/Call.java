@@ -2,6 +2,7 @@ package io.sampo.grpc.call;
 
 import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.operations.telemetry.RequestProfile;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.Reservation;
@@ -33,7 +34,8 @@ public record Call<Q>(
     LongSupplier clock,
     @Nullable HardwareUsageCounter usage,
     Reservation memory,
-    RequestAudit audit) {
+    RequestAudit audit,
+    RequestProfile profile) {
 
   /** Returns the seconds since the call arrived. */
   public double seconds() {
@@ -53,7 +55,8 @@ public record Call<Q>(
         clock,
         account,
         memory,
-        audit);
+        audit,
+        profile);
   }
 
   /** Returns this call with its message replaced by {@code part}. */
@@ -70,6 +73,7 @@ public record Call<Q>(
         clock,
         usage,
         memory,
-        audit);
+        audit,
+        profile);
   }
 }

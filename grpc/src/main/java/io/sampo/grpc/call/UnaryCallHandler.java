@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.response.ResponseMemoryReleaser;
+import io.sampo.cluster.operations.telemetry.RequestProfiler;
 import io.sampo.grpc.transport.Cancellation;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.memory.MemoryBudget;
@@ -126,18 +127,18 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
       throw new RejectedException(new Rejection.Forbidden(rejection.get()));
     }
     long start = context.clock().getAsLong();
-    var slowRequests = context.responses().slowRequests();
+
     return method
         .handler()
         .apply(call)
         .whenComplete(
-            (_, _) ->
-                slowRequests.record(
-                    path,
-                    collection,
-                    context.clock().getAsLong() - start,
-                    call.message(),
-                    ProtobufRequestLogAbbreviator::of));
+            (_, failure) ->
+                call.profile()
+                    .finish(
+                        context.clock().getAsLong() - start,
+                        failure,
+                        call.message(),
+                        ProtobufRequestLogAbbreviator::of));
   }
 
   private HttpResponse failed(
@@ -257,7 +258,15 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
         context.clock(),
         null,
         memory,
-        CallAudit.of(request));
+        CallAudit.of(request),
+        context
+            .responses()
+            .profiler()
+            .begin(
+                path,
+                method.collection().apply(message).orElse(null),
+                rights,
+                header(request, RequestProfiler.EXPLAIN_HEADER)));
   }
 
   private static @Nullable String header(HttpRequest request, String name) {
@@ -273,7 +282,7 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
         HttpResponse.create()
             .withEntity(
                 HttpEntities.create(GrpcHandlerDependencies.GRPC, GrpcFrameCodec.of(message, gzip)))
-            .addAttribute(AttributeKeys.trailer, SuccessTrailer.of(call.missing()));
+            .addAttribute(AttributeKeys.trailer, SuccessTrailer.of(call.missing(), call.profile()));
     return gzip ? response.addHeader(GZIPPED) : response;
   }
 

@@ -40,7 +40,8 @@ public final class RequestOptionsMapper {
             call.rights().readable())
         .chargedTo(call.usage())
         .reserving(call.memory())
-        .partial(call.missing());
+        .partial(call.missing())
+        .within(call.profile().root());
   }
 
   private static Consistency consistency(Points.ReadConsistency consistency) {
@@ -84,7 +85,8 @@ public final class RequestOptionsMapper {
                       "invalid write ordering type value " + ordering.getTypeValue());
             },
             timeout(request))
-        .chargedTo(call.usage());
+        .chargedTo(call.usage())
+        .within(call.profile().root());
   }
 
   private static @Nullable Duration timeout(Message request) {

@@ -106,7 +106,8 @@ final class RequestParamParser {
     var ordering = ordering(call);
     var seconds = seconds(call);
     return new WriteOptions(await, ordering, seconds == null ? null : Duration.ofSeconds(seconds))
-        .chargedTo(call.usage());
+        .chargedTo(call.usage())
+        .within(call.profile());
   }
 
   /** Returns the options of a point update, which also come from headers. */
@@ -127,7 +128,8 @@ final class RequestParamParser {
             call.affinity(),
             call.rights().readable())
         .chargedTo(call.usage())
-        .reserving(call.memory());
+        .reserving(call.memory())
+        .within(call.profile());
   }
 
   /** Returns a collector if the client allows partial results. The query overrides the header. */

@@ -4,6 +4,7 @@ import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.http.json.JsonReader;
 import io.sampo.storage.model.HardwareUsageCounter;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.WriteHeaders;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param body empty if the endpoint takes no body or a multipart form
  * @param usage collects hardware usage, or {@code null} if it is not reported
  * @param memory the request's reservation, which already covers the body
+ * @param profile the root step of a point request
  */
 public record RestCall(
     Map<String, String> path,
@@ -35,7 +37,8 @@ public record RestCall(
     MultipartUpload upload,
     @Nullable HardwareUsageCounter usage,
     Reservation memory,
-    RequestAudit audit) {
+    RequestAudit audit,
+    ProfileStep profile) {
   public RestCall(
       Map<String, String> path,
       Map<String, String> query,
@@ -54,7 +57,8 @@ public record RestCall(
         MultipartUpload.NONE,
         null,
         Reservation.UNLIMITED,
-        RequestAudit.NONE);
+        RequestAudit.NONE,
+        ProfileStep.NONE);
   }
 
   /** Returns a parser for the body that charges its allocations to this request. */

@@ -25,6 +25,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.WriteHeaders;
@@ -336,7 +337,8 @@ class ClusterRoutesTest {
             MultipartUpload.NONE,
             null,
             Reservation.UNLIMITED,
-            RequestAudit.NONE);
+            RequestAudit.NONE,
+            ProfileStep.NONE);
     var response = match.route().endpoint().handle(call).toCompletableFuture().join();
     return switch (response) {
       case RestResponse.Result(var result) -> new String(result.toBytes(), UTF_8);

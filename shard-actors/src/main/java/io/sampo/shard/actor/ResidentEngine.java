@@ -3,6 +3,7 @@ package io.sampo.shard.actor;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.ExpiryCutoff;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
@@ -206,8 +207,9 @@ final class ResidentEngine {
         deadline == null ? TIMEOUT : Duration.ofNanos(Math.max(0, deadline.remainingNanos()));
     var late =
         deadline == null ? LATE : new Rejection.Timeout(deadline.operation(), deadline.allowed());
-    return scheduler
-        .within(limit, ready.copy())
+    var step = deadline == null ? ProfileStep.NONE : deadline.profile().begin("open_replica");
+    return step.endAfter(scheduler.within(limit, ready.copy()))
+        .toCompletableFuture()
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(

@@ -15,6 +15,7 @@ import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateOperation;
@@ -91,7 +92,7 @@ final class WriteCoordinator {
     int epoch = local.leadershipEpoch();
     var write = set.settings().isLinearizable() ? inFlight.begin(id) : null;
     var submission = local.submit(draft, options.await(), terms);
-    var here = outcome(set.self(), submission.here(), options);
+    var here = profile(set.self(), submission.here(), options);
     return submission
         .copies()
         .thenCompose(copies -> afterOthers(write, copies, gather(set, here, copies, options)))
@@ -151,7 +152,7 @@ final class WriteCoordinator {
       all.add(
           set.states().get(copy.peer()) == ReplicaState.LISTENER
               ? listening(copy)
-              : outcome(copy.peer(), copy.progress(), options));
+              : profile(copy.peer(), copy.progress(), options));
     }
     return all(all);
   }
@@ -178,6 +179,22 @@ final class WriteCoordinator {
             (operation, failure) ->
                 failure == null ? done(peer, operation, status) : failed(peer, failure))
         .toCompletableFuture();
+  }
+
+  /** Returns the outcome at one replica, and records the wait for it in the write's profile. */
+  private CompletableFuture<WriteOutcome> profile(
+      PeerId peer, WriteCompletionFutures progress, WriteOptions options) {
+    var step = options.profile().begin("store").set(ProfileDetail.TO_PEER, peer.value());
+    var outcome = outcome(peer, progress, options);
+    return !step.isRecorded()
+        ? outcome
+        : outcome.whenComplete(
+            (result, failure) -> {
+              if (result != null && !(result instanceof WriteOutcome.Done)) {
+                step.put(ProfileDetail.ERROR, result.getClass().getSimpleName());
+              }
+              step.end(failure);
+            });
   }
 
   /** Returns the outcome at one replica. The future never fails. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param local restricts a retrieve, scroll, count or query to one local replica, or {@code null}
  * @param missing collects the unavailable shards; if {@code null}, such a shard fails the read
  * @param byId true for a client's read of points by id, which a collection can make linearizable
+ * @param profile the step below which the read records its work
  */
 public record ReadOptions(
     @Nullable Consistency consistency,
@@ -26,7 +27,8 @@ public record ReadOptions(
     Reservation memory,
     @Nullable LocalShard local,
     @Nullable MissingShards missing,
-    boolean byId) {
+    boolean byId,
+    ProfileStep profile) {
   /** The REST and gRPC header that carries the affinity value. */
   public static final String AFFINITY_HEADER = "x-qdrant-route-affinity";
 
@@ -41,7 +43,17 @@ public record ReadOptions(
       @Nullable Duration timeout,
       @Nullable String affinity,
       @Nullable Set<String> readable) {
-    this(consistency, timeout, affinity, readable, null, Reservation.UNLIMITED, null, null, false);
+    this(
+        consistency,
+        timeout,
+        affinity,
+        readable,
+        null,
+        Reservation.UNLIMITED,
+        null,
+        null,
+        false,
+        ProfileStep.NONE);
   }
 
   /** Returns a copy that charges I/O to {@code account}, or this if it is {@code null}. */
@@ -49,19 +61,37 @@ public record ReadOptions(
     return account == null
         ? this
         : new ReadOptions(
-            consistency, timeout, affinity, readable, account.open(), memory, local, missing, byId);
+            consistency,
+            timeout,
+            affinity,
+            readable,
+            account.open(),
+            memory,
+            local,
+            missing,
+            byId,
+            profile);
   }
 
   /** Returns these options with the reservation to which the read charges its memory use. */
   public ReadOptions reserving(Reservation reservation) {
     return new ReadOptions(
-        consistency, timeout, affinity, readable, usage, reservation, local, missing, byId);
+        consistency,
+        timeout,
+        affinity,
+        readable,
+        usage,
+        reservation,
+        local,
+        missing,
+        byId,
+        profile);
   }
 
   /** Returns a copy that reads only this peer's replica of a shard. */
   public ReadOptions restrictedTo(LocalShard shard) {
     return new ReadOptions(
-        consistency, timeout, affinity, readable, usage, memory, shard, missing, byId);
+        consistency, timeout, affinity, readable, usage, memory, shard, missing, byId, profile);
   }
 
   /**
@@ -72,13 +102,27 @@ public record ReadOptions(
     return Objects.equals(collector, missing)
         ? this
         : new ReadOptions(
-            consistency, timeout, affinity, readable, usage, memory, local, collector, byId);
+            consistency,
+            timeout,
+            affinity,
+            readable,
+            usage,
+            memory,
+            local,
+            collector,
+            byId,
+            profile);
   }
 
   /** Returns a copy for a client's read of points by id. */
   public ReadOptions forReadById() {
     return new ReadOptions(
-        consistency, timeout, affinity, readable, usage, memory, local, missing, true);
+        consistency, timeout, affinity, readable, usage, memory, local, missing, true, profile);
+  }
+
+  public ReadOptions within(ProfileStep step) {
+    return new ReadOptions(
+        consistency, timeout, affinity, readable, usage, memory, local, missing, byId, step);
   }
 
   /** The read consistency: how many replicas are queried and compared. */

@@ -3,6 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
+import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
@@ -151,5 +152,10 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
         }
       }
     }
+  }
+
+  @Override
+  public void describe(SegmentReport report) {
+    report.add("examples_graph", segment, plan).set(ProfileDetail.HNSW_EF, ef);
   }
 }

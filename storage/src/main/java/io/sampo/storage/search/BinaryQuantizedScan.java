@@ -191,4 +191,9 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
       hits.offer(score, segment, row);
     }
   }
+
+  @Override
+  public void describe(SegmentReport report) {
+    report.add("binary_scan", segment, plan);
+  }
 }

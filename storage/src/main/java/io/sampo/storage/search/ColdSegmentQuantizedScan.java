@@ -3,6 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.memory.MappedFilePrefetcher;
 import io.sampo.storage.model.NoOpHardwareUsageCounter;
+import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
@@ -217,5 +218,12 @@ final class ColdSegmentQuantizedScan implements SegmentSearchStrategy {
 
   private DenseFieldStorage vectorsOf(int candidate) {
     return Objects.requireNonNull(targets.get(candidates.segment(candidate))).vectors();
+  }
+
+  @Override
+  public void describe(SegmentReport report) {
+    for (var target : targets.values()) {
+      report.add("binary_scan", target.segment(), target.filter()).put(ProfileDetail.COLD, true);
+    }
   }
 }

@@ -97,4 +97,9 @@ final class CrossSegmentRescoringSearch implements SegmentSearchStrategy {
       segment.rescore(candidates, best, tally);
     }
   }
+
+  @Override
+  public void describe(SegmentReport report) {
+    segments.forEach(segment -> segment.describe(report));
+  }
 }

@@ -186,4 +186,9 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
     }
     return count;
   }
+
+  @Override
+  public void describe(SegmentReport report) {
+    report.add("exact_scan", segment, plan);
+  }
 }

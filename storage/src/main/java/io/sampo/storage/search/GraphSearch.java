@@ -3,6 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
+import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.function.IntPredicate;
@@ -182,6 +183,16 @@ public final class GraphSearch implements SegmentSearchStrategy {
     public void take(int row, float score) {
       rows[count] = row;
       scores[count++] = score;
+    }
+  }
+
+  @Override
+  public void describe(SegmentReport report) {
+    var whole = params.skips() ? "acorn_graph" : "graph";
+    var step = report.add(params.group() == null ? whole : "payload_graph", segment, plan);
+    step.set(ProfileDetail.HNSW_EF, params.ef());
+    if (isScanned) {
+      step.put(ProfileDetail.FALLBACK, true);
     }
   }
 }

@@ -1,12 +1,18 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.SimilarityToScoreConverter;
 import java.util.List;
 
 /** A nearest-neighbor query for a single vector. */
 record NearestTopKQuery(NearestQuery query) implements TopKQuery {
+  @Override
+  public VectorField field() {
+    return query.field();
+  }
+
   @Override
   public int limit() {
     return query.search().limit();

@@ -1,5 +1,6 @@
 package io.sampo.storage.search;
 
+import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
@@ -92,5 +93,11 @@ final class OversampleAndRescoreSearch implements SegmentSearchStrategy {
         }
       }
     }
+  }
+
+  @Override
+  public void describe(SegmentReport report) {
+    estimating.describe(report);
+    report.last().set(ProfileDetail.RESCORED_ROWS, wanted);
   }
 }

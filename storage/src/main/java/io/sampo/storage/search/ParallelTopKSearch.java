@@ -11,8 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a top-k search over all segments in parallel. Threads pull small tasks from a shared list,
@@ -39,6 +41,8 @@ final class ParallelTopKSearch {
     executor.execute(
         () -> {
           try {
+            query.deadline().profile().dequeue();
+            long beganNanos = System.nanoTime();
             query.deadline().check();
             var views = segments.get();
             var searchers = query.searchers(views);
@@ -47,7 +51,8 @@ final class ParallelTopKSearch {
               response.complete(List.of());
               return;
             }
-            var workers = new Workers(views, searchers, parts, response);
+            var times = new SearchTimes(searchers, parts, beganNanos);
+            var workers = new Workers(views, times, parts, response);
             long threads = Math.min(parallelism, 1 + sharedNanos(searchers) / MIN_NANOS_PER_THREAD);
             for (int i = 1; i < Math.min(threads, parts.size()); i++) {
               executor.execute(workers::work);
@@ -81,20 +86,21 @@ final class ParallelTopKSearch {
    */
   private final class Workers {
     private final List<SegmentView> views;
-    private final List<SegmentSearchStrategy> searchers;
+    private final SearchTimes times;
     private final List<SegmentSearchTask> parts;
     private final CompletableFuture<List<ScoredPoint>> response;
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger unfinished;
+    private final AtomicBoolean isReported = new AtomicBoolean();
     private final Queue<TopHits> found = new ConcurrentLinkedQueue<>();
 
     Workers(
         List<SegmentView> views,
-        List<SegmentSearchStrategy> searchers,
+        SearchTimes times,
         List<SegmentSearchTask> parts,
         CompletableFuture<List<ScoredPoint>> response) {
       this.views = views;
-      this.searchers = searchers;
+      this.times = times;
       this.parts = parts;
       this.response = response;
       unfinished = new AtomicInteger(parts.size());
@@ -117,19 +123,41 @@ final class ParallelTopKSearch {
         found.add(hits);
         for (; number < parts.size() && !response.isDone(); number = next.getAndIncrement()) {
           query.deadline().check();
-          var part = parts.get(number);
-          part.searcher().search(part.from(), part.to(), hits, tally);
+          times.search(number, hits, tally);
           tally.publish(); // another thread may complete the search
 
           if (unfinished.decrementAndGet() == 0) {
             found.stream().filter(other -> other != hits).forEach(hits::addAll);
-            searchers.forEach(searcher -> searcher.finish(hits, tally));
+            times.finish(hits, tally);
             tally.publish();
+            report(hits);
             response.complete(respond(hits));
           }
         }
       } catch (Throwable failure) {
-        response.completeExceptionally(failure);
+        try {
+          report(null);
+        } finally {
+          response.completeExceptionally(failure);
+        }
+      }
+    }
+
+    /** Adds the search to the profile, once. {@code best} is {@code null} if the search failed. */
+    private void report(@Nullable TopHits best) {
+      var step = query.deadline().profile();
+      if (!step.isRecorded() || isReported.getAndSet(true)) {
+        return;
+      }
+      times.reportWork(step);
+      if (step.wantsDetails()) {
+        var report = new SegmentReport(views, query.deadline());
+        times.reportSegments(report);
+        report.describeGraphs(query.field());
+        if (best != null) {
+          report.countHits(best);
+          report.countRows();
+        }
       }
     }
   }

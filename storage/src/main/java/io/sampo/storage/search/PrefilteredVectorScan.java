@@ -113,4 +113,9 @@ final class PrefilteredVectorScan implements SegmentSearchStrategy {
     }
     return count;
   }
+
+  @Override
+  public void describe(SegmentReport report) {
+    report.add("candidate_scan", segment, plan);
+  }
 }

@@ -97,4 +97,9 @@ final class PrunedExactScan implements SegmentSearchStrategy {
     }
     return count;
   }
+
+  @Override
+  public void describe(SegmentReport report) {
+    report.add("pruned_exact_scan", segment, plan);
+  }
 }

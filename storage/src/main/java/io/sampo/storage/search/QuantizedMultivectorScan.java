@@ -210,4 +210,9 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
       }
     }
   }
+
+  @Override
+  public void describe(SegmentReport report) {
+    report.add("binary_scan", segment, plan);
+  }
 }

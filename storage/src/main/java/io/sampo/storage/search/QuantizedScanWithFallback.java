@@ -51,4 +51,9 @@ record QuantizedScanWithFallback(
       hits.offer(found.score(i), segment, found.row(i));
     }
   }
+
+  @Override
+  public void describe(SegmentReport report) {
+    estimating.describe(report);
+  }
 }

@@ -81,4 +81,9 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
     }
     tally.vectorsCompared(compared * scorer.vectors() * scorer.bytes());
   }
+
+  @Override
+  public void describe(SegmentReport report) {
+    report.add("examples_scan", segment, plan);
+  }
 }

@@ -118,4 +118,9 @@ final class RowByRowScoringScan implements SegmentSearchStrategy {
     }
     tally.vectorsCompared(compared * bytesPerRow);
   }
+
+  @Override
+  public void describe(SegmentReport report) {
+    report.add("row_scan", segment, plan);
+  }
 }

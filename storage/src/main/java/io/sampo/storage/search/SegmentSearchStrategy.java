@@ -23,4 +23,7 @@ public interface SegmentSearchStrategy {
    * Runs once after all tasks, for work that depends on their merged hits, such as a wider search.
    */
   default void finish(TopHits best, UsageCounter tally) {}
+
+  /** Adds each of its segments to the report. Called after the search, and only for a few. */
+  void describe(SegmentReport report);
 }

@@ -14,6 +14,8 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointWriteTimestamps;
+import io.sampo.storage.model.ProfileDetail;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
@@ -73,6 +75,8 @@ public record ShardSearcher(
   /** An approximate count tests a segment's candidates if there are at most this many. */
   private static final int MAX_TESTED_FOR_ESTIMATE = 4_096;
 
+  private static final String REPLICA_STEP = "replica";
+
   public ShardSearcher {
     segments = List.copyOf(segments);
     seen = List.copyOf(seen);
@@ -80,21 +84,45 @@ public record ShardSearcher(
   }
 
   @Override
-  public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+  public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline given) {
+    var step = given.profile().begin(REPLICA_STEP);
+    var deadline = given.within(step);
     return switch (request) {
       case ShardReadRequest.SingleThreaded<A> direct ->
-          CompletableFuture.supplyAsync(() -> readSync(direct, deadline), settings.search());
+          CompletableFuture.supplyAsync(() -> run(direct, deadline), settings.search());
       case ShardReadRequest.Search search ->
-          charged(deadline).search(search, deadline).thenApply(request::respond);
+          step.endAfter(charged(deadline).search(search, deadline)).thenApply(request::respond);
       case ShardReadRequest.ByExamples(var search) ->
-          charged(deadline).search(search, deadline).thenApply(request::respond);
+          step.endAfter(charged(deadline).search(search, deadline)).thenApply(request::respond);
     };
   }
 
   @Override
   public <A> A readSync(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
-    deadline.check();
-    return charged(deadline).viewFor(request, deadline).respond(request, deadline);
+    return run(request, deadline.within(deadline.profile().begin(REPLICA_STEP)));
+  }
+
+  /** Runs a read on this thread, and ends the deadline's step. */
+  private <A> A run(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
+    var step = deadline.profile();
+    step.dequeue();
+    long startNanos = System.nanoTime();
+    try {
+      deadline.check();
+      var view = charged(deadline).viewFor(request, deadline);
+      var response = view.respond(request, deadline);
+      step.set(ProfileDetail.WORK_NANOS, System.nanoTime() - startNanos);
+      if (step.level() == ProfileStep.Level.EXPLAINED) {
+        request
+            .scanned()
+            .ifPresent(filter -> SegmentReport.describeRows(view.seen, filter, deadline));
+      }
+      step.end(null);
+      return response;
+    } catch (RuntimeException e) {
+      step.set(ProfileDetail.WORK_NANOS, System.nanoTime() - startNanos).end(e);
+      throw e;
+    }
   }
 
   /** Returns the searcher whose segments hold only the rows that the request may see. */

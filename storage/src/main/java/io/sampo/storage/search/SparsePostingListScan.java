@@ -133,4 +133,9 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
     }
     return row;
   }
+
+  @Override
+  public void describe(SegmentReport report) {
+    report.add("inverted_index", segment, plan);
+  }
 }

@@ -1,11 +1,14 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.shard.Deadline;
 import java.util.List;
 
 /** A top-k query that {@link ParallelTopKSearch} runs on all segments of a shard. */
 interface TopKQuery {
+  VectorField field();
+
   int limit();
 
   Deadline deadline();

@@ -1,6 +1,7 @@
 package io.sampo.storage.shard;
 
 import io.sampo.storage.model.HardwareUsageCounter;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory the request's reservation, for scratch space and results
  * @param maxContentBytes a shard loads payloads and vectors up to this total size, and returns the
  *     remaining points without them
+ * @param profile the step below which the read records its work
  */
 public record Deadline(
     String operation,
@@ -23,7 +25,8 @@ public record Deadline(
     long atNanos,
     @Nullable HardwareUsageCounter usage,
     Reservation memory,
-    long maxContentBytes) {
+    long maxContentBytes,
+    ProfileStep profile) {
   /** The value of {@code maxContentBytes} that lets a read load all payloads and vectors. */
   public static final long ALL_CONTENT = Long.MAX_VALUE;
 
@@ -31,7 +34,7 @@ public record Deadline(
   private static final Duration MAX_TIMEOUT = Duration.ofDays(100 * 365);
 
   public Deadline(String operation, Duration allowed, long atNanos) {
-    this(operation, allowed, atNanos, null, Reservation.UNLIMITED, ALL_CONTENT);
+    this(operation, allowed, atNanos, null, Reservation.UNLIMITED, ALL_CONTENT, ProfileStep.NONE);
   }
 
   public static Deadline in(String operation, Duration allowed) {
@@ -41,7 +44,7 @@ public record Deadline(
 
   /** Returns the same deadline, with {@code account} attached to record the read's I/O usage. */
   public Deadline chargedTo(@Nullable HardwareUsageCounter account) {
-    return new Deadline(operation, allowed, atNanos, account, memory, maxContentBytes);
+    return new Deadline(operation, allowed, atNanos, account, memory, maxContentBytes, profile);
   }
 
   /**
@@ -49,19 +52,27 @@ public record Deadline(
    * reservation to which the read charges its buffers and results.
    */
   public Deadline reserving(Reservation reservation) {
-    return new Deadline(operation, allowed, atNanos, usage, reservation, maxContentBytes);
+    return new Deadline(operation, allowed, atNanos, usage, reservation, maxContentBytes, profile);
   }
 
   /**
    * Returns the same deadline with a limit on the payload and vector bytes that the read may load.
    */
   public Deadline loadingAtMost(long bytes) {
-    return new Deadline(operation, allowed, atNanos, usage, memory, bytes);
+    return new Deadline(operation, allowed, atNanos, usage, memory, bytes, profile);
   }
 
   /** Returns a copy that expires {@code nanos} later, to exclude a pause from the timeout. */
   public Deadline postponed(long nanos) {
-    return new Deadline(operation, allowed, atNanos + nanos, usage, memory, maxContentBytes);
+    return new Deadline(
+        operation, allowed, atNanos + nanos, usage, memory, maxContentBytes, profile);
+  }
+
+  /** Returns the same deadline for work that is recorded below {@code step}. */
+  public Deadline within(ProfileStep step) {
+    return step.equals(profile)
+        ? this
+        : new Deadline(operation, allowed, atNanos, usage, memory, maxContentBytes, step);
   }
 
   /** Returns the remaining time, which is negative after expiry. */

@@ -17,6 +17,7 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,26 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ShardReadRequest<A> {
 
   /** A shard read that is not parallelized, and whose response has type {@code A}. */
-  sealed interface SingleThreaded<A> extends ShardReadRequest<A> {}
+  sealed interface SingleThreaded<A> extends ShardReadRequest<A> {
+    /** Returns the filter of a client's read that selects its points from all segments. */
+    default Optional<Filter> scanned() {
+      return switch (this) {
+        case Scroll read -> Optional.of(read.filter());
+        case OrderedScrollRead read -> Optional.of(read.filter());
+        case Sample read -> Optional.of(read.filter());
+        case Count read -> Optional.of(read.filter());
+        case Facet read -> Optional.of(read.filter());
+        case SearchText read -> Optional.of(read.search().filter());
+        case Retrieve _,
+            MatchingIds _,
+            ReadPointStates _,
+            ComputeDigest _,
+            LoadContent _,
+            EvaluateFormula _ ->
+            Optional.empty();
+      };
+    }
+  }
 
   /** Fetches points by id, omitting missing ones. */
   record Retrieve(List<PointId> ids, PayloadSelector payload, VectorSelector vectors)
@@ -142,6 +162,26 @@ public sealed interface ShardReadRequest<A> {
     public Facet(JsonPath key, Filter filter, int limit) {
       this(key, filter, limit, null);
     }
+  }
+
+  /** Returns the name of this kind of read in a profile. */
+  default String label() {
+    return switch (this) {
+      case Retrieve _ -> "retrieve";
+      case Scroll _ -> "scroll";
+      case OrderedScrollRead _ -> "order_by";
+      case Sample _ -> "sample";
+      case Count _ -> "count";
+      case MatchingIds _ -> "matching_ids";
+      case ReadPointStates _ -> "versions";
+      case ComputeDigest _ -> "digest";
+      case LoadContent _ -> "load";
+      case Search _ -> "nearest";
+      case ByExamples _ -> "examples";
+      case SearchText _ -> "text";
+      case EvaluateFormula _ -> "formula";
+      case Facet _ -> "facet";
+    };
   }
 
   /** Casts a result to this request's response type. */

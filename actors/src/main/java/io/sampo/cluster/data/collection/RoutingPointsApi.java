@@ -298,7 +298,8 @@ final class RoutingPointsApi implements PointsApi {
   private Deadline deadline(String operation, ReadOptions options) {
     return Deadline.in(operation, Objects.requireNonNullElse(options.timeout(), searchTimeout))
         .chargedTo(options.usage())
-        .reserving(options.memory());
+        .reserving(options.memory())
+        .within(options.profile());
   }
 
   private static Filter filter(@Nullable Filter filter) {

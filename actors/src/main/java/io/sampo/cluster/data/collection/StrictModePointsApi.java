@@ -11,6 +11,7 @@ import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.write.UpdateSemaphore;
 import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
 import io.sampo.cluster.data.query.LookupAccess;
+import io.sampo.cluster.data.strict.IndexAdvice;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.cluster.data.strict.RequestCost;
@@ -97,6 +98,7 @@ final class StrictModePointsApi implements PointsApi {
       List<Filter> stages,
       Consumer<StrictMode> check,
       Supplier<CompletionStage<T>> read) {
+    advise(collection, stages, options);
     return admit(
         collection,
         stages,
@@ -125,15 +127,30 @@ final class StrictModePointsApi implements PointsApi {
     } catch (RejectedException e) {
       return CompletableFuture.failedStage(e);
     }
+    var stages = stages(queries);
+    advise(collection, stages, options);
     return admit(
         collection,
-        stages(queries),
+        stages,
         (entry, mode) -> {
           mode.check(options);
           check.accept(mode);
           return charges.queries(entry, mode, queries, options);
         },
         read);
+  }
+
+  private void advise(String collection, List<Filter> stages, ReadOptions options) {
+    options
+        .profile()
+        .advise(
+            () ->
+                dependencies
+                    .catalog()
+                    .state()
+                    .resolve(collection)
+                    .map(entry -> IndexAdvice.of(entry.indexes(), stages))
+                    .orElse(List.of()));
   }
 
   private <T> CompletionStage<T> admit(

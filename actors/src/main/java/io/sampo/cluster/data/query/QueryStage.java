@@ -36,6 +36,19 @@ public sealed interface QueryStage {
     };
   }
 
+  /** Returns the name of this stage in a profile. */
+  default String label() {
+    return switch (this) {
+      case Find(var request, _) -> request.label();
+      case Rescore _ -> "rescore";
+      case Fuse _ -> "fusion";
+      case Compute _ -> "formula";
+      case Diversify _ -> "mmr";
+      case Shuffle _ -> "sample";
+      case WithPrefetchScores(var stage) -> stage.label();
+    };
+  }
+
   /**
    * Returns true if this stage computes real scores. Otherwise its hits carry placeholder scores.
    */

@@ -23,6 +23,18 @@ public sealed interface ShardQuery {
     };
   }
 
+  /** Returns the name of this kind of query in a profile. */
+  default String label() {
+    return switch (this) {
+      case Nearest _ -> "nearest";
+      case ByExamples _ -> "examples";
+      case Ranked _ -> "text";
+      case ById _ -> "scroll";
+      case Ordered _ -> "order_by";
+      case Sampled _ -> "sample";
+    };
+  }
+
   /** Lists points in id order, without scores. */
   record ById(Filter filter) implements ShardQuery {}
 

@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.telemetry;
 
 import io.sampo.cluster.data.stats.DurationRecorder;
 import io.sampo.cluster.data.stats.LatencyStats;
+import io.sampo.storage.model.PeerId;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public final class ResponseMetricsRecorder {
   private static final int MAX_COLLECTIONS = 10_000;
 
   private final InstantSource clock;
-  private final SlowRequestLog slowRequests;
+  private final RequestProfiler profiler;
   private final RequestHistory history;
   private final Map<String, Map<Integer, DurationRecorder>> byEndpoint = new ConcurrentHashMap<>();
   private final Map<String, Map<String, Map<Integer, DurationRecorder>>> byCollection =
@@ -31,20 +32,21 @@ public final class ResponseMetricsRecorder {
   public ResponseMetricsRecorder(InstantSource clock) {
     this(
         clock,
-        new SlowRequestLog(SlowRequestLog.DEFAULT_THRESHOLD, clock),
+        new RequestProfiler(
+            new PeerId(0), new SlowRequestLog(SlowRequestLog.DEFAULT_THRESHOLD, clock)),
         new RequestHistory(clock));
   }
 
   public ResponseMetricsRecorder(
-      InstantSource clock, SlowRequestLog slowRequests, RequestHistory history) {
+      InstantSource clock, RequestProfiler profiler, RequestHistory history) {
     this.clock = clock;
-    this.slowRequests = slowRequests;
+    this.profiler = profiler;
     this.history = history;
   }
 
-  /** Returns the slow request log, which a node's REST and gRPC recorders share. */
-  public SlowRequestLog slowRequests() {
-    return slowRequests;
+  /** Returns the profiler, which a node's REST and gRPC recorders share. */
+  public RequestProfiler profiler() {
+    return profiler;
   }
 
   /**

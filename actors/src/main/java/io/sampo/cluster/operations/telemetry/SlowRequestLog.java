@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.telemetry;
 
 import io.sampo.cluster.data.access.ErrorTextTruncator;
+import io.sampo.storage.model.Profile;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -10,8 +11,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps this node's slowest recent point requests, for each kind of request. Requests with the same
@@ -31,6 +32,10 @@ public final class SlowRequestLog {
   static final Duration RETENTION = Duration.ofHours(24);
 
   private static final int MAX_COLLECTION_BYTES = 1024;
+
+  /** Bounds a full log to about 15 MB. */
+  private static final int MAX_PROFILE_STEPS = 200;
+
   private static final Comparator<Entry> SLOWEST_FIRST =
       Comparator.comparing(Entry::duration).reversed();
 
@@ -49,10 +54,12 @@ public final class SlowRequestLog {
    *
    * @param count how many of them were slow enough for the log
    */
-  public record Entry(Shape shape, Duration duration, Instant finished, long count) {
+  public record Entry(
+      Shape shape, Duration duration, Instant finished, long count, Profile profile) {
     private Entry merge(Entry other) {
       var slower = duration.compareTo(other.duration) >= 0 ? this : other;
-      return new Entry(shape, slower.duration, slower.finished, count + other.count);
+      return new Entry(
+          shape, slower.duration, slower.finished, count + other.count, slower.profile);
     }
   }
 
@@ -61,18 +68,23 @@ public final class SlowRequestLog {
     this.clock = clock;
   }
 
+  boolean isSlow(long nanos) {
+    return nanos >= thresholdNanos;
+  }
+
   /**
    * Records a finished request if it was slow.
    *
    * @param summarizer converts the body to JSON; called only if the request enters the log
    */
-  public <B> void record(
+  <B> void record(
       String endpoint,
-      @Nullable String collection,
+      String collection,
       long nanos,
       B body,
-      Function<B, String> summarizer) {
-    if (nanos < thresholdNanos || collection == null) {
+      Function<B, String> summarizer,
+      Supplier<Profile> profile) {
+    if (!isSlow(nanos)) {
       return;
     }
     var duration = Duration.ofNanos(nanos);
@@ -80,7 +92,9 @@ public final class SlowRequestLog {
     if (kind.isPresent() && admits(kind.get(), duration)) {
       var name = ErrorTextTruncator.abbreviate(collection, MAX_COLLECTION_BYTES);
       var shape = new Shape(kind.get(), endpoint, name, summarizer.apply(body));
-      add(new Entry(shape, duration, clock.instant(), 1));
+      add(
+          new Entry(
+              shape, duration, clock.instant(), 1, profile.get().truncate(MAX_PROFILE_STEPS)));
     }
   }
 

@@ -2,8 +2,12 @@ package io.sampo.cluster.operations.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Profile;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -15,6 +19,11 @@ class SlowRequestLogTest {
   private final SlowRequestLog log =
       new SlowRequestLog(SlowRequestLog.DEFAULT_THRESHOLD, () -> now);
 
+  private static Profile profile(long millis) {
+    var root = new Profile.Step(QUERY, new PeerId(1), 0, millis * 1_000_000, Map.of(), List.of());
+    return new Profile(root, List.of(), false);
+  }
+
   private void record(String endpoint, long millis, String body) {
     log.record(
         endpoint,
@@ -24,7 +33,8 @@ class SlowRequestLogTest {
         text -> {
           summaries++;
           return text;
-        });
+        },
+        () -> profile(millis));
   }
 
   @Test
@@ -57,7 +67,8 @@ class SlowRequestLogTest {
 
     var shape = new SlowRequestLog.Shape(RequestKind.QUERY, QUERY, "c", "a");
     assertThat(log.slowest("", 10))
-        .containsExactly(new SlowRequestLog.Entry(shape, Duration.ofMillis(90), now, 3));
+        .containsExactly(
+            new SlowRequestLog.Entry(shape, Duration.ofMillis(90), now, 3, profile(90)));
     now = now.plus(SlowRequestLog.RETENTION).plusSeconds(1);
     assertThat(log.slowest("", 10)).isEmpty();
   }

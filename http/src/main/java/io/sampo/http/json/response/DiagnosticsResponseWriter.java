@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.data.access.AuditEntry;
 import io.sampo.cluster.operations.diagnostics.ClusterWideResult;
 import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator;
+import io.sampo.cluster.operations.telemetry.ProfileWriter;
 import io.sampo.cluster.operations.telemetry.SlowRequestLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,6 +56,8 @@ public final class DiagnosticsResponseWriter {
       out.writeStringField("request_name", entry.shape().kind().label());
       out.writeStringField("endpoint", entry.shape().endpoint());
       out.writeNumberField("approx_count", entry.count());
+      out.writeFieldName("explain");
+      ProfileWriter.write(entry.profile(), out);
       out.writeFieldName("request_body");
       // Encoding to UTF-8 and back replaces unpaired surrogates, which raw JSON must not contain.
       out.writeRawValue(

@@ -9,6 +9,7 @@ import io.sampo.cluster.data.query.ShardResultMerger;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -74,6 +75,9 @@ record PerQueryShardReaders(CollectionRoutes collection, ScatterGather all, Dead
       ShardQuery request,
       int limit,
       PayloadAndVectorSelector selection) {
+    if (request instanceof ShardQuery.Nearest(var search, _) && !search.using().isEmpty()) {
+      deadline.profile().put(ProfileDetail.VECTOR, search.using());
+    }
     var payload = selection.payload();
     var vectors = selection.vectors();
     return switch (request) {
@@ -181,7 +185,6 @@ record PerQueryShardReaders(CollectionRoutes collection, ScatterGather all, Dead
                       selection.vectors());
               parts.add(
                   source
-                      .view()
                       .read(read, ScatterGather.share(deadline, places.size(), hits.size()))
                       .thenAccept(points -> match(hits, places, points, found))
                       .toCompletableFuture());

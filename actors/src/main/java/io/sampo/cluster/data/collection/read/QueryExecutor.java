@@ -15,6 +15,7 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.Query;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.ReadOptions;
@@ -182,11 +183,23 @@ public final class QueryExecutor {
   }
 
   private CompletionStage<List<ScoredPoint>> run(
-      QueryStage stage, PerQueryShardReaders shards, PayloadAndVectorSelector selection) {
-    shards.deadline().check();
-    return stage.inner().isEmpty()
-        ? run(stage, List.of(), shards, selection)
-        : runAll(stage.inner(), shards).thenCompose(lists -> run(stage, lists, shards, selection));
+      QueryStage stage, PerQueryShardReaders outer, PayloadAndVectorSelector selection) {
+    var deadline = outer.deadline();
+    deadline.check();
+    var step = deadline.profile().begin(stage.label()).set(ProfileDetail.LIMIT, stage.limit());
+    var shards = outer.with(deadline.within(step));
+    var hits =
+        stage.inner().isEmpty()
+            ? run(stage, List.of(), shards, selection)
+            : runAll(stage.inner(), shards)
+                .thenCompose(lists -> run(stage, lists, shards, selection));
+    return hits.whenComplete(
+        (found, failure) -> {
+          if (found != null) {
+            step.set(ProfileDetail.HITS, found.size());
+          }
+          step.end(failure);
+        });
   }
 
   /** Runs a stage on {@code lists}, the hits of its prefetches. */

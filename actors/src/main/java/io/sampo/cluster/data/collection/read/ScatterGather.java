@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.collection.read;
 
 import io.sampo.cluster.data.collection.routing.ShardReadTarget;
+import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -29,7 +30,14 @@ public record ScatterGather(List<Source> sources) {
   private static final int SHARE_SLACK = 4;
 
   /** A shard to query, and the interface for reading it. */
-  public record Source(ShardReadTarget shard, ShardReader view) {}
+  public record Source(ShardReadTarget shard, ShardReader view) {
+    /** Reads the shard as one step of the request's profile. */
+    <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+      var step = deadline.profile().begin("shard");
+      step.set(ProfileDetail.SHARD, shard.shard().value()).put(ProfileDetail.READ, request.label());
+      return step.endAfter(view.read(request, deadline.within(step)));
+    }
+  }
 
   public ScatterGather {
     sources = List.copyOf(sources);
@@ -74,7 +82,6 @@ public record ScatterGather(List<Source> sources) {
           responses.put(
               i,
               source
-                  .view()
                   .read(source.shard().restrictToOwned(request.apply(source)), share)
                   .thenApply(response -> named.apply(source.shard(), response))
                   .toCompletableFuture());

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
@@ -153,7 +154,7 @@ final class ReplicaSelector {
       var probed = nextProbe(this);
       var response = measure(request, deadline);
       if (probed != null) {
-        var _ = probed.measure(request, deadline.chargedTo(null));
+        var _ = probed.measure(request, deadline.chargedTo(null).within(ProfileStep.NONE));
       }
       return response;
     }

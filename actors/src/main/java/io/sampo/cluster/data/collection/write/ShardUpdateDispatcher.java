@@ -11,6 +11,7 @@ import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.RingSlice;
 import io.sampo.shard.model.WriteId;
 import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
@@ -114,7 +115,11 @@ public final class ShardUpdateDispatcher {
     var id = new WriteId(way.id(), part.scope(), 0);
     var router = target.router(part.shard());
     var write = ShardWriteRequest.Points.of(part.request(), target.entry().ring(), id);
-    return (way.retried() ? router.retry(write, way.options()) : router.write(write, way.options()))
+    var step =
+        way.options().profile().begin("shard").set(ProfileDetail.SHARD, part.shard().value());
+    var options = way.options().within(step);
+    return step.endAfter(
+            way.retried() ? router.retry(write, options) : router.write(write, options))
         .exceptionallyCompose(
             failure ->
                 FutureExceptionUnwrapper.cause(failure) instanceof PointsMovedException

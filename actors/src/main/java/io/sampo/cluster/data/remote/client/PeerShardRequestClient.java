@@ -9,6 +9,7 @@ import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.collection.routing.SilentPeerException;
 import io.sampo.cluster.data.remote.codec.FilterCodec;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
+import io.sampo.cluster.data.remote.codec.ProfileCodec;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
@@ -25,6 +26,8 @@ import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ProfileDetail;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -40,6 +43,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The client for reads and forwarded writes to replicas on other peers. */
@@ -120,14 +124,14 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     return send(
             peer,
             body,
-            RemoteReadLimits.NONE,
-            at ->
+            RemoteReadLimits.unlimited(options.profile()),
+            (at, sent) ->
                 // The leader of a strongly ordered write is marked Dead if it fails, which a short
                 // stall must not cause.
                 options.ordering() == WriteOptions.Ordering.STRONG && maxSilence.isZero()
-                    ? network.ask(at, PeerRpcService.SHARD, body, limit.plus(NETWORK_MARGIN))
+                    ? network.ask(at, PeerRpcService.SHARD, sent, limit.plus(NETWORK_MARGIN))
                     : network.ask(
-                        at, PeerRpcService.SHARD, body, limit.plus(NETWORK_MARGIN), maxSilence))
+                        at, PeerRpcService.SHARD, sent, limit.plus(NETWORK_MARGIN), maxSilence))
         .whenComplete((_, failure) -> running.end(failure == null))
         .thenApply(request.responseType()::decode);
   }
@@ -146,7 +150,8 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       Duration limit,
       RemoteReadLimits limits) {
     var body = encode(replica, request, operation, limit, limits);
-    return send(peer, body, limits, at -> transmit(at, request, body, limit.plus(NETWORK_MARGIN)));
+    return send(
+        peer, body, limits, (at, sent) -> transmit(at, request, sent, limit.plus(NETWORK_MARGIN)));
   }
 
   private static byte[] encode(
@@ -180,11 +185,13 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       PeerId peer,
       byte[] body,
       RemoteReadLimits limits,
-      Function<PeerAddress, CompletionStage<byte[]>> transmit) {
+      BiFunction<PeerAddress, byte[], CompletionStage<byte[]>> transmit) {
     var memory = limits.memory();
     memory.grow(body.length);
+    var step = limits.profile().begin("remote").set(ProfileDetail.TO_PEER, peer.value());
     // Reserve memory asynchronously, because this code may run on a network event loop.
-    return exchange(peer, body, transmit)
+    return step.endAfter(
+            exchange(peer, body, at -> transmit.apply(at, askForProfile(at, body, step))))
         .thenCompose(
             response ->
                 memory
@@ -192,12 +199,25 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
                     .thenApply(_ -> response))
         .thenApply(
             reply -> {
-              var read = ShardCodec.read(reply, ShardResponse.class);
+              var read =
+                  ShardCodec.read(
+                      ProfileCodec.readResponse(reply, step::attach), ShardResponse.class);
               if (read instanceof ShardResponse.Rejected(var why)) {
                 throw new RejectedException(why);
               }
               return read;
             });
+  }
+
+  private byte[] askForProfile(PeerAddress peer, byte[] body, ProfileStep step) {
+    if (!step.isRecorded()) {
+      return body;
+    }
+    if (network.protocolOf(peer) < PeerProtocolVersions.RELEASE_0_3) {
+      step.put(ProfileDetail.OLDER_PEER, true);
+      return body;
+    }
+    return ProfileCodec.writeRequest(body, step.level());
   }
 
   /** Sends an encoded request; fails with a {@code RejectedException} that names the peer. */

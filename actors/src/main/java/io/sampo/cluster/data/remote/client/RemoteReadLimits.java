@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -12,14 +13,24 @@ import org.jspecify.annotations.Nullable;
  * @param maxContentBytes the limit on payload and vector bytes in the response
  * @param maxItems the maximum number of points or values in the response
  * @param memory the reservation that is charged for the request and the response
+ * @param profile the step below which the call is recorded
  */
-record RemoteReadLimits(long maxContentBytes, int maxItems, Reservation memory) {
+record RemoteReadLimits(
+    long maxContentBytes, int maxItems, Reservation memory, ProfileStep profile) {
   static final RemoteReadLimits NONE =
-      new RemoteReadLimits(Deadline.ALL_CONTENT, 0, Reservation.UNLIMITED);
+      new RemoteReadLimits(Deadline.ALL_CONTENT, 0, Reservation.UNLIMITED, ProfileStep.NONE);
 
   static RemoteReadLimits of(ShardReadRequest<?> read, Deadline deadline) {
     return new RemoteReadLimits(
-        deadline.maxContentBytes(), MessageHeapEstimator.maxItems(read), deadline.memory());
+        deadline.maxContentBytes(),
+        MessageHeapEstimator.maxItems(read),
+        deadline.memory(),
+        deadline.profile());
+  }
+
+  /** Returns no limits, for a call that is recorded below {@code step}. */
+  static RemoteReadLimits unlimited(ProfileStep step) {
+    return new RemoteReadLimits(NONE.maxContentBytes, NONE.maxItems, NONE.memory, step);
   }
 
   /** Returns the limit on payload and vector bytes in the response, or {@code null} if none. */

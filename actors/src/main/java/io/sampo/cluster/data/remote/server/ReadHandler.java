@@ -8,6 +8,7 @@ import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
@@ -28,10 +29,11 @@ import java.util.concurrent.Executor;
  */
 record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   CompletionStage<ShardResponse> handle(
-      RequestEnvelope envelope, ReadRequest<?> request, Reservation memory) {
+      RequestEnvelope envelope, ReadRequest<?> request, Reservation memory, ProfileStep step) {
     var deadline =
         Deadline.in(envelope.operation(), envelope.timeout())
             .reserving(memory)
+            .within(step)
             .loadingAtMost(
                 Objects.requireNonNullElse(envelope.maxContentBytes(), Deadline.ALL_CONTENT));
     return handle(replicas.get(envelope.replica()), request, deadline);

@@ -14,6 +14,7 @@ import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.WalCatchUp;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
@@ -30,9 +31,9 @@ record ReplicationHandler(
     ReplicationComponents replication,
     InternalWriteService updates) {
   CompletionStage<ShardResponse> handle(
-      ReplicaId id, ReplicationRequest<?> request, Duration timeout) {
+      ReplicaId id, ReplicationRequest<?> request, Duration timeout, ProfileStep step) {
     return switch (request) {
-      case ReplicationRequest.Write r -> r.respond(write(id, r));
+      case ReplicationRequest.Write r -> r.respond(write(id, r, step));
       case ReplicationRequest.AwaitCatalog r ->
           r.respond(
               catalog.await(r.index(), timeout).thenCompose(_ -> replicas.openedOrDamaged(id)));
@@ -73,7 +74,8 @@ record ReplicationHandler(
     };
   }
 
-  private CompletionStage<UpdateResult> write(ReplicaId id, ReplicationRequest.Write request) {
+  private CompletionStage<UpdateResult> write(
+      ReplicaId id, ReplicationRequest.Write request, ProfileStep step) {
     var timeout = request.timeoutMillis();
     var options =
         new WriteOptions(
@@ -81,7 +83,11 @@ record ReplicationHandler(
             request.ordering(),
             timeout == null ? null : Duration.ofMillis(timeout));
     return updates.write(
-        id, request.write(), options, request.hops(), Optional.ofNullable(request.handover()));
+        id,
+        request.write(),
+        options.within(step),
+        request.hops(),
+        Optional.ofNullable(request.handover()));
   }
 
   private CompletionStage<ReplicaClient.ReplicaVersion> versions(ReplicaId id) {

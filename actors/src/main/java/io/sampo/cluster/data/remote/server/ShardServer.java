@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
+import io.sampo.cluster.data.remote.codec.ProfileCodec;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
@@ -22,10 +23,13 @@ import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.storage.shard.ProfileRecorder;
 import io.sampo.transfer.files.ReplicaFileCopier;
 import io.sampo.transfer.points.FilteredPointSender;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +54,7 @@ public final class ShardServer {
   private final Executor reads;
   private final Executor management;
   private final MemoryBudget budget;
+  private final PeerId self;
 
   /**
    * The components that serve transfer requests.
@@ -104,11 +109,26 @@ public final class ShardServer {
     this.transferHandler = new TransferHandler(replicas, moves);
     this.migrations = moves.executor();
     this.budget = budget;
+    this.self = replicationHandler.replication().sets().self();
     this.reads = reads;
     this.management = management;
   }
 
-  private CompletionStage<byte[]> respond(byte[] body) {
+  private CompletionStage<byte[]> respond(byte[] message) {
+    var level = ProfileCodec.readLevel(message);
+    if (level == null) {
+      return respond(message, ProfileStep.NONE);
+    }
+    var recorder = new ProfileRecorder("peer", self, level);
+    return respond(ProfileCodec.readRequest(message), recorder.root())
+        .thenApply(
+            response ->
+                recorder.root().wantsDetails()
+                    ? ProfileCodec.writeResponse(response, recorder.snapshot())
+                    : response);
+  }
+
+  private CompletionStage<byte[]> respond(byte[] body, ProfileStep step) {
     var received = CompletableFuture.completedFuture(body);
     // Searches and upserts continue on their own executors, so a thread hop here would only add
     // latency.
@@ -119,9 +139,14 @@ public final class ShardServer {
     var memory = ChildMemoryReservation.buffered(reservation);
     var response =
         inline
-            ? received.thenCompose(_ -> dispatch(body, memory))
-            : received.thenComposeAsync(_ -> dispatch(body, memory), executor(body));
-    return response
+            ? received.thenCompose(_ -> dispatch(body, memory, step))
+            : received.thenComposeAsync(
+                _ -> {
+                  step.dequeue();
+                  return dispatch(body, memory, step);
+                },
+                executor(body));
+    return step.endAfter(response)
         .thenApply(reply -> encode(reply, memory))
         .exceptionally(failure -> ShardCodec.write(rejected(failure), ShardResponse.class))
         .whenComplete((_, _) -> reservation.close());
@@ -146,7 +171,8 @@ public final class ShardServer {
     return ManagementRequestClassifier.matches(body) ? management : reads;
   }
 
-  private CompletionStage<ShardResponse> dispatch(byte[] body, Reservation memory) {
+  private CompletionStage<ShardResponse> dispatch(
+      byte[] body, Reservation memory, ProfileStep step) {
     var envelope = ShardCodec.read(body, RequestEnvelope.class);
     return switch (envelope.ask()) {
       case ReadRequest<?> request -> {
@@ -155,10 +181,10 @@ public final class ShardServer {
         if (body.length > MAX_INLINE_SEARCH_BYTES) {
           memory.grow(MessageHeapEstimator.ofRequest(body.length));
         }
-        yield readHandler.handle(envelope, request, memory);
+        yield readHandler.handle(envelope, request, memory, step);
       }
       case ReplicationRequest<?> request ->
-          replicationHandler.handle(envelope.replica(), request, envelope.timeout());
+          replicationHandler.handle(envelope.replica(), request, envelope.timeout(), step);
       case TransferRequest<?> request -> transferHandler.handle(envelope.replica(), request);
     };
   }

@@ -20,6 +20,7 @@ import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
@@ -82,9 +83,10 @@ public final class SimulatedShardServer {
                   new RequestEnvelope(
                       id.collection(), id.shard().value(), "Read", limit.toMillis(), r),
                   r,
-                  Reservation.UNLIMITED);
+                  Reservation.UNLIMITED,
+                  ProfileStep.NONE);
       case ReplicationRequest.PointJoin r when !joinsPoints -> r.respondNow(StepResult.DONE);
-      case ReplicationRequest<?> r -> replicationHandler.handle(id, r, limit);
+      case ReplicationRequest<?> r -> replicationHandler.handle(id, r, limit, ProfileStep.NONE);
       case TransferRequest.TakeFiles r ->
           r.respond(
               served

@@ -1,0 +1,104 @@
+package io.sampo.cluster.operations.telemetry;
+
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.access.Rights;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Profile;
+import io.sampo.storage.model.ProfileStep;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.ProfileRecorder;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the profiles of a node's point requests, over REST and gRPC. Thread-safe. */
+public final class RequestProfiler {
+  /** The REST and gRPC header with which a client asks for the profile; also the gRPC trailer. */
+  public static final String EXPLAIN_HEADER = "x-sampo-explain";
+
+  private final PeerId self;
+  private final SlowRequestLog slowRequests;
+  private final Map<String, Boolean> isPointEndpoint = new ConcurrentHashMap<>();
+
+  public RequestProfiler(PeerId self, SlowRequestLog slowRequests) {
+    this.self = self;
+    this.slowRequests = slowRequests;
+  }
+
+  public SlowRequestLog slowRequests() {
+    return slowRequests;
+  }
+
+  /**
+   * Starts the profile of a request. It records nothing unless the endpoint reads or writes points.
+   *
+   * @param endpoint the route or method, from a fixed set
+   * @param explain the client's flag, or {@code null}
+   * @throws RejectedException if the flag is malformed, or the client may not see the profile
+   */
+  public RequestProfile begin(
+      String endpoint, @Nullable String collection, Rights rights, @Nullable String explain) {
+    if (collection == null
+        || !isPointEndpoint.computeIfAbsent(endpoint, name -> RequestKind.of(name).isPresent())) {
+      return RequestProfile.NONE;
+    }
+    var level =
+        slowRequests.isSlow(ProfileStep.DETAIL_NANOS)
+            ? ProfileStep.Level.DETAILED
+            : ProfileStep.Level.BASIC;
+    if (isSet(explain)) {
+      // A profile shows peers, shards and row counts, as the collection's cluster info does.
+      rights
+          .rejection(RequiredAccess.INSPECT, collection)
+          .ifPresent(
+              why -> {
+                throw new RejectedException(
+                    new Rejection.Forbidden("Cannot explain the request. " + why));
+              });
+      level = ProfileStep.Level.EXPLAINED;
+    }
+    return new RecordedRequest(endpoint, collection, new ProfileRecorder(endpoint, self, level));
+  }
+
+  private static boolean isSet(@Nullable String flag) {
+    if (flag != null && !flag.equalsIgnoreCase("true") && !flag.equalsIgnoreCase("false")) {
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "`explain` and the header " + EXPLAIN_HEADER + " must be `true` or `false`"));
+    }
+    return Boolean.parseBoolean(flag);
+  }
+
+  private final class RecordedRequest implements RequestProfile {
+    private final String endpoint;
+    private final String collection;
+    private final ProfileRecorder recorder;
+
+    RecordedRequest(String endpoint, String collection, ProfileRecorder recorder) {
+      this.endpoint = endpoint;
+      this.collection = collection;
+      this.recorder = recorder;
+    }
+
+    @Override
+    public ProfileStep root() {
+      return recorder.root();
+    }
+
+    @Override
+    public Profile snapshot() {
+      return ProfileAdvisor.advise(recorder.snapshot());
+    }
+
+    @Override
+    public <B> void finish(
+        long nanos, @Nullable Throwable failure, B body, Function<B, String> summarizer) {
+      if (failure != null) {
+        root().end(failure);
+      }
+      slowRequests.record(endpoint, collection, nanos, body, summarizer, this::snapshot);
+    }
+  }
+}
