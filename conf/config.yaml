@@ -303,3 +303,37 @@ cluster:
     compact_wal_entries: 128
     # Only reported in telemetry. Use `silence_limit_ms` to tune failure detection.
     tick_period_ms: 100
+
+# Model servers that embed and rerank texts. Without `address` and `providers`, only the built-in
+# BM25 is available.
+inference:
+  # URL of a service with Qdrant's inference protocol. It gets all models that no provider has.
+  address: null
+  # Token for that service. The `sub` claim of a client's JWT takes precedence.
+  token: null
+  # Seconds that a request may wait for a model server, including the time in its queue.
+  timeout: 600
+  # Maximum number of inputs in one call to a model server.
+  batch_size: 64
+  # Concurrent calls to each model server for updates, and as many for queries and for reranking.
+  concurrency: 4
+  # Size of the cache of query embeddings. 0 turns it off.
+  cache_mb: 16
+  providers:
+    # One section for each OpenAI-compatible server. Replace `name` with a name of your choice;
+    # clients then ask for its models as `NAME/MODEL`.
+    name:
+      # Base URL, such as `http://localhost:11434/v1`. Sampo appends `/embeddings` and `/rerank`.
+      url: null
+      # Sent as a bearer token, unless the client sends its own key as `NAME-api-key`.
+      api_key: null
+      # The embedding models that clients may use. If unset, any.
+      embedding_models: null
+      # The models that rerank.
+      rerank_models: null
+      # Overrides `inference.timeout`.
+      timeout: null
+      # Overrides `inference.batch_size`.
+      batch_size: null
+      # Overrides `inference.concurrency`.
+      concurrency: null

@@ -23,6 +23,7 @@ import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.HardwareUsageCounter;
+import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.ReadOptions;
@@ -77,7 +78,7 @@ final class RequestHandler {
       ActorSystem<?> system) {
     this.settings = settings;
     this.cors = new Cors(settings.cors());
-    this.responses = new ResponseBuilder(settings.nanoClock(), null);
+    this.responses = new ResponseBuilder(settings.nanoClock(), null, null);
     this.router = router;
     this.files = files;
     this.recorder = recorder;
@@ -105,18 +106,34 @@ final class RequestHandler {
     if (match.filter(found -> found.route().access() == RequiredAccess.OPEN).isPresent()) {
       return respond(
           new AuthenticatedRequest(
-              request, target, match.get(), Rights.ALL, null, reservation(), RequestAudit.NONE),
+              request,
+              target,
+              match.get(),
+              Rights.ALL,
+              null,
+              reservation(),
+              RequestAudit.NONE,
+              null),
           start);
     }
     return authenticate(request)
         .thenCompose(
             result -> {
               var audit = beginAudit(request, name, result);
-              if (result instanceof AuthResult.Authenticated(var rights) && match.isPresent()) {
+              if (result instanceof AuthResult.Authenticated(var rights, var subject)
+                  && match.isPresent()) {
                 var usage = settings.clientSecurity().newAccount();
+                var memory = reservation();
+                var inference =
+                    InferenceContext.of(
+                        subject,
+                        request.getHeaders(),
+                        HttpHeader::lowercaseName,
+                        HttpHeader::value,
+                        memory);
                 return respond(
                     new AuthenticatedRequest(
-                        request, target, match.get(), rights, usage, reservation(), audit),
+                        request, target, match.get(), rights, usage, memory, audit, inference),
                     start);
               }
               return done(request, name, null, audit, earlyError(request, result, start), start);
@@ -143,7 +160,8 @@ final class RequestHandler {
       Rights rights,
       @Nullable HardwareUsageCounter usage,
       Reservation memory,
-      RequestAudit audit) {
+      RequestAudit audit,
+      @Nullable InferenceContext inference) {
     @Nullable String collection() {
       return match.variables().get("collection_name");
     }
@@ -175,7 +193,8 @@ final class RequestHandler {
                   usage,
                   memory,
                   audit,
-                  step));
+                  step,
+                  inference));
     }
   }
 
@@ -196,7 +215,7 @@ final class RequestHandler {
     return serve(call)
         .thenApply(
             reply ->
-                new ResponseBuilder(settings.nanoClock(), call.usage())
+                new ResponseBuilder(settings.nanoClock(), call.usage(), call.inference())
                     .success(request, reply, start))
         .exceptionally(failure -> error(call, failure, start))
         .thenApply(

@@ -6,9 +6,11 @@ import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.http.routes.RestResponse;
 import io.sampo.storage.model.HardwareUsageCounter;
+import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.Reservation;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.pekko.NotUsed;
@@ -29,8 +31,12 @@ import org.jspecify.annotations.Nullable;
  * Builds HTTP responses from results and errors: envelope, compression and status.
  *
  * @param usage the request's hardware usage, or {@code null} if it is not reported
+ * @param inference holds the tokens that the request used, or {@code null}
  */
-record ResponseBuilder(LongSupplier nanoClock, @Nullable HardwareUsageCounter usage) {
+record ResponseBuilder(
+    LongSupplier nanoClock,
+    @Nullable HardwareUsageCounter usage,
+    @Nullable InferenceContext inference) {
   /** Smaller responses are not worth compressing. */
   private static final int MIN_COMPRESSED_BYTES = 1 << 10;
 
@@ -134,14 +140,35 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable HardwareUsageCounter us
   private void end(long start, JsonGenerator out) throws IOException {
     out.writeStringField("status", "ok");
     out.writeNumberField("time", seconds(start));
-    if (usage != null && !usage.sums().isEmpty()) {
-      out.writeObjectFieldStart("usage");
+    writeUsage(out);
+    out.writeEndObject();
+  }
+
+  private void writeUsage(JsonGenerator out) throws IOException {
+    Map<String, Long> hardware = usage == null ? Map.of() : usage.report();
+    Map<String, Long> tokens = inference == null ? Map.of() : inference.tokens();
+    if (hardware.isEmpty() && tokens.isEmpty()) {
+      return;
+    }
+    out.writeObjectFieldStart("usage");
+    if (!hardware.isEmpty()) {
       out.writeObjectFieldStart("hardware");
-      for (var sum : usage.report().entrySet()) {
+      for (var sum : hardware.entrySet()) {
         out.writeNumberField(sum.getKey(), sum.getValue());
       }
       out.writeEndObject();
+    }
+    if (tokens.isEmpty()) {
       out.writeNullField("inference");
+    } else {
+      out.writeObjectFieldStart("inference");
+      out.writeObjectFieldStart("models");
+      for (var model : tokens.entrySet()) {
+        out.writeObjectFieldStart(model.getKey());
+        out.writeNumberField("tokens", model.getValue());
+        out.writeEndObject();
+      }
+      out.writeEndObject();
       out.writeEndObject();
     }
     out.writeEndObject();

@@ -11,6 +11,7 @@ import io.sampo.http.routes.CollectionRoutes;
 import io.sampo.http.routes.DashboardApiRoutes;
 import io.sampo.http.routes.DiagnosticRoutes;
 import io.sampo.http.routes.HealthAndVersionRoutes;
+import io.sampo.http.routes.InferenceRoutes;
 import io.sampo.http.routes.LocalShardRoutes;
 import io.sampo.http.routes.PointRoutes;
 import io.sampo.http.routes.QuotaAndIssueRoutes;
@@ -66,6 +67,7 @@ public final class RestServer {
     routes.addAll(CollectionRoutes.of(apis.collections()));
     routes.addAll(PointRoutes.of(TenantPointsApi.byRights(apis.points(), apis.collections())));
     routes.addAll(LocalShardRoutes.of(apis.points()));
+    routes.addAll(InferenceRoutes.of(apis.inference()));
     routes.addAll(ClusterRoutes.of(apis.cluster()));
     routes.addAll(ShardRoutes.of(apis.collections(), apis.cluster()));
     routes.addAll(ReplicaPromotionRoutes.of(apis.promotions()));

@@ -1,6 +1,7 @@
 package io.sampo.http;
 
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.operations.cluster.ClusterApi;
@@ -14,6 +15,7 @@ import java.util.Optional;
 public record RestServerDependencies(
     CollectionsApi collections,
     PointsApi points,
+    InferenceApi inference,
     ClusterApi cluster,
     ReplicaPromotionApi promotions,
     SnapshotsApi snapshots,

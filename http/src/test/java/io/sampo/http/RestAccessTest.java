@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.data.access.ApiKeyAuthenticator;
 import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
@@ -68,7 +69,7 @@ class RestAccessTest {
    */
   private static final Pattern FOR_TENANTS =
       Pattern.compile(
-          "GET /(openapi.json|access|collections|aliases|issues|telemetry"
+          "GET /(openapi.json|access|inference/models|collections|aliases|issues|telemetry"
               + "|cluster/(overview|events|telemetry))"
               + "|GET C(|/exists|/aliases|/shards|/points/\\{id})"
               + "|PUT C/points(|/vectors|/payload)"
@@ -243,6 +244,7 @@ class RestAccessTest {
     return new RestServerDependencies(
         nothing(CollectionsApi.class),
         nothing(PointsApi.class),
+        nothing(InferenceApi.class),
         CLUSTER,
         nothing(ReplicaPromotionApi.class),
         nothing(SnapshotsApi.class),

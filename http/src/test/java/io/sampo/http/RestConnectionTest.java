@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
@@ -96,6 +97,7 @@ class RestConnectionTest {
                 new RestServerDependencies(
                     fake(CollectionsApi.class),
                     fake(PointsApi.class),
+                    fake(InferenceApi.class),
                     cluster,
                     fake(ReplicaPromotionApi.class),
                     fake(SnapshotsApi.class),

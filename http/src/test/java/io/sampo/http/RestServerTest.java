@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
@@ -115,6 +116,7 @@ class RestServerTest {
                 new RestServerDependencies(
                     collections(),
                     fakePoints(),
+                    fake(InferenceApi.class, UnsupportedOperationException::new),
                     CLUSTER,
                     fake(ReplicaPromotionApi.class, UnsupportedOperationException::new),
                     fake(SnapshotsApi.class, UnsupportedOperationException::new),

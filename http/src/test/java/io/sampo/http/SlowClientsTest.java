@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
@@ -102,6 +103,7 @@ class SlowClientsTest {
             new RestServerDependencies(
                 fake(CollectionsApi.class),
                 fake(PointsApi.class),
+                fake(InferenceApi.class),
                 cluster,
                 fake(ReplicaPromotionApi.class),
                 fake(SnapshotsApi.class),

@@ -75,6 +75,7 @@ final class ModuleSettingsFactory {
     var peerId = settings.cluster().peerId();
     var processors = Runtime.getRuntime().availableProcessors();
     int background = backgroundThreads(storage.optimizerCpuBudget(), processors);
+    var connector = new OutboundConnector(settings.outbound(), System::nanoTime);
     return new LocalNode.Settings(
         storage.storagePath(),
         new SnapshotSettings(
@@ -82,7 +83,8 @@ final class ModuleSettingsFactory {
             settings.service().fetchesSnapshots(),
             storage.snapshotsBucket(),
             storage.linksSnapshots(),
-            new OutboundConnector(settings.outbound(), System::nanoTime)),
+            connector),
+        settings.inference().through(connector),
         storage.defaults(),
         storage.maxCollections(),
         storage.searchTimeout(),

@@ -208,6 +208,7 @@ final class Node {
                 new RestServerDependencies(
                     opened.collections(),
                     opened.points(),
+                    opened.inference(),
                     opened.cluster(),
                     opened.promotions(),
                     opened.snapshots(),

@@ -9,6 +9,7 @@ import io.sampo.cluster.data.upkeep.ResourceUsage;
 import io.sampo.cluster.node.NodeMetrics;
 import io.sampo.cluster.operations.diagnostics.NodeHealth;
 import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
+import io.sampo.cluster.operations.inference.InferenceMetrics;
 import io.sampo.cluster.operations.schedule.BackupSchedule;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
@@ -61,6 +62,7 @@ final class FullScrape {
     var memory = new MemoryMetrics(registry.instruments());
     memory.watch(MemoryBudget.unlimited());
     memory.refresh();
+    new InferenceMetrics(registry.instruments()).register("local");
     return NodeMetricsRenderer.of(view, names, false, "")
         + registry.text(new ProcessMetrics(folder, folder), health(), view.collections(), names);
   }

@@ -149,6 +149,7 @@ final class QdrantFixtures {
               Arrays.stream(indices).mapToLong(Integer::toUnsignedLong).toArray(),
               "values",
               values);
+      case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi(var flat, var size) ->
           IntStream.range(0, flat.length / size)
               .mapToObj(row -> Arrays.copyOfRange(flat, row * size, (row + 1) * size))

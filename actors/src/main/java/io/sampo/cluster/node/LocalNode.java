@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.data.hosting.IncarnationFence;
@@ -16,6 +17,7 @@ import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
 import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.cluster.operations.incarnation.ShardIncarnations;
+import io.sampo.cluster.operations.inference.InferenceSettings;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.overview.PeerResources;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
@@ -72,6 +74,7 @@ public final class LocalNode {
   public record Settings(
       Path storagePath,
       SnapshotSettings snapshots,
+      InferenceSettings inference,
       CollectionDefaults defaults,
       long maxCollections,
       Duration searchTimeout,
@@ -95,6 +98,7 @@ public final class LocalNode {
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
   private final CollectionLoadTimes openings;
   private final QuotaAndIssueServices upkeep;
+  private final InferenceApi inference;
   private final CollectionAndPointApis apis;
   private final ClusterApi cluster;
   private final CollectionTelemetryCollector telemetry;
@@ -109,7 +113,8 @@ public final class LocalNode {
     data = new DataPlane(system, context, DISK, moving);
     var factory = new NodeApiFactory(context, data);
     upkeep = factory.upkeep();
-    apis = factory.collectionsAndPoints(upkeep);
+    inference = factory.inference();
+    apis = factory.collectionsAndPoints(upkeep, inference);
     servePeers(moving);
     cluster = factory.cluster(loaded.thenCompose(_ -> warm));
     openings = new CollectionLoadTimes(context.settings().nanoTime());
@@ -256,6 +261,10 @@ public final class LocalNode {
   /** Returns the points API for the node's own reads, which bypass strict mode and quotas. */
   public PointsApi internalPoints() {
     return apis.internalPoints();
+  }
+
+  public InferenceApi inference() {
+    return inference;
   }
 
   public JitWarmupDataSource warmup() {

@@ -5,6 +5,7 @@ import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
+import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
 import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
@@ -24,6 +25,7 @@ import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
 import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
 import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator;
 import io.sampo.cluster.operations.incarnation.ShardIncarnations;
+import io.sampo.cluster.operations.inference.InferenceService;
 import io.sampo.cluster.operations.overview.ClusterEventLog;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewService;
@@ -79,7 +81,19 @@ final class NodeApiFactory {
     return upkeep;
   }
 
-  CollectionAndPointApis collectionsAndPoints(QuotaAndIssueServices upkeep) {
+  InferenceApi inference() {
+    return new InferenceService(
+        settings.inference(),
+        new InferenceService.Dependencies(
+            executors.gathers(),
+            settings.metrics().inference(),
+            settings.memory().limitBytes(),
+            settings.searchTimeout(),
+            settings.nanoTime()));
+  }
+
+  CollectionAndPointApis collectionsAndPoints(
+      QuotaAndIssueServices upkeep, InferenceApi inference) {
     return CollectionAndPointApis.of(
         new CollectionAndPointApis.Dependencies(
             catalog,
@@ -102,6 +116,7 @@ final class NodeApiFactory {
             settings.mode().resharding(),
             settings.nanoTime(),
             upkeep,
+            inference,
             new ShardCreationMemoryCheck(settings.memory()),
             settings.clock()));
   }

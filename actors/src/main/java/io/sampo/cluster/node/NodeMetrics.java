@@ -2,6 +2,7 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.consensus.RaftMetrics;
 import io.sampo.cluster.control.coordinator.TransferMetrics;
+import io.sampo.cluster.operations.inference.InferenceMetrics;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.storage.journal.JournalMetrics;
 import io.sampo.storage.memory.MemoryBudget;
@@ -17,6 +18,7 @@ public final class NodeMetrics {
   private final RaftMetrics raft;
   private final TransferMetrics transfers;
   private final MemoryMetrics memory;
+  private final InferenceMetrics inference;
   private final Counter controlPlaneRestarts;
   private final Counter differences;
   private final Counter expiredPoints;
@@ -35,6 +37,7 @@ public final class NodeMetrics {
     raft = new RaftMetrics(kamon);
     transfers = new TransferMetrics(kamon);
     memory = new MemoryMetrics(kamon);
+    inference = new InferenceMetrics(kamon);
     controlPlaneRestarts =
         kamon
             .counter("sampo_control_plane_restarts_total", "Restarts of this peer's control plane.")
@@ -79,6 +82,10 @@ public final class NodeMetrics {
 
   JournalMetrics journal() {
     return journal;
+  }
+
+  InferenceMetrics inference() {
+    return inference;
   }
 
   RaftMetrics raft() {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.data.upkeep.Issue;
+import io.sampo.cluster.operations.inference.InferenceSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.storage.io.LocalDisk;
@@ -97,6 +98,7 @@ class LocalNodeTest {
                 new LocalNode.Settings(
                     storage,
                     new SnapshotSettings(storage.resolve("snapshots"), true),
+                    InferenceSettings.NONE,
                     CollectionDefaults.BUILT_IN,
                     Long.MAX_VALUE,
                     Duration.ofSeconds(10),

@@ -11,6 +11,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.operations.inference.InferenceSettings;
 import io.sampo.cluster.operations.schedule.BackupSchedule;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
@@ -122,6 +123,7 @@ class LocalSnapshotsTest {
                 new LocalNode.Settings(
                     folder.resolve("storage"),
                     new SnapshotSettings(folder.resolve("snapshots"), true, bucket, linked),
+                    InferenceSettings.NONE,
                     CollectionDefaults.BUILT_IN,
                     Long.MAX_VALUE,
                     Duration.ofSeconds(10),

@@ -9,6 +9,7 @@ import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.operations.inference.InferenceSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.cluster.wire.TestPeer;
@@ -83,6 +84,7 @@ class SolePeerTest {
                 new LocalNode.Settings(
                     storage,
                     new SnapshotSettings(storage.resolve("snapshots"), true),
+                    InferenceSettings.NONE,
                     CollectionDefaults.BUILT_IN,
                     Long.MAX_VALUE,
                     Duration.ofSeconds(10),

@@ -3,6 +3,7 @@ package io.sampo.cluster.node;
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.operations.inference.InferenceSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
@@ -212,6 +213,7 @@ record TestNode(
                 new LocalNode.Settings(
                     storage,
                     new SnapshotSettings(storage.resolve("snapshots"), true, bucket, false),
+                    InferenceSettings.NONE,
                     CollectionDefaults.BUILT_IN,
                     Long.MAX_VALUE,
                     PATIENCE,

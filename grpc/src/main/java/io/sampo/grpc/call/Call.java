@@ -4,6 +4,7 @@ import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.operations.telemetry.RequestProfile;
 import io.sampo.storage.model.HardwareUsageCounter;
+import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.WriteHeaders;
@@ -35,7 +36,8 @@ public record Call<Q>(
     @Nullable HardwareUsageCounter usage,
     Reservation memory,
     RequestAudit audit,
-    RequestProfile profile) {
+    RequestProfile profile,
+    InferenceContext inference) {
 
   /** Returns the seconds since the call arrived. */
   public double seconds() {
@@ -56,7 +58,8 @@ public record Call<Q>(
         account,
         memory,
         audit,
-        profile);
+        profile,
+        inference);
   }
 
   /** Returns this call with its message replaced by {@code part}. */
@@ -74,6 +77,7 @@ public record Call<Q>(
         usage,
         memory,
         audit,
-        profile);
+        profile,
+        inference);
   }
 }

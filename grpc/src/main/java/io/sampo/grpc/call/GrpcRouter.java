@@ -56,10 +56,10 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
       case AuthResult.Unauthenticated(var text) -> fail(request, Status.UNAUTHENTICATED, text);
       case AuthResult.Rejected(var text) -> fail(request, Status.PERMISSION_DENIED, text);
       case AuthResult.LookupFailed(var failure) -> fail(request, failure);
-      case AuthResult.Authenticated(var rights) ->
+      case AuthResult.Authenticated(var rights, var subject) ->
           method == null
               ? fail(request, Status.UNIMPLEMENTED, "there is no method " + request.getUri().path())
-              : dispatch(method, request, rights);
+              : dispatch(method, CallInference.withSubject(request, subject), rights);
     };
   }
 

@@ -114,7 +114,8 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
         .thenCompose(allowed -> serve(allowed, collection))
         .thenApply(
             message -> {
-              var response = response(message, gzip, call);
+              var response =
+                  response(CallInference.withUsage(message, call.inference()), gzip, call);
               record(request, Status.Code.OK.value(), call.startedNanos(), collection);
               return response;
             })
@@ -266,7 +267,8 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
                 path,
                 method.collection().apply(message).orElse(null),
                 rights,
-                header(request, RequestProfiler.EXPLAIN_HEADER)));
+                header(request, RequestProfiler.EXPLAIN_HEADER)),
+        CallInference.of(request, memory));
   }
 
   private static @Nullable String header(HttpRequest request, String name) {

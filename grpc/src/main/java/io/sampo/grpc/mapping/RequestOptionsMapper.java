@@ -41,7 +41,8 @@ public final class RequestOptionsMapper {
         .chargedTo(call.usage())
         .reserving(call.memory())
         .partial(call.missing())
-        .within(call.profile().root());
+        .within(call.profile().root())
+        .withInference(call.inference());
   }
 
   private static Consistency consistency(Points.ReadConsistency consistency) {
@@ -68,7 +69,7 @@ public final class RequestOptionsMapper {
 
   /** Returns the options of a point update, which also come from the call's metadata. */
   public static WriteOptions update(Call<? extends Message> call) {
-    return call.writeHeaders().applyTo(write(call));
+    return call.writeHeaders().applyTo(write(call)).withInference(call.inference());
   }
 
   public static WriteOptions write(Call<? extends Message> call) {

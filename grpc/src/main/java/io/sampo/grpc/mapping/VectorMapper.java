@@ -4,10 +4,11 @@ import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
 import io.sampo.proto.Points.DenseVector;
+import io.sampo.storage.model.InferenceInput;
+import io.sampo.storage.model.InferenceInput.Use;
 import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.text.LocalEmbeddingInference;
-import io.sampo.storage.text.LocalEmbeddingInference.Use;
+import io.sampo.storage.text.BuiltInModels;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +44,8 @@ public final class VectorMapper {
       case SPARSE -> sparse(vector.getSparse());
       case MULTI_DENSE -> multi(vector.getMultiDense());
       case DOCUMENT -> inferred(vector.getDocument(), Use.POINT);
-      case IMAGE -> inferred(vector.getImage().getModel(), Use.POINT);
-      case OBJECT -> inferred(vector.getObject().getModel(), Use.POINT);
+      case IMAGE -> inferred(vector.getImage(), Use.POINT);
+      case OBJECT -> inferred(vector.getObject(), Use.POINT);
       case VECTOR_NOT_SET -> flat(vector);
     };
   }
@@ -77,8 +78,8 @@ public final class VectorMapper {
       case SPARSE -> new VectorInput.Raw(sparse(input.getSparse()));
       case MULTI_DENSE -> new VectorInput.Raw(multi(input.getMultiDense()));
       case DOCUMENT -> new VectorInput.Raw(inferred(input.getDocument(), Use.QUERY));
-      case IMAGE -> new VectorInput.Raw(inferred(input.getImage().getModel(), Use.QUERY));
-      case OBJECT -> new VectorInput.Raw(inferred(input.getObject().getModel(), Use.QUERY));
+      case IMAGE -> new VectorInput.Raw(inferred(input.getImage(), Use.QUERY));
+      case OBJECT -> new VectorInput.Raw(inferred(input.getObject(), Use.QUERY));
       case VARIANT_NOT_SET -> throw new InvalidArgumentException("VectorInput variant is missing");
     };
   }
@@ -166,18 +167,30 @@ public final class VectorMapper {
     return PointRequestValidator.violation("vector." + member, text);
   }
 
-  /** Embeds a document. Only the built-in BM25 model is available. */
   private static VectorValue inferred(Points.Document document, Use use) {
-    return LocalEmbeddingInference.infer(
-        document.getModel(),
-        document.getText(),
-        JsonValueMapper.toJava(document.getOptionsMap()),
+    var options = JsonValueMapper.toJava(document.getOptionsMap());
+    return BuiltInModels.embed(
+        InferenceInput.text(document.getText(), document.getModel(), options), use);
+  }
+
+  private static VectorValue inferred(Points.Image image, Use use) {
+    return BuiltInModels.embed(
+        new InferenceInput(
+            InferenceInput.Kind.IMAGE,
+            JsonValueMapper.toJava(image.getImage()),
+            image.getModel(),
+            JsonValueMapper.toJava(image.getOptionsMap())),
         use);
   }
 
-  /** Rejects an image or object input, because no embedding model is available for it. */
-  private static VectorValue inferred(String model, Use use) {
-    return LocalEmbeddingInference.infer(model, null, Map.of(), use);
+  private static VectorValue inferred(Points.InferenceObject object, Use use) {
+    return BuiltInModels.embed(
+        new InferenceInput(
+            InferenceInput.Kind.OBJECT,
+            JsonValueMapper.toJava(object.getObject()),
+            object.getModel(),
+            JsonValueMapper.toJava(object.getOptionsMap())),
+        use);
   }
 
   /** Maps a point's vectors to a message: a single unnamed vector directly, others as a map. */
@@ -217,6 +230,7 @@ public final class VectorMapper {
         }
         yield result.build();
       }
+      case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi multi -> {
         var rows = result.getMultiDenseBuilder();
         for (int row = 0; row < multi.rows(); row++) {

@@ -112,7 +112,7 @@ final class RequestParamParser {
 
   /** Returns the options of a point update, which also come from headers. */
   static WriteOptions updateOptions(RestCall call) {
-    return call.writeHeaders().applyTo(writeOptions(call));
+    return call.writeHeaders().applyTo(writeOptions(call)).withInference(call.inference());
   }
 
   /** Returns the read options. As in Qdrant, a timeout of zero is a format error here. */
@@ -129,7 +129,8 @@ final class RequestParamParser {
             call.rights().readable())
         .chargedTo(call.usage())
         .reserving(call.memory())
-        .within(call.profile());
+        .within(call.profile())
+        .withInference(call.inference());
   }
 
   /** Returns a collector if the client allows partial results. The query overrides the header. */

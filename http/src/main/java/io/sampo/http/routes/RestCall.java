@@ -4,6 +4,7 @@ import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.http.json.JsonReader;
 import io.sampo.storage.model.HardwareUsageCounter;
+import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.WriteHeaders;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param usage collects hardware usage, or {@code null} if it is not reported
  * @param memory the request's reservation, which already covers the body
  * @param profile the root step of a point request
+ * @param inference the context for embedding and reranking, or {@code null} without authentication
  */
 public record RestCall(
     Map<String, String> path,
@@ -38,7 +40,8 @@ public record RestCall(
     @Nullable HardwareUsageCounter usage,
     Reservation memory,
     RequestAudit audit,
-    ProfileStep profile) {
+    ProfileStep profile,
+    @Nullable InferenceContext inference) {
   public RestCall(
       Map<String, String> path,
       Map<String, String> query,
@@ -58,7 +61,8 @@ public record RestCall(
         null,
         Reservation.UNLIMITED,
         RequestAudit.NONE,
-        ProfileStep.NONE);
+        ProfileStep.NONE,
+        null);
   }
 
   /** Returns a parser for the body that charges its allocations to this request. */

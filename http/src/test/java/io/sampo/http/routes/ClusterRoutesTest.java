@@ -338,7 +338,8 @@ class ClusterRoutesTest {
             null,
             Reservation.UNLIMITED,
             RequestAudit.NONE,
-            ProfileStep.NONE);
+            ProfileStep.NONE,
+            null);
     var response = match.route().endpoint().handle(call).toCompletableFuture().join();
     return switch (response) {
       case RestResponse.Result(var result) -> new String(result.toBytes(), UTF_8);

@@ -1,5 +1,8 @@
 package io.sampo.node.config;
 
+import java.util.List;
+import java.util.Optional;
+
 /** One raw configuration value with its dotted key and its origin. */
 record ConfigEntry(String path, RawValue value, ConfigOrigin origin) {
 
@@ -8,8 +11,8 @@ record ConfigEntry(String path, RawValue value, ConfigOrigin origin) {
     /** A single value, not yet parsed. */
     record Scalar(String text) implements RawValue {}
 
-    /** A list. */
-    record Sequence() implements RawValue {}
+    /** A list, with its elements if all are scalars. */
+    record Sequence(Optional<List<String>> scalars) implements RawValue {}
 
     /** A YAML mapping. Each nested key is stored as a separate configuration entry. */
     record Section() implements RawValue {}

@@ -18,12 +18,17 @@ record ConfigKey(
     boolean secret,
     Support use) {
 
+  ConfigKey at(String other) {
+    return new ConfigKey(other, kind, builtIn, nullable, secret, use);
+  }
+
   /** Returns true if an empty string sets this key to "" instead of being treated as absent. */
   boolean mayBeEmpty() {
     return nullable
         && !secret
         && switch (kind) {
-          case ConfigValueType.Text _, ConfigValueType.MetricName _ -> true;
+          case ConfigValueType.Text _, ConfigValueType.TextList _, ConfigValueType.MetricName _ ->
+              true;
           case ConfigValueType.Flag _,
               ConfigValueType.IntegerRange _,
               ConfigValueType.Decimal _,

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,11 @@ final class ConfigKeyRegistry {
   private static final long MAX = Long.MAX_VALUE;
   private static final Support EFFECTIVE = new Support.Effective();
   private static final Support LATER = new Support.NoEffectYet();
+
+  /** The section whose keys stand for those of every model provider, whatever its name. */
+  private static final String ANY_PROVIDER = "inference.providers.name";
+
+  private static final Pattern PROVIDER = Pattern.compile("^inference\\.providers\\.[^.]+");
 
   private static final Map<String, ConfigKey> KEYS = new LinkedHashMap<>();
   private static final Map<String, String> OTHER_NAMES = new LinkedHashMap<>();
@@ -371,7 +377,22 @@ final class ConfigKeyRegistry {
     add("audit.max_log_files", new ConfigValueType.IntegerRange(0, 1 << 20), 7L, EFFECTIVE);
     add("audit.trust_forwarded_headers", new ConfigValueType.Flag(), false, EFFECTIVE);
     add("audit.log_api", new ConfigValueType.Flag(), true, EFFECTIVE);
-    optional("inference", new ConfigValueType.Tree(), LATER);
+    var seconds = new ConfigValueType.IntegerRange(1, 86_400);
+    var batchSize = new ConfigValueType.IntegerRange(1, 65_536);
+    var concurrency = new ConfigValueType.IntegerRange(1, 256);
+    optional("inference.address", new ConfigValueType.Text(), EFFECTIVE);
+    secret("inference.token", EFFECTIVE);
+    add("inference.timeout", seconds, 600L, EFFECTIVE);
+    add("inference.batch_size", batchSize, 64L, EFFECTIVE);
+    add("inference.concurrency", concurrency, 4L, EFFECTIVE);
+    add("inference.cache_mb", new ConfigValueType.IntegerRange(0, 65_536), 16L, EFFECTIVE);
+    optional(ANY_PROVIDER + ".url", new ConfigValueType.Text(), EFFECTIVE);
+    secret(ANY_PROVIDER + ".api_key", EFFECTIVE);
+    optional(ANY_PROVIDER + ".embedding_models", new ConfigValueType.TextList(), EFFECTIVE);
+    optional(ANY_PROVIDER + ".rerank_models", new ConfigValueType.TextList(), EFFECTIVE);
+    optional(ANY_PROVIDER + ".timeout", seconds, EFFECTIVE);
+    optional(ANY_PROVIDER + ".batch_size", batchSize, EFFECTIVE);
+    optional(ANY_PROVIDER + ".concurrency", concurrency, EFFECTIVE);
     optional("gpu", new ConfigValueType.Tree(), LATER);
     optional("feature_flags", new ConfigValueType.Tree(), LATER);
   }
@@ -380,7 +401,14 @@ final class ConfigKeyRegistry {
 
   /** Looks up a key by its name or an alias. */
   static Optional<ConfigKey> find(String path) {
+    if (PROVIDER.matcher(path).lookingAt()) {
+      return Optional.ofNullable(KEYS.get(registered(path))).map(key -> key.at(path));
+    }
     return Optional.ofNullable(KEYS.get(OTHER_NAMES.getOrDefault(path, path)));
+  }
+
+  private static String registered(String path) {
+    return PROVIDER.matcher(path).replaceFirst(ANY_PROVIDER);
   }
 
   /**
@@ -399,7 +427,8 @@ final class ConfigKeyRegistry {
 
   /** Returns true if the path is a prefix of known keys. */
   static boolean isSection(String path) {
-    return KEYS.keySet().stream().anyMatch(key -> key.startsWith(path + '.'));
+    var prefix = registered(path) + '.';
+    return KEYS.keySet().stream().anyMatch(key -> key.startsWith(prefix));
   }
 
   static Iterable<ConfigKey> all() {
@@ -408,7 +437,10 @@ final class ConfigKeyRegistry {
 
   /** Returns the most similar known key, if one is close enough to suggest. */
   static Optional<String> nearest(String path) {
-    return KeySuggester.nearest(path, KEYS.keySet());
+    var provider = PROVIDER.matcher(path);
+    var own = provider.lookingAt() ? provider.group() : ANY_PROVIDER;
+    return KeySuggester.nearest(registered(path), KEYS.keySet())
+        .map(key -> key.replace(ANY_PROVIDER, own));
   }
 
   /** Registers the keys of one section again under another section, without default values. */

@@ -64,6 +64,7 @@ public final class ConfigLoader {
     var bucket = new S3Config(merged, environment);
     faults.addAll(bucket.faults());
     faults.addAll(ApiKeyConfig.faults(merged));
+    faults.addAll(InferenceConfig.faults(merged));
     faults.addAll(CollectionDefaultsReader.faults(merged));
     if (!faults.isEmpty()) {
       return new ConfigLoadResult.Invalid(faults);
@@ -79,6 +80,7 @@ public final class ConfigLoader {
             storage(merged, workingFolder, bucket),
             service(merged, workingFolder),
             cluster(merged, workingFolder),
+            InferenceConfig.of(merged),
             new OutboundSettings(
                 ProxyVariables.of(environment),
                 TlsConfig.ofOutbound(merged, workingFolder, environment))),

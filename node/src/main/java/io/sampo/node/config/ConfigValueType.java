@@ -21,6 +21,9 @@ sealed interface ConfigValueType {
   /** Any text. */
   record Text() implements ConfigValueType {}
 
+  /** A YAML list of strings, or one string with commas. Read as the latter. */
+  record TextList() implements ConfigValueType {}
+
   /** A Prometheus metric name prefix, which may be empty. */
   record MetricName() implements ConfigValueType {
     private static final Pattern FORM = Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)?");
@@ -70,7 +73,7 @@ sealed interface ConfigValueType {
           yield Optional.empty();
         }
       }
-      case Text(), Tree() -> Optional.of(text);
+      case Text(), TextList(), Tree() -> Optional.of(text);
       case MetricName() ->
           MetricName.FORM.matcher(text).matches() ? Optional.of(text) : Optional.empty();
       case LogLevel() -> {
@@ -96,6 +99,7 @@ sealed interface ConfigValueType {
       case IntegerRange(var least, var most) -> "must be an integer from " + least + " to " + most;
       case Decimal(var least, var most) -> "must be a number from " + least + " to " + most;
       case Text() -> "must be a text";
+      case TextList() -> "must be a list of strings";
       case MetricName() -> "must begin with a letter and go on with letters, digits and _";
       case OneOf(var words) -> "must be one of " + String.join(", ", words);
       case LogLevel() -> "must be one of TRACE, DEBUG, INFO, WARN, ERROR, OFF";

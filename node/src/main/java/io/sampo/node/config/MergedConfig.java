@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The validated, effective value of every known key after all configuration layers are merged. */
@@ -85,6 +86,9 @@ final class MergedConfig {
                   value -> values.put(key.path(), value),
                   () -> faults.add(ConfigError.of(entry, key, key.kind().rule())));
       case RawValue.Null _ -> values.put(key.path(), key.nullable() ? null : key.builtIn());
+      case RawValue.Sequence(var scalars)
+          when scalars.isPresent() && key.kind() instanceof ConfigValueType.TextList ->
+          values.put(key.path(), String.join(",", scalars.get()));
       case RawValue.Sequence _, RawValue.Section _ -> {
         if (!(key.kind() instanceof ConfigValueType.Tree)) {
           faults.add(ConfigError.of(entry, key, key.kind().rule()));
@@ -157,6 +161,27 @@ final class MergedConfig {
     return sections.contains(path)
         || values.entrySet().stream()
             .anyMatch(key -> key.getValue() != null && key.getKey().startsWith(below));
+  }
+
+  /** Returns the names of the sections directly below {@code path} in which a key has a value. */
+  List<String> subsections(String path) {
+    var below = path + '.';
+    return values.entrySet().stream()
+        .filter(key -> key.getValue() != null && key.getKey().startsWith(below))
+        .map(
+            key ->
+                key.getKey().substring(below.length(), key.getKey().indexOf('.', below.length())))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  List<String> textList(String path) {
+    return Stream.of(optionalText(path).orElse("").split(","))
+        .map(String::strip)
+        .filter(text -> !text.isEmpty())
+        .distinct()
+        .toList();
   }
 
   @Nullable Double decimalOrNull(String path) {

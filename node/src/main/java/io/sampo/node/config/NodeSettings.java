@@ -1,5 +1,6 @@
 package io.sampo.node.config;
 
+import io.sampo.cluster.operations.inference.InferenceSettings;
 import io.sampo.node.outbound.OutboundSettings;
 
 /** All validated settings of a node. */
@@ -8,4 +9,5 @@ public record NodeSettings(
     StorageSettings storage,
     ServiceSettings service,
     ClusterSettings cluster,
+    InferenceSettings inference,
     OutboundSettings outbound) {}

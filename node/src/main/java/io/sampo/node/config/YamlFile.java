@@ -91,9 +91,15 @@ final class YamlFile {
       case ScalarNode scalar when scalar.getTag().equals(Tag.NULL) ->
           add(path, new RawValue.Null(), node);
       case ScalarNode scalar -> add(path, new RawValue.Scalar(scalar.getValue()), node);
-      case SequenceNode _ -> add(path, new RawValue.Sequence(), node);
+      case SequenceNode list -> add(path, new RawValue.Sequence(scalars(list)), node);
       default -> throw new IllegalStateException("no YAML value: " + node.getNodeType());
     }
+  }
+
+  private static Optional<List<String>> scalars(SequenceNode list) {
+    return list.getValue().stream().allMatch(ScalarNode.class::isInstance)
+        ? Optional.of(list.getValue().stream().map(item -> ((ScalarNode) item).getValue()).toList())
+        : Optional.empty();
   }
 
   private void add(String path, RawValue value, Node node) {

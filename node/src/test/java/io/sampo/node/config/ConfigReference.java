@@ -122,6 +122,7 @@ final class ConfigReference {
       case ConfigValueType.OneOf(var words) ->
           words.stream().map(ConfigReference::code).collect(Collectors.joining(", "));
       case ConfigValueType.LogLevel() -> "`TRACE`, `DEBUG`, `INFO`, `WARN`, `ERROR`, `OFF`";
+      case ConfigValueType.TextList() -> "list of strings";
       case ConfigValueType.Tree() -> "section";
     };
   }

@@ -144,6 +144,7 @@ public final class ContentHash {
         }
         yield floats(hash, values);
       }
+      case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi(var flat, var dimension) ->
           floats(with(with(MULTI, dimension), flat.length), flat);
     };

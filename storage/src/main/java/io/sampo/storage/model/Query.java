@@ -50,6 +50,9 @@ public sealed interface Query {
 
   record Sample() implements Query {}
 
+  /** Reranking of the prefetch results by a model's score for their text in a payload field. */
+  record Rerank(JsonPath field, TextScorer scorer) implements Query {}
+
   /**
    * Relevance feedback search: close to the target, adjusted by scored examples. {@code a}, {@code
    * b} and {@code c} are the coefficients of Qdrant's {@code naive} strategy.

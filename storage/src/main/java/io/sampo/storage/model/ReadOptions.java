@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param missing collects the unavailable shards; if {@code null}, such a shard fails the read
  * @param byId true for a client's read of points by id, which a collection can make linearizable
  * @param profile the step below which the read records its work
+ * @param inference the context for embedding and reranking, or {@code null}
  */
 public record ReadOptions(
     @Nullable Consistency consistency,
@@ -28,7 +29,8 @@ public record ReadOptions(
     @Nullable LocalShard local,
     @Nullable MissingShards missing,
     boolean byId,
-    ProfileStep profile) {
+    ProfileStep profile,
+    @Nullable InferenceContext inference) {
   /** The REST and gRPC header that carries the affinity value. */
   public static final String AFFINITY_HEADER = "x-qdrant-route-affinity";
 
@@ -53,7 +55,8 @@ public record ReadOptions(
         null,
         null,
         false,
-        ProfileStep.NONE);
+        ProfileStep.NONE,
+        null);
   }
 
   /** Returns a copy that charges I/O to {@code account}, or this if it is {@code null}. */
@@ -70,7 +73,8 @@ public record ReadOptions(
             local,
             missing,
             byId,
-            profile);
+            profile,
+            inference);
   }
 
   /** Returns these options with the reservation to which the read charges its memory use. */
@@ -85,13 +89,24 @@ public record ReadOptions(
         local,
         missing,
         byId,
-        profile);
+        profile,
+        inference);
   }
 
   /** Returns a copy that reads only this peer's replica of a shard. */
   public ReadOptions restrictedTo(LocalShard shard) {
     return new ReadOptions(
-        consistency, timeout, affinity, readable, usage, memory, shard, missing, byId, profile);
+        consistency,
+        timeout,
+        affinity,
+        readable,
+        usage,
+        memory,
+        shard,
+        missing,
+        byId,
+        profile,
+        inference);
   }
 
   /**
@@ -111,18 +126,54 @@ public record ReadOptions(
             local,
             collector,
             byId,
-            profile);
+            profile,
+            inference);
   }
 
   /** Returns a copy for a client's read of points by id. */
   public ReadOptions forReadById() {
     return new ReadOptions(
-        consistency, timeout, affinity, readable, usage, memory, local, missing, true, profile);
+        consistency,
+        timeout,
+        affinity,
+        readable,
+        usage,
+        memory,
+        local,
+        missing,
+        true,
+        profile,
+        inference);
   }
 
   public ReadOptions within(ProfileStep step) {
     return new ReadOptions(
-        consistency, timeout, affinity, readable, usage, memory, local, missing, byId, step);
+        consistency,
+        timeout,
+        affinity,
+        readable,
+        usage,
+        memory,
+        local,
+        missing,
+        byId,
+        step,
+        inference);
+  }
+
+  public ReadOptions withInference(@Nullable InferenceContext context) {
+    return new ReadOptions(
+        consistency,
+        timeout,
+        affinity,
+        readable,
+        usage,
+        memory,
+        local,
+        missing,
+        byId,
+        profile,
+        context);
   }
 
   /** The read consistency: how many replicas are queried and compared. */

@@ -100,4 +100,16 @@ public sealed interface VectorValue {
       return 31 * dimension + Arrays.hashCode(flat);
     }
   }
+
+  /**
+   * An input that a model provider has yet to embed. The receiving peer replaces it before routing,
+   * so it never reaches a shard, the WAL or a response.
+   */
+  record Pending(InferenceInput input) implements VectorValue {
+    /** Returns the error for code that needs the vector itself. */
+    public RejectedException unresolved() {
+      return new RejectedException(
+          new Rejection.Internal("an input of model " + input.model() + " was not embedded"));
+    }
+  }
 }

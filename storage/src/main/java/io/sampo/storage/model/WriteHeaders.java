@@ -1,5 +1,6 @@
 package io.sampo.storage.model;
 
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,13 @@ public record WriteHeaders(@Nullable String idempotencyKey, @Nullable String req
    */
   public static WriteOptions forOperation(WriteOptions batch, int index) {
     var key = batch.idempotencyKey();
-    return key == null ? batch : batch.withIdempotencyKey(key + " " + index);
+    if (key == null) {
+      return batch;
+    }
+    var options = batch.withIdempotencyKey(key + " " + index);
+    return batch.originals().isEmpty()
+        ? options
+        : options.withOriginals(List.of(batch.originals().get(index)));
   }
 
   private static String parseKey(String header) {

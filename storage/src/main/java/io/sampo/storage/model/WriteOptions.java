@@ -1,6 +1,7 @@
 package io.sampo.storage.model;
 
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param idempotencyKey identifies the repetitions of one update by a client, or {@code null}
  * @param requireChange whether a conditional update that changes no point is an error
  * @param profile the step below which the write records its work
+ * @param inference the context for embedding, or {@code null}
+ * @param originals the updates as the client sent them, if their inputs have been embedded since.
+ *     Repetitions are compared by these, because a model may not return the same vector twice
  */
 public record WriteOptions(
     boolean await,
@@ -20,24 +24,55 @@ public record WriteOptions(
     @Nullable HardwareUsageCounter usage,
     @Nullable String idempotencyKey,
     boolean requireChange,
-    ProfileStep profile) {
+    ProfileStep profile,
+    @Nullable InferenceContext inference,
+    List<UpdateRequest> originals) {
   /** Options that wait for visibility, with weak ordering and the default timeout. */
   public static final WriteOptions WAIT = new WriteOptions(true, Ordering.WEAK, null);
 
   public WriteOptions(boolean await, Ordering ordering, @Nullable Duration timeout) {
-    this(await, ordering, timeout, null, null, false, ProfileStep.NONE);
+    this(await, ordering, timeout, null, null, false, ProfileStep.NONE, null, List.of());
   }
 
   public WriteOptions withIdempotencyKey(@Nullable String key) {
-    return new WriteOptions(await, ordering, timeout, usage, key, requireChange, profile);
+    return new WriteOptions(
+        await, ordering, timeout, usage, key, requireChange, profile, inference, originals);
   }
 
   public WriteOptions withRequireChange(boolean required) {
-    return new WriteOptions(await, ordering, timeout, usage, idempotencyKey, required, profile);
+    return new WriteOptions(
+        await, ordering, timeout, usage, idempotencyKey, required, profile, inference, originals);
+  }
+
+  public WriteOptions withInference(@Nullable InferenceContext context) {
+    return new WriteOptions(
+        await,
+        ordering,
+        timeout,
+        usage,
+        idempotencyKey,
+        requireChange,
+        profile,
+        context,
+        originals);
+  }
+
+  public WriteOptions withOriginals(List<UpdateRequest> updates) {
+    return new WriteOptions(
+        await,
+        ordering,
+        timeout,
+        usage,
+        idempotencyKey,
+        requireChange,
+        profile,
+        inference,
+        updates);
   }
 
   public WriteOptions within(ProfileStep step) {
-    return new WriteOptions(await, ordering, timeout, usage, idempotencyKey, requireChange, step);
+    return new WriteOptions(
+        await, ordering, timeout, usage, idempotencyKey, requireChange, step, inference, originals);
   }
 
   /**
@@ -48,7 +83,15 @@ public record WriteOptions(
     return account == null || !await
         ? this
         : new WriteOptions(
-            true, ordering, timeout, account.open(), idempotencyKey, requireChange, profile);
+            true,
+            ordering,
+            timeout,
+            account.open(),
+            idempotencyKey,
+            requireChange,
+            profile,
+            inference,
+            originals);
   }
 
   /** Qdrant's write ordering level, which determines the peer that timestamps a write. */

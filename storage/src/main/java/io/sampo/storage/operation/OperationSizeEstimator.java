@@ -125,6 +125,7 @@ public final class OperationSizeEstimator {
           switch (vector) {
             case VectorValue.Dense(var values) -> 4L * values.length;
             case VectorValue.Sparse(var indices, _) -> 8L * indices.length;
+            case VectorValue.Pending pending -> throw pending.unresolved();
             case VectorValue.Multi(var flat, _) -> 4L * flat.length;
           };
     }

@@ -209,6 +209,7 @@ final class OperationWriter {
         count(values.length);
         floats(values);
       }
+      case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi(var flat, var dimension) -> {
         out.put((byte) OperationWireCodes.VECTOR_MULTI);
         count(dimension);

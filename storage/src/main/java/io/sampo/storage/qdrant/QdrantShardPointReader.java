@@ -231,6 +231,7 @@ public final class QdrantShardPointReader implements AutoCloseable {
         var values =
             switch (vector) {
               case VectorValue.Dense dense -> dense.values();
+              case VectorValue.Pending pending -> throw pending.unresolved();
               case VectorValue.Multi multi -> multi.flat();
               case VectorValue.Sparse sparse -> sparse.values();
             };

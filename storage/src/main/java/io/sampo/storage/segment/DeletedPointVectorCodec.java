@@ -27,6 +27,7 @@ final class DeletedPointVectorCodec {
           case VectorValue.Dense(var values) -> values.length * Float.BYTES;
           case VectorValue.Sparse(var indices, var _) ->
               Integer.BYTES + indices.length * (Integer.BYTES + Float.BYTES);
+          case VectorValue.Pending pending -> throw pending.unresolved();
           case VectorValue.Multi(var flat, var _) -> 2 * Integer.BYTES + flat.length * Float.BYTES;
         };
   }
@@ -40,6 +41,7 @@ final class DeletedPointVectorCodec {
         out.asIntBuffer().put(indices);
         put(values, out.position(out.position() + indices.length * Integer.BYTES));
       }
+      case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi(var flat, var dimension) ->
           put(flat, out.putInt(MULTI).putInt(dimension).putInt(flat.length));
     }

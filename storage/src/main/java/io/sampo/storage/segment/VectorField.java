@@ -85,6 +85,7 @@ public record VectorField(int number, String name, NewVector definition) {
             switch (value) {
               case VectorValue.Sparse _ -> throw conversion("sparse");
               case VectorValue.Dense(var values) -> values.length;
+              case VectorValue.Pending pending -> throw pending.unresolved();
               case VectorValue.Multi(var _, var dimension) -> {
                 if (!multivector) {
                   throw conversion("multi");
@@ -138,6 +139,7 @@ public record VectorField(int number, String name, NewVector definition) {
           new VectorValue.Multi(change.apply(values), values.length);
       case VectorValue.Dense(var values) -> new VectorValue.Dense(change.apply(values));
       case VectorValue.Sparse sparse -> sparse.sorted();
+      case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi(var flat, var dimension) -> {
         var changed = new float[flat.length];
         for (int from = 0; from < flat.length; from += dimension) {

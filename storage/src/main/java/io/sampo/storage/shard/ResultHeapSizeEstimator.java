@@ -54,6 +54,7 @@ public final class ResultHeapSizeEstimator {
     long numbers =
         switch (vector) {
           case VectorValue.Dense(var values) -> values.length;
+          case VectorValue.Pending pending -> throw pending.unresolved();
           case VectorValue.Multi(var flat, _) -> flat.length;
           case VectorValue.Sparse(var indices, _) -> 2L * indices.length;
         };

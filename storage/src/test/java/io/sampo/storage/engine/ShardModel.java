@@ -112,6 +112,7 @@ public final class ShardModel {
   public static List<float[]> rows(VectorValue vector) {
     return switch (vector) {
       case VectorValue.Dense(var values) -> List.of(values);
+      case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi(var flat, var dimension) ->
           IntStream.range(0, flat.length / dimension)
               .mapToObj(row -> Arrays.copyOfRange(flat, row * dimension, (row + 1) * dimension))

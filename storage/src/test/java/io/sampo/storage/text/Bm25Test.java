@@ -3,16 +3,18 @@ package io.sampo.storage.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.storage.model.InferenceInput;
+import io.sampo.storage.model.InferenceInput.Use;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.text.LocalEmbeddingInference.Use;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the BM25 model. The expected values are recorded Qdrant responses. */
 class Bm25Test {
   private static VectorValue point(String text, Map<String, Object> options) {
-    return LocalEmbeddingInference.infer("Qdrant/BM25", text, Map.copyOf(options), Use.POINT);
+    return BuiltInModels.embed(
+        InferenceInput.text(text, "Qdrant/BM25", Map.copyOf(options)), Use.POINT);
   }
 
   private static void isVector(VectorValue vector, int[] indices, float... values) {
@@ -55,7 +57,8 @@ class Bm25Test {
   @Test
   void asksForEachTermOnce() {
     isVector(
-        LocalEmbeddingInference.infer("bm25", "world hello, the World!", Map.of(), Use.QUERY),
+        BuiltInModels.embed(
+            InferenceInput.text("world hello, the World!", "bm25", Map.of()), Use.QUERY),
         new int[] {74040069, 613153351},
         1,
         1);
@@ -66,9 +69,14 @@ class Bm25Test {
     assertThatThrownBy(() -> point("x", Map.of("b", 2.0)))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("BM25 b must be finite and in [0.0, 1.0], got 2");
-    assertThatThrownBy(() -> LocalEmbeddingInference.infer("bm25", null, Map.of(), Use.POINT))
+    var image = new InferenceInput(InferenceInput.Kind.IMAGE, "x", "bm25", Map.of());
+    assertThatThrownBy(() -> BuiltInModels.embed(image, Use.POINT))
         .hasMessageContaining("Only text input is supported for bm25.");
-    assertThatThrownBy(() -> LocalEmbeddingInference.infer("other", "x", Map.of(), Use.POINT))
-        .hasMessageContaining("InferenceService URL not configured");
+  }
+
+  @Test
+  void leavesOtherModelsPending() {
+    var input = InferenceInput.text("x", "other", Map.of());
+    assertThat(BuiltInModels.embed(input, Use.POINT)).isEqualTo(new VectorValue.Pending(input));
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.access;
 
+import org.jspecify.annotations.Nullable;
+
 public sealed interface AuthResult {
   /** The client sent no credentials. */
   AuthResult WITHOUT_KEY =
@@ -8,8 +10,16 @@ public sealed interface AuthResult {
   /** The client sent an unknown key or a malformed token. */
   AuthResult WRONG_KEY = new Unauthenticated("Invalid API key or JWT");
 
-  /** The client is authenticated with these rights. */
-  record Authenticated(Rights rights) implements AuthResult {}
+  /**
+   * The client is authenticated with these rights.
+   *
+   * @param subject the {@code sub} claim of its token, or {@code null}
+   */
+  record Authenticated(Rights rights, @Nullable String subject) implements AuthResult {
+    public Authenticated(Rights rights) {
+      this(rights, null);
+    }
+  }
 
   /** The client is not authenticated. The message matches Qdrant's. */
   record Unauthenticated(String text) implements AuthResult {}

@@ -56,7 +56,7 @@ final class JwtAuthenticator {
     return switch (JwtAccessClaims.of(verified)) {
       case JwtAccessClaims.Invalid(var text) -> done(new AuthResult.Unauthenticated(text));
       case JwtAccessClaims.Valid(var rights, var condition) when condition == null ->
-          done(new AuthResult.Authenticated(rights));
+          done(new AuthResult.Authenticated(rights, verified.getSubject()));
       case JwtAccessClaims.Valid(var rights, var condition) ->
           existence
               .exists(condition.collection(), condition.filter())
@@ -68,7 +68,7 @@ final class JwtAuthenticator {
                           : new AuthResult.LookupFailed(failure);
                     }
                     return isThere
-                        ? new AuthResult.Authenticated(rights)
+                        ? new AuthResult.Authenticated(rights, verified.getSubject())
                         : new AuthResult.Unauthenticated(VALUE_EXISTS_FAILED);
                   });
     };

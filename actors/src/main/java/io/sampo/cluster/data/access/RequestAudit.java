@@ -63,7 +63,7 @@ public final class RequestAudit {
     var request = describe.get();
     return switch (result) {
       case null -> new RequestAudit(log, request, null);
-      case AuthResult.Authenticated(var rights) ->
+      case AuthResult.Authenticated(var rights, _) ->
           SCRAPES.contains(request.operation())
               ? NONE
               : new RequestAudit(

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.change.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
@@ -85,6 +86,7 @@ public record CollectionAndPointApis(
       boolean isResharding,
       LongSupplier nanoTime,
       QuotaAndIssueServices upkeep,
+      InferenceApi inference,
       ShardCreationMemoryCheck capacity,
       InstantSource clock) {}
 
@@ -172,6 +174,7 @@ public record CollectionAndPointApis(
                 new CollectionSizeCache(infos::sizes),
                 new WriteVisibilityWaiter(routes, SystemClockScheduler.INSTANCE),
                 dependencies.upkeep(),
+                dependencies.inference(),
                 permits,
                 dependencies.nanoTime())),
         points,

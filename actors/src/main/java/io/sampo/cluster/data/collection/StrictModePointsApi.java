@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
+import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
@@ -44,6 +45,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A points API decorator that enforces access to looked-up collections, strict mode, rate and
  * concurrency limits, and quotas. It reports slow reads that filter on unindexed fields as issues.
+ * It has the inputs of admitted requests embedded, so that a rejected request costs no call to a
+ * model provider.
  */
 final class StrictModePointsApi implements PointsApi {
   private static final CompletionStage<Boolean> ADMITTED = CompletableFuture.completedStage(true);
@@ -66,6 +70,7 @@ final class StrictModePointsApi implements PointsApi {
       CollectionSizeCache sizes,
       WriteVisibilityWaiter visibility,
       QuotaAndIssueServices upkeep,
+      InferenceApi inference,
       Optional<UpdateSemaphore> permits,
       LongSupplier nanoTime) {}
 
@@ -101,14 +106,14 @@ final class StrictModePointsApi implements PointsApi {
     advise(collection, stages, options);
     return admit(
         collection,
-        stages,
         (entry, mode) -> {
           mode.check(options);
           check.accept(mode);
           dependencies.rates().read(entry.uuid(), mode, RequestCost.of(stages));
           return ADMITTED;
         },
-        read);
+        read,
+        entry -> timed(entry, stages, read));
   }
 
   /**
@@ -121,7 +126,7 @@ final class StrictModePointsApi implements PointsApi {
       List<QueryRequest> queries,
       Consumer<LookupAccess> authorize,
       Consumer<StrictMode> check,
-      Supplier<CompletionStage<T>> read) {
+      Function<List<QueryRequest>, CompletionStage<T>> read) {
     try {
       authorize.accept(new LookupAccess(options.readable()));
     } catch (RejectedException e) {
@@ -131,13 +136,21 @@ final class StrictModePointsApi implements PointsApi {
     advise(collection, stages, options);
     return admit(
         collection,
-        stages,
         (entry, mode) -> {
           mode.check(options);
           check.accept(mode);
           return charges.queries(entry, mode, queries, options);
         },
-        read);
+        () -> read.apply(queries),
+        entry -> {
+          Function<List<QueryRequest>, CompletionStage<T>> run =
+              resolved -> timed(entry, stages(resolved), () -> read.apply(resolved));
+          return dependencies
+              .inference()
+              .resolveQueries(queries, options)
+              .map(resolving -> resolving.thenCompose(run))
+              .orElseGet(() -> run.apply(queries));
+        });
   }
 
   private void advise(String collection, List<Filter> stages, ReadOptions options) {
@@ -153,22 +166,23 @@ final class StrictModePointsApi implements PointsApi {
                     .orElse(List.of()));
   }
 
+  /** Runs {@code read} once it is admitted, or {@code missing} if there is no such collection. */
   private <T> CompletionStage<T> admit(
       String collection,
-      List<Filter> stages,
       BiFunction<CollectionEntry, StrictMode, CompletionStage<?>> admission,
-      Supplier<CompletionStage<T>> read) {
+      Supplier<CompletionStage<T>> missing,
+      Function<CollectionEntry, CompletionStage<T>> read) {
     var entry = dependencies.catalog().state().resolve(collection);
     if (entry.isEmpty()) {
-      return read.get();
+      return missing.get();
     }
     var found = entry.get();
     var strict = StrictMode.of(found.config(), found.indexes());
     if (strict.isEmpty()) {
-      return timed(found, stages, read);
+      return read.apply(found);
     }
     try {
-      return admission.apply(found, strict.get()).thenCompose(_ -> timed(found, stages, read));
+      return admission.apply(found, strict.get()).thenCompose(_ -> read.apply(found));
     } catch (RejectedException e) {
       return CompletableFuture.failedStage(e);
     }
@@ -208,22 +222,31 @@ final class StrictModePointsApi implements PointsApi {
     }
   }
 
+  /** Runs admitted updates, whose inputs are embedded. */
+  private interface Writer {
+    CompletionStage<List<UpdateResult>> write(List<UpdateRequest> requests, WriteOptions options);
+  }
+
   private CompletionStage<List<UpdateResult>> change(
-      String collection,
-      List<UpdateRequest> requests,
-      WriteOptions options,
-      Supplier<CompletionStage<List<UpdateResult>>> update) {
-    var permits = dependencies.permits();
-    Supplier<CompletionStage<List<UpdateResult>>> write =
-        permits.isEmpty() ? update : () -> permits.get().run(update);
+      String collection, List<UpdateRequest> requests, WriteOptions options, Writer writer) {
     var entry = dependencies.catalog().state().resolve(collection);
     if (entry.isEmpty()) {
-      return write.get();
+      return write(requests, options, writer);
     }
     var found = entry.get();
-    Supplier<CompletionStage<List<UpdateResult>>> change =
-        () -> dependencies.visibility().after(found, requests, options, write);
     var strict = StrictMode.of(found.config(), found.indexes());
+    Writer sized =
+        (resolved, given) ->
+            grow(
+                found,
+                strict,
+                resolved,
+                () ->
+                    dependencies
+                        .visibility()
+                        .after(found, resolved, given, () -> write(resolved, given, writer)));
+    Supplier<CompletionStage<List<UpdateResult>>> change =
+        () -> embed(found, strict, requests, options, sized);
     try {
       if (strict.isEmpty()) {
         return withinQuotas(found, strict, requests, change);
@@ -237,6 +260,35 @@ final class StrictModePointsApi implements PointsApi {
     }
   }
 
+  /** Embeds before an update takes a permit, so that a slow provider delays no other update. */
+  private CompletionStage<List<UpdateResult>> embed(
+      CollectionEntry found,
+      Optional<StrictMode> strict,
+      List<UpdateRequest> requests,
+      WriteOptions options,
+      Writer writer) {
+    var resolving =
+        dependencies.inference().resolveUpdates(found.config().params(), requests, options);
+    if (resolving.isEmpty()) {
+      return writer.write(requests, options);
+    }
+    return resolving
+        .get()
+        .thenCompose(
+            resolved -> {
+              strict.ifPresent(mode -> resolved.forEach(mode::check));
+              return writer.write(resolved, options.withOriginals(requests));
+            });
+  }
+
+  private CompletionStage<List<UpdateResult>> write(
+      List<UpdateRequest> requests, WriteOptions options, Writer writer) {
+    var permits = dependencies.permits();
+    return permits.isEmpty()
+        ? writer.write(requests, options)
+        : permits.get().run(() -> writer.write(requests, options));
+  }
+
   private <T> CompletionStage<T> withinQuotas(
       CollectionEntry found,
       Optional<StrictMode> strict,
@@ -247,11 +299,7 @@ final class StrictModePointsApi implements PointsApi {
       return change.get();
     }
     dependencies.upkeep().quotas().check(strict.map(StrictMode::maxResidentMemoryPercent));
-    return dependencies
-        .upkeep()
-        .peers()
-        .admit(found)
-        .thenCompose(_ -> grow(found, strict, requests, change));
+    return dependencies.upkeep().peers().admit(found).thenCompose(_ -> change.get());
   }
 
   private <T> CompletionStage<T> grow(
@@ -278,7 +326,8 @@ final class StrictModePointsApi implements PointsApi {
             collection,
             List.of(request),
             options,
-            () -> points.update(collection, request, options).thenApply(List::of))
+            (resolved, given) ->
+                points.update(collection, resolved.getFirst(), given).thenApply(List::of))
         .thenApply(List::getFirst);
   }
 
@@ -286,7 +335,10 @@ final class StrictModePointsApi implements PointsApi {
   public CompletionStage<List<UpdateResult>> updateBatch(
       String collection, List<UpdateRequest> requests, WriteOptions options) {
     return change(
-        collection, requests, options, () -> points.updateBatch(collection, requests, options));
+        collection,
+        requests,
+        options,
+        (resolved, given) -> points.updateBatch(collection, resolved, given));
   }
 
   @Override
@@ -346,56 +398,69 @@ final class StrictModePointsApi implements PointsApi {
   @Override
   public CompletionStage<List<ScoredPoint>> query(
       String collection, QueryRequest request, ReadOptions options) {
-    return guard(collection, request, options, () -> points.query(collection, request, options));
+    return guard(
+        collection, request, options, resolved -> points.query(collection, resolved, options));
   }
 
   @Override
   public CompletionStage<ResultPage<List<ScoredPoint>>> queryPages(
       String collection, QueryRequest request, ReadOptions options) {
     return guard(
-        collection, request, options, () -> points.queryPages(collection, request, options));
+        collection, request, options, resolved -> points.queryPages(collection, resolved, options));
   }
 
   private <T> CompletionStage<T> guard(
       String collection,
       QueryRequest request,
       ReadOptions options,
-      Supplier<CompletionStage<T>> read) {
+      Function<QueryRequest, CompletionStage<T>> read) {
     return search(
         collection,
         options,
         List.of(request),
         access -> access.check(List.of(request)),
         mode -> mode.check(request),
-        read);
+        resolved -> read.apply(resolved.getFirst()));
   }
 
   @Override
   public CompletionStage<List<PointGroup>> queryGroups(
       String collection, GroupRequest request, ReadOptions options) {
     return guard(
-        collection, request, options, () -> points.queryGroups(collection, request, options));
+        collection,
+        request,
+        options,
+        resolved -> points.queryGroups(collection, resolved, options));
   }
 
   @Override
   public CompletionStage<ResultPage<GroupOrBatchResultPage<PointGroup>>> queryGroupsPages(
       String collection, GroupRequest request, ReadOptions options) {
     return guard(
-        collection, request, options, () -> points.queryGroupsPages(collection, request, options));
+        collection,
+        request,
+        options,
+        resolved -> points.queryGroupsPages(collection, resolved, options));
   }
 
   private <T> CompletionStage<T> guard(
       String collection,
       GroupRequest request,
       ReadOptions options,
-      Supplier<CompletionStage<T>> read) {
+      Function<GroupRequest, CompletionStage<T>> read) {
     return search(
         collection,
         options,
         List.of(request.query()),
         access -> access.check(request),
         mode -> mode.check(request),
-        read);
+        resolved ->
+            read.apply(
+                new GroupRequest(
+                    resolved.getFirst(),
+                    request.groupBy(),
+                    request.groupSize(),
+                    request.lookup())));
   }
 
   @Override
@@ -433,27 +498,31 @@ final class StrictModePointsApi implements PointsApi {
   @Override
   public CompletionStage<List<QueryResult>> queryBatch(
       String collection, QueryBatchRequest batch, ReadOptions options) {
-    return guard(collection, batch, options, () -> points.queryBatch(collection, batch, options));
+    return guard(
+        collection, batch, options, resolved -> points.queryBatch(collection, resolved, options));
   }
 
   @Override
   public CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> queryBatchPages(
       String collection, QueryBatchRequest batch, ReadOptions options) {
     return guard(
-        collection, batch, options, () -> points.queryBatchPages(collection, batch, options));
+        collection,
+        batch,
+        options,
+        resolved -> points.queryBatchPages(collection, resolved, options));
   }
 
   private <T> CompletionStage<T> guard(
       String collection,
       QueryBatchRequest batch,
       ReadOptions options,
-      Supplier<CompletionStage<T>> read) {
+      Function<QueryBatchRequest, CompletionStage<T>> read) {
     return search(
         collection,
         options,
         batch.queries(),
         access -> access.check(batch.queries()),
         mode -> mode.checkBatch(batch.queries()),
-        read);
+        resolved -> read.apply(new QueryBatchRequest(resolved, batch.onError())));
   }
 }

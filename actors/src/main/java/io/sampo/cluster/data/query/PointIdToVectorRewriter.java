@@ -2,8 +2,6 @@ package io.sampo.cluster.data.query;
 
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Query;
-import io.sampo.storage.model.Query.ContextPair;
-import io.sampo.storage.model.Query.Feedback;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.QueryRequest.LookupLocation;
 import io.sampo.storage.model.QueryRequest.Prefetch;
@@ -122,47 +120,6 @@ public final class PointIdToVectorRewriter {
 
   private static @Nullable Query changed(
       @Nullable Query query, LookupTarget place, InputMapper change) {
-    return switch (query) {
-      case null -> null;
-      case Query.Nearest(var input, var mmr) -> new Query.Nearest(change.apply(place, input), mmr);
-      case Query.Recommend(var positive, var negative, var strategy) ->
-          new Query.Recommend(
-              inputs(positive, place, change), inputs(negative, place, change), strategy);
-      case Query.Discover(var target, var context) ->
-          new Query.Discover(change.apply(place, target), pairs(context, place, change));
-      case Query.Context(var pairs) -> new Query.Context(pairs(pairs, place, change));
-      case Query.RelevanceFeedback(var target, var feedback, var a, var b, var c) ->
-          new Query.RelevanceFeedback(
-              change.apply(place, target),
-              feedback.stream()
-                  .map(item -> new Feedback(change.apply(place, item.example()), item.score()))
-                  .toList(),
-              a,
-              b,
-              c);
-      case Query.Ordered _,
-          Query.Fuse _,
-          Query.Rrf _,
-          Query.Dbsf _,
-          Query.Formula _,
-          Query.Text _,
-          Query.Sample _ ->
-          query;
-    };
-  }
-
-  private static List<VectorInput> inputs(
-      List<VectorInput> inputs, LookupTarget place, InputMapper change) {
-    return inputs.stream().map(input -> change.apply(place, input)).toList();
-  }
-
-  private static List<ContextPair> pairs(
-      List<ContextPair> pairs, LookupTarget place, InputMapper change) {
-    return pairs.stream()
-        .map(
-            pair ->
-                new ContextPair(
-                    change.apply(place, pair.positive()), change.apply(place, pair.negative())))
-        .toList();
+    return QueryInputs.map(query, input -> change.apply(place, input));
   }
 }

@@ -153,6 +153,9 @@ public final class QueryPlan {
       case null -> asking(asked, inner);
       case Query.Nearest(_, var mmr) -> nearest(asked, inner, mmr);
       case Query.Formula formula -> computed(asked, inner, formula);
+      case Query.Rerank(var field, var scorer) ->
+          new QueryStage.Rerank(
+              inner, new TextReranker(field, scorer, asked.scoreThreshold()), limit);
       case Query.Recommend _,
           Query.Discover _,
           Query.Context _,
@@ -244,7 +247,7 @@ public final class QueryPlan {
                   Objects.requireNonNullElse(asked.params().idfCorpus(), Filter.ALL),
                   asked.scoreThreshold(),
                   asked.limit()));
-      case Query.Fuse _, Query.Rrf _, Query.Dbsf _, Query.Formula _ ->
+      case Query.Fuse _, Query.Rrf _, Query.Dbsf _, Query.Formula _, Query.Rerank _ ->
           throw new IllegalStateException("asks no shard: " + asked);
     };
   }

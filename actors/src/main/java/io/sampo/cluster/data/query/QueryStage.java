@@ -4,6 +4,8 @@ import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PrefetchResult;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
@@ -31,7 +33,7 @@ public sealed interface QueryStage {
     return switch (this) {
       case Diversify(var candidates, _, var limit) -> limit + candidates.totalLimit();
       case WithPrefetchScores(var stage) -> stage.totalLimit();
-      case Find _, Rescore _, Fuse _, Compute _, Shuffle _ ->
+      case Find _, Rescore _, Fuse _, Compute _, Rerank _, Shuffle _ ->
           limit() + inner().stream().mapToLong(QueryStage::totalLimit).sum();
     };
   }
@@ -43,6 +45,7 @@ public sealed interface QueryStage {
       case Rescore _ -> "rescore";
       case Fuse _ -> "fusion";
       case Compute _ -> "formula";
+      case Rerank _ -> "rerank";
       case Diversify _ -> "mmr";
       case Shuffle _ -> "sample";
       case WithPrefetchScores(var stage) -> stage.label();
@@ -57,7 +60,7 @@ public sealed interface QueryStage {
       case Find(var request, _) -> request.isScored();
       case Rescore(_, var request, _) -> request.isScored();
       case WithPrefetchScores(var stage) -> stage.isScored();
-      case Fuse _, Compute _, Diversify _ -> true;
+      case Fuse _, Compute _, Rerank _, Diversify _ -> true;
       case Shuffle _ -> false;
     };
   }
@@ -67,7 +70,7 @@ public sealed interface QueryStage {
     return switch (this) {
       case Find(var request, _) -> ShardResultMerger.order(request);
       case Rescore(_, var call, _) -> ShardResultMerger.order(call);
-      case Fuse _, Compute _ -> ShardResultMerger.byScore(true);
+      case Fuse _, Compute _, Rerank _ -> ShardResultMerger.byScore(true);
       case Diversify _, Shuffle _ -> (_, _) -> 0;
       case WithPrefetchScores(var stage) -> stage.order();
     };
@@ -115,6 +118,22 @@ public sealed interface QueryStage {
     @Override
     public List<QueryStage> inner() {
       return candidates.inner();
+    }
+  }
+
+  /** Reranks the prefetch results with a model. */
+  record Rerank(List<QueryStage> inner, TextReranker reranker, int limit) implements QueryStage {
+    /** A model takes milliseconds for each candidate, and providers charge for each. */
+    public static final int MAX_CANDIDATES = 1000;
+
+    public Rerank {
+      long candidates = inner.stream().mapToLong(QueryStage::limit).sum();
+      if (candidates > MAX_CANDIDATES) {
+        throw new RejectedException(
+            new Rejection.BadInput(
+                "Reranking takes at most %d candidates, but its prefetches return up to %d"
+                    .formatted(MAX_CANDIDATES, candidates)));
+      }
     }
   }
 

@@ -65,6 +65,11 @@ public final class QueryValidator {
           throw badInput("Validation failed: cannot apply Formula without prefetches");
         }
       }
+      case Query.Rerank _ -> {
+        if (prefetch.isEmpty()) {
+          throw badInput("Validation failed: cannot rerank without prefetches");
+        }
+      }
       case Query.Text _ -> {
         if (using.isEmpty() || JsonPath.parse(using).isEmpty()) {
           throw badInput("Validation failed: a text query needs the path of a field in `using`");

@@ -18,6 +18,7 @@ record Similarity(Distance distance) {
           other instanceof VectorValue.Dense(var others)
               ? rows(values, others)
               : nearestRows(values, values.length, (VectorValue.Multi) other);
+      case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi(var flat, var dimension) ->
           other instanceof VectorValue.Dense(var others)
               ? nearestRows(flat, dimension, new VectorValue.Multi(others, dimension))

@@ -83,6 +83,7 @@ public record PointCountAndBytes(long points, long vectorBytes, long payloadByte
             case VectorValue.Dense(var dense) -> dense.length;
             case VectorValue.Sparse(var indices, _) -> 2L * indices.length;
             case VectorValue.Multi(var flat, _) -> flat.length;
+            case VectorValue.Pending _ -> 0;
           };
     }
     return values * Float.BYTES;

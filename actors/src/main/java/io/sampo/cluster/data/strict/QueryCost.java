@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.strict;
 
+import io.sampo.cluster.data.query.QueryInputs;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Query;
 import io.sampo.storage.model.QueryRequest;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +42,7 @@ public final class QueryCost {
   /** Returns the rate limit tokens that a search with this vector costs. */
   public static long of(VectorValue vector) {
     return switch (vector) {
-      case VectorValue.Dense _ -> 1;
+      case VectorValue.Dense _, VectorValue.Pending _ -> 1;
       case VectorValue.Multi multi -> multi.rows();
       case VectorValue.Sparse(var indices, var _) ->
           Math.max(1, Math.ceilDiv(indices.length, SPARSE_DIMENSIONS_PER_TOKEN));
@@ -65,7 +65,7 @@ public final class QueryCost {
 
   private void add(Prefetch stage, long outerConditions) {
     long conditions = outerConditions + FilterLimits.conditions(stage.filter());
-    var inputs = inputs(stage.query());
+    var inputs = QueryInputs.of(stage.query());
     for (var input : inputs) {
       if (input instanceof VectorInput.OfPoint(var id) && stage.lookupFrom() == null) {
         lookedUp.add(id);
@@ -100,34 +100,5 @@ public final class QueryCost {
   private static boolean isAverage(@Nullable Query query) {
     return query instanceof Query.Recommend recommend
         && recommend.strategy() == Query.Strategy.AVERAGE_VECTOR;
-  }
-
-  private static List<VectorInput> inputs(@Nullable Query query) {
-    return switch (query) {
-      case Query.Nearest nearest -> List.of(nearest.input());
-      case Query.Recommend recommend ->
-          Stream.concat(recommend.positive().stream(), recommend.negative().stream()).toList();
-      case Query.Discover(var target, var pairs) ->
-          Stream.concat(Stream.of(target), inputs(pairs)).toList();
-      case Query.Context(var pairs) -> inputs(pairs).toList();
-      case Query.RelevanceFeedback feedback ->
-          Stream.concat(
-                  Stream.of(feedback.target()),
-                  feedback.feedback().stream().map(Query.Feedback::example))
-              .toList();
-      case Query.Ordered _,
-          Query.Fuse _,
-          Query.Rrf _,
-          Query.Dbsf _,
-          Query.Formula _,
-          Query.Text _,
-          Query.Sample _ ->
-          List.of();
-      case null -> List.of();
-    };
-  }
-
-  private static Stream<VectorInput> inputs(List<Query.ContextPair> pairs) {
-    return pairs.stream().flatMap(pair -> Stream.of(pair.positive(), pair.negative()));
   }
 }

@@ -210,6 +210,7 @@ public final class StrictMode {
           Query.Dbsf _,
           Query.Formula _,
           Query.Text _,
+          Query.Rerank _,
           Query.Sample _ ->
           false;
     };
@@ -302,7 +303,7 @@ public final class StrictMode {
     vectors.forEach(
         (name, vector) -> {
           switch (vector) {
-            case VectorValue.Dense _ -> {}
+            case VectorValue.Dense _, VectorValue.Pending _ -> {}
             case VectorValue.Multi multi -> {
               var most = of(limits.multivectorMaxVectors(), name);
               if (most != null && multi.rows() > most) {

@@ -4,10 +4,11 @@ import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
+import io.sampo.storage.model.InferenceInput;
+import io.sampo.storage.model.InferenceInput.Use;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.text.LocalEmbeddingInference;
-import io.sampo.storage.text.LocalEmbeddingInference.Use;
+import io.sampo.storage.text.BuiltInModels;
 import java.util.Map;
 
 /** Reads inference objects: documents, images or objects that a model converts to a vector. */
@@ -38,21 +39,21 @@ final class InferenceInputReader {
   }
 
   private static VectorValue vector(JsonObjectAccessor fields, FieldValidationContext at, Use use) {
-    String text = null;
-    if (fields.has("text")) {
-      text = fields.required("text", JsonValueConverters::text);
-    } else if (fields.has("image")) {
-      fields.required("image", value -> value);
-    } else {
-      fields.required("object", value -> value);
-    }
+    var kind =
+        fields.has("text")
+            ? InferenceInput.Kind.TEXT
+            : fields.has("image") ? InferenceInput.Kind.IMAGE : InferenceInput.Kind.OBJECT;
+    var data =
+        switch (kind) {
+          case TEXT -> fields.required("text", JsonValueConverters::text);
+          case IMAGE -> fields.required("image", value -> value).toJava();
+          case OBJECT -> fields.required("object", value -> value).toJava();
+        };
     var options = fields.values("options");
+    var model = fields.required("model", JsonValueConverters::text);
     try {
-      return LocalEmbeddingInference.infer(
-          fields.required("model", JsonValueConverters::text),
-          text,
-          options == null ? Map.of() : options,
-          use);
+      return BuiltInModels.embed(
+          new InferenceInput(kind, data, model, options == null ? Map.of() : options), use);
     } catch (RejectedException e) {
       at.reject(e.rejection());
       return NOTHING;

@@ -164,6 +164,7 @@ public final class PointWriter {
   private static void vector(VectorValue vector, JsonGenerator out) throws IOException {
     switch (vector) {
       case VectorValue.Dense(var values) -> floats(values, 0, values.length, out);
+      case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi(var flat, var dimension) -> {
         out.writeStartArray();
         for (int at = 0; at < flat.length; at += dimension) {

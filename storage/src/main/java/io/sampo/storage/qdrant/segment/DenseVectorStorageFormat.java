@@ -92,7 +92,8 @@ public record DenseVectorStorageFormat(
           Optional.of(multivector ? new VectorValue.Multi(values, size) : written);
       case VectorValue.Multi(_, var dimension) when multivector && dimension == size ->
           Optional.of(written);
-      case VectorValue.Dense _, VectorValue.Multi _, VectorValue.Sparse _ -> Optional.empty();
+      case VectorValue.Dense _, VectorValue.Multi _, VectorValue.Sparse _, VectorValue.Pending _ ->
+          Optional.empty();
     };
   }
 }

@@ -226,6 +226,15 @@ public final class QueryExecutor {
             .thenApplyAsync(hits -> diversity.choose(hits, limit, shards.deadline()), reads)
             .thenApply(hits -> hits.stream().map(ScoredPoint::bare).toList());
       }
+      case QueryStage.Rerank(_, var reranker, var limit) -> {
+        var texts =
+            new RankedHits.Source(
+                shards, new PayloadAndVectorSelector(reranker.payload(), VectorSelector.NONE));
+        var deadline = shards.deadline();
+        yield HitPayloadAndVectorLoader.all(
+                new RankedHits(reranker.candidates(lists, deadline), texts), deadline)
+            .thenCompose(hits -> reranker.choose(hits, limit, deadline));
+      }
       case QueryStage.Shuffle shuffle -> CompletableFuture.completedFuture(shuffle.choose(lists));
       case QueryStage.WithPrefetchScores scores ->
           run(scores.stage(), lists, shards, selection)

@@ -66,7 +66,13 @@ public final class ShardUpdateDispatcher {
     var key = options.idempotencyKey();
     if (key != null) {
       return send(
-          target, parts, new RetryContext(RequestIds.of(key, request), options, untilNanos));
+          target,
+          parts,
+          new RetryContext(
+              RequestIds.of(
+                  key, options.originals().isEmpty() ? request : options.originals().getFirst()),
+              options,
+              untilNanos));
     }
     var id = ids.begin();
     return CompletableFuture.completedFuture(id)

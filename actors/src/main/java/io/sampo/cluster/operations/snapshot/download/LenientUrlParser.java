@@ -116,7 +116,7 @@ public final class LenientUrlParser {
   }
 
   /** Returns the URL without user and password. */
-  static URI withoutUser(URI url) {
+  public static URI withoutUser(URI url) {
     var query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
     return URI.create(url.getScheme() + "://" + server(url) + url.getRawPath() + query);
   }

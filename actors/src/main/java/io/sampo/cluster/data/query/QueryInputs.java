@@ -1,0 +1,83 @@
+package io.sampo.cluster.data.query;
+
+import io.sampo.storage.model.Query;
+import io.sampo.storage.model.Query.ContextPair;
+import io.sampo.storage.model.Query.Feedback;
+import io.sampo.storage.model.VectorInput;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists and replaces the vector inputs of one query stage. */
+public final class QueryInputs {
+  private QueryInputs() {}
+
+  public static List<VectorInput> of(@Nullable Query query) {
+    return switch (query) {
+      case Query.Nearest nearest -> List.of(nearest.input());
+      case Query.Recommend recommend ->
+          Stream.concat(recommend.positive().stream(), recommend.negative().stream()).toList();
+      case Query.Discover(var target, var pairs) ->
+          Stream.concat(Stream.of(target), inputs(pairs)).toList();
+      case Query.Context(var pairs) -> inputs(pairs).toList();
+      case Query.RelevanceFeedback feedback ->
+          Stream.concat(
+                  Stream.of(feedback.target()), feedback.feedback().stream().map(Feedback::example))
+              .toList();
+      case Query.Ordered _,
+          Query.Fuse _,
+          Query.Rrf _,
+          Query.Dbsf _,
+          Query.Formula _,
+          Query.Text _,
+          Query.Rerank _,
+          Query.Sample _ ->
+          List.of();
+      case null -> List.of();
+    };
+  }
+
+  private static Stream<VectorInput> inputs(List<ContextPair> pairs) {
+    return pairs.stream().flatMap(pair -> Stream.of(pair.positive(), pair.negative()));
+  }
+
+  public static @Nullable Query map(@Nullable Query query, UnaryOperator<VectorInput> change) {
+    return switch (query) {
+      case null -> null;
+      case Query.Nearest(var input, var mmr) -> new Query.Nearest(change.apply(input), mmr);
+      case Query.Recommend(var positive, var negative, var strategy) ->
+          new Query.Recommend(
+              positive.stream().map(change).toList(),
+              negative.stream().map(change).toList(),
+              strategy);
+      case Query.Discover(var target, var context) ->
+          new Query.Discover(change.apply(target), map(context, change));
+      case Query.Context(var pairs) -> new Query.Context(map(pairs, change));
+      case Query.RelevanceFeedback(var target, var feedback, var a, var b, var c) ->
+          new Query.RelevanceFeedback(
+              change.apply(target),
+              feedback.stream()
+                  .map(item -> new Feedback(change.apply(item.example()), item.score()))
+                  .toList(),
+              a,
+              b,
+              c);
+      case Query.Ordered _,
+          Query.Fuse _,
+          Query.Rrf _,
+          Query.Dbsf _,
+          Query.Formula _,
+          Query.Text _,
+          Query.Rerank _,
+          Query.Sample _ ->
+          query;
+    };
+  }
+
+  private static List<ContextPair> map(List<ContextPair> pairs, UnaryOperator<VectorInput> change) {
+    return pairs.stream()
+        .map(pair -> new ContextPair(change.apply(pair.positive()), change.apply(pair.negative())))
+        .toList();
+  }
+}

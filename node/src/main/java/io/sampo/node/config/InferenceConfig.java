@@ -1,0 +1,96 @@
+package io.sampo.node.config;
+
+import io.sampo.cluster.operations.inference.InferenceSettings;
+import io.sampo.cluster.operations.inference.ProviderSettings;
+import io.sampo.cluster.operations.snapshot.download.HttpConnector;
+import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
+
+/** Reads the {@code inference} section. Its errors show no value, because a URL may hold a key. */
+final class InferenceConfig {
+  private static final String ADDRESS = "inference.address";
+  private static final String PROVIDERS = "inference.providers";
+
+  /** A provider's name is part of model names, of a header name and of a metric label. */
+  private static final Pattern NAME = Pattern.compile("[a-z0-9_-]+");
+
+  private InferenceConfig() {}
+
+  static List<ConfigError> faults(MergedConfig from) {
+    var faults = new ArrayList<String>();
+    if (from.optionalText(ADDRESS).filter(text -> !text.isBlank()).isPresent()
+        && url(from, ADDRESS).isEmpty()) {
+      faults.add(ADDRESS + " must be an http or https URL");
+    }
+    for (var name : from.subsections(PROVIDERS)) {
+      var section = PROVIDERS + '.' + name;
+      if (!NAME.matcher(name).matches()) {
+        faults.add(section + " must have a name of letters, digits, _ and -");
+      }
+      if (url(from, section + ".url").isEmpty()) {
+        faults.add(section + ".url must be an http or https URL");
+      }
+      if (!from.optionalText(section + ".api_key").map(ProviderSettings::isValidKey).orElse(true)) {
+        faults.add(section + ".api_key must consist of visible ASCII characters");
+      }
+      if (!Collections.disjoint(
+          from.textList(section + ".embedding_models"),
+          from.textList(section + ".rerank_models"))) {
+        faults.add(section + " lists a model in both embedding_models and rerank_models");
+      }
+    }
+    return faults.stream().map(ConfigError::new).toList();
+  }
+
+  /** Reads a configuration that has no {@link #faults}. */
+  static InferenceSettings of(MergedConfig from) {
+    return new InferenceSettings(
+        url(from, ADDRESS)
+            .map(
+                url ->
+                    new ProviderSettings(
+                        ADDRESS,
+                        url,
+                        from.optionalText("inference.token"),
+                        List.of(),
+                        List.of(),
+                        limits(from, "inference"))),
+        from.subsections(PROVIDERS).stream().map(name -> provider(from, name)).toList(),
+        from.whole("inference.cache_mb") << 20,
+        HttpConnector.DEFAULT);
+  }
+
+  private static ProviderSettings provider(MergedConfig from, String name) {
+    var section = PROVIDERS + '.' + name;
+    return new ProviderSettings(
+        name,
+        url(from, section + ".url").orElseThrow(),
+        from.optionalText(section + ".api_key"),
+        from.textList(section + ".embedding_models"),
+        from.textList(section + ".rerank_models"),
+        limits(from, section));
+  }
+
+  private static ProviderSettings.Limits limits(MergedConfig from, String section) {
+    ToLongFunction<String> limit =
+        key ->
+            Objects.requireNonNullElse(
+                from.wholeOrNull(section + '.' + key), from.whole("inference." + key));
+    return new ProviderSettings.Limits(
+        Duration.ofSeconds(limit.applyAsLong("timeout")),
+        (int) limit.applyAsLong("batch_size"),
+        (int) limit.applyAsLong("concurrency"));
+  }
+
+  private static Optional<URI> url(MergedConfig from, String key) {
+    return from.optionalText(key).flatMap(LenientUrlParser::parse).filter(LenientUrlParser::isHttp);
+  }
+}
