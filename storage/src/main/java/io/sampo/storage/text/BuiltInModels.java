@@ -1,6 +1,7 @@
 package io.sampo.storage.text;
 
 import io.sampo.storage.model.InferenceInput;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
 import java.util.Locale;
 import java.util.Set;

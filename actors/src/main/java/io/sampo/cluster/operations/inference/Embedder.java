@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.inference;
 import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
 import java.time.Duration;
 import java.util.ArrayList;

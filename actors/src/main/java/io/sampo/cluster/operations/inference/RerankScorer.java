@@ -4,6 +4,7 @@ import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Query;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.TextScorer;
 import java.time.Duration;
 import java.util.List;
