@@ -57,7 +57,7 @@ class JwtAuthenticatorTest {
   void aTokenSignedWithAFullKeyGrantsItsClaims() {
     assertThat(judge(token("full", "{}"))).isEqualTo(new AuthResult.Authenticated(Rights.ALL));
     assertThat(judge(token("next", "{\"access\": \"m\", \"sub\": \"ann\"}")))
-        .isEqualTo(new AuthResult.Authenticated(Rights.ALL));
+        .isEqualTo(new AuthResult.Authenticated(Rights.ALL, "ann"));
     assertThat(judge(token("full", "{\"access\": \"r\", \"nbf\": 99999999999}")))
         .isEqualTo(new AuthResult.Authenticated(Rights.READ));
     assertThat(

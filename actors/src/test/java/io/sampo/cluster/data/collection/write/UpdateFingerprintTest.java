@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class UpdateFingerprintTest {
@@ -71,6 +73,24 @@ class UpdateFingerprintTest {
   }
 
   @Test
+  void inputsOfModelsCount() {
+    var options = Map.<String, @Nullable Object>of("k", List.of(1L, 0.5, true));
+    var hashes =
+        Stream.of(
+                InferenceInput.text("a", "m", options),
+                InferenceInput.text("b", "m", options),
+                InferenceInput.text("a", "n", options),
+                InferenceInput.text("a", "m", Map.of()))
+            .map(
+                input ->
+                    new Point(
+                        PointId.num(1), Map.of("", new VectorValue.Pending(input)), Payload.EMPTY))
+            .map(point -> UpdateFingerprint.of(upsert(point)));
+
+    assertThat(hashes).doesNotHaveDuplicates();
+  }
+
+  @Test
   void updatesConsistOfSupportedTypes() {
     var types = new HashSet<Class<?>>();
     collect(UpdateRequest.class, types);
@@ -101,6 +121,9 @@ class UpdateFingerprintTest {
       collect(generic.getRawType(), found);
       Stream.of(generic.getActualTypeArguments()).forEach(argument -> collect(argument, found));
     } else if (type instanceof Class<?> plain && plain != Payload.class && found.add(plain)) {
+      if (plain == InferenceInput.class) {
+        return; // its objects are JSON values, as in a payload
+      }
       if (plain.isRecord()) {
         Stream.of(plain.getRecordComponents()).forEach(c -> collect(c.getGenericType(), found));
       } else if (plain.isSealed()) {
