@@ -507,6 +507,20 @@ class InferenceContractTest {
   }
 
   @Test
+  void explainsTheTimeOfModels() {
+    upsert("mock/m", "a");
+
+    var response =
+        send(
+            "POST",
+            QUERY,
+            Map.of("x-sampo-explain", "true"),
+            "{'prefetch': {'query': %s}, %s}".formatted(text("a"), rerank("text")));
+
+    assertThat(response.json().toString()).contains("\"embed\"", "\"rerank\"");
+  }
+
+  @Test
   void describesItsModels() {
     assertThat(ok("GET", "/inference/models", "").json().path("result"))
         .isEqualTo(
