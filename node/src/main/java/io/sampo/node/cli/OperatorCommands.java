@@ -26,6 +26,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ForkCommand.class,
       PromoteReplicaCommand.class,
       ImportCommand.class,
+      LoadCommand.class,
+      SearchCommand.class,
+      ExportCommand.class,
       CompletionCommand.class
     })
 public final class OperatorCommands {
@@ -93,6 +96,7 @@ public final class OperatorCommands {
     var root =
         new CommandLine(new OperatorCommands())
             .registerConverter(Duration.class, new DurationConverter())
+            .setCaseInsensitiveEnumValuesAllowed(true)
             .setExpandAtFiles(false) // a collection's name may start with @
             .setUsageHelpLongOptionsMaxWidth(OPTIONS_WIDTH);
     var exits = new LinkedHashMap<String, String>();

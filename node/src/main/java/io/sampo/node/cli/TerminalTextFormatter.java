@@ -60,6 +60,11 @@ final class TerminalTextFormatter {
     return text;
   }
 
+  /** Truncates the text like {@link #truncate}, and marks the cut. */
+  static String shorten(String text, int columns) {
+    return width(text) <= columns ? text : truncate(text, columns - 3) + "...";
+  }
+
   static String bytes(long bytes) {
     if (bytes < 1024) {
       return bytes + " B";

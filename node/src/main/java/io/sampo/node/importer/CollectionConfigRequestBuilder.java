@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * Builds the bodies of create-collection and update-collection requests from the source
  * collection's settings.
  */
-final class CollectionConfigRequestBuilder {
+public final class CollectionConfigRequestBuilder {
   private static final String QUANTIZATION = "quantization_config";
 
   /**
@@ -24,7 +24,7 @@ final class CollectionConfigRequestBuilder {
   private CollectionConfigRequestBuilder() {}
 
   /** Returns the body of {@code PUT /collections/NAME}. */
-  static ObjectNode creation(CollectionDefinition wanted) {
+  public static ObjectNode creation(CollectionDefinition wanted) {
     var body = sections(wanted);
     if (body.has("metadata")) {
       body.set("metadata", plainMetadata(wanted));
@@ -72,7 +72,8 @@ final class CollectionConfigRequestBuilder {
   }
 
   /** Describes the settings of the source that the user must decide on, since none is copied. */
-  static List<String> uncopiedSettings(CollectionDefinition wanted, CollectionDefinition target) {
+  public static List<String> uncopiedSettings(
+      CollectionDefinition wanted, CollectionDefinition target) {
     var metadata = wanted.config().path("metadata");
     return CollectionSetting.all().stream()
         .map(CollectionSetting::key)

@@ -4,6 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.CollectionReplicaPlacement;
+import io.sampo.node.admin.RestClient;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +27,7 @@ import java.util.TreeSet;
  * @param partial true if the source has only some shards; data that exists only on the target is
  *     then kept
  */
-record CollectionDefinition(
+public record CollectionDefinition(
     String name,
     JsonNode config,
     Map<String, JsonNode> indexes,
@@ -32,7 +36,37 @@ record CollectionDefinition(
     long deferredPoints,
     boolean partial) {
 
-  static boolean hasCustomSharding(JsonNode config) {
+  /** Reads a collection's definition from a server. */
+  public static CollectionDefinition read(RestClient client, String collection)
+      throws AdminException, InterruptedException {
+    var info = client.get("/collections/" + RestClient.segment(collection));
+    var config = info.path("config");
+    if (!config.path("params").isObject()) {
+      throw new AdminException(
+          AdminException.Kind.BAD_RESPONSE, "Collection '" + collection + "' has no settings");
+    }
+    var shardKeys = new LinkedHashMap<JsonNode, Integer>();
+    if (hasCustomSharding(config)) {
+      var layout = CollectionReplicaPlacement.read(client, collection);
+      layout.shardKeys().forEach(key -> shardKeys.put(key, layout.shardsOf(key)));
+    }
+    var indexes = new TreeMap<String, JsonNode>();
+    info.path("payload_schema")
+        .forEachEntry(
+            (field, index) ->
+                indexes.put(
+                    field, index.path(index.hasNonNull("params") ? "params" : "data_type")));
+    return new CollectionDefinition(
+        collection,
+        config,
+        indexes,
+        shardKeys,
+        info.path("points_count").asLong(),
+        info.at("/update_queue/deferred_points").asLong(),
+        false);
+  }
+
+  public static boolean hasCustomSharding(JsonNode config) {
     return config.at("/params/sharding_method").asText().equals("custom");
   }
 
@@ -40,7 +74,7 @@ record CollectionDefinition(
    * Returns the collection's shard keys. With automatic sharding, returns a list that contains one
    * JSON null.
    */
-  List<JsonNode> partitions() {
+  public List<JsonNode> partitions() {
     return hasCustomSharding(config)
         ? List.copyOf(shardKeys.keySet())
         : List.of(NullNode.getInstance());
@@ -58,7 +92,7 @@ record CollectionDefinition(
   }
 
   /** Returns the named strict mode limit, or a JSON MissingNode if strict mode is off. */
-  JsonNode strictLimit(String limit) {
+  public JsonNode strictLimit(String limit) {
     var strict = config.path("strict_mode_config");
     return strict.path("enabled").asBoolean() ? strict.path(limit) : MissingNode.getInstance();
   }

@@ -12,10 +12,10 @@ import java.util.List;
  *
  * @param path relative to the collection
  */
-record CollectionSchemaUpdateRequest(
+public record CollectionSchemaUpdateRequest(
     String description, String method, String path, JsonNode body) {
   /** Returns the changes that the target needs, in the order in which to apply them. */
-  static List<CollectionSchemaUpdateRequest> between(
+  public static List<CollectionSchemaUpdateRequest> between(
       CollectionDefinition wanted, CollectionDefinition target) {
     var changes = new ArrayList<CollectionSchemaUpdateRequest>();
     var settings = CollectionConfigRequestBuilder.update(wanted, target);

@@ -4,12 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.AdminException.Kind;
-import io.sampo.node.admin.CollectionReplicaPlacement;
 import io.sampo.node.admin.Poller;
 import io.sampo.node.admin.RestClient;
 import io.sampo.node.importer.ImportException.Side;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,30 +74,7 @@ public final class ImportRestClient extends ImportSource {
 
   @Override
   CollectionDefinition describe(String collection) throws ImportException, InterruptedException {
-    var info = get(path(collection));
-    var config = info.path("config");
-    if (!config.path("params").isObject()) {
-      throw failure(Kind.BAD_RESPONSE, "Collection '" + collection + "' has no settings");
-    }
-    var shardKeys = new LinkedHashMap<JsonNode, Integer>();
-    if (CollectionDefinition.hasCustomSharding(config)) {
-      var layout = retry(() -> CollectionReplicaPlacement.read(client, collection));
-      layout.shardKeys().forEach(key -> shardKeys.put(key, layout.shardsOf(key)));
-    }
-    var indexes = new TreeMap<String, JsonNode>();
-    info.path("payload_schema")
-        .forEachEntry(
-            (field, index) ->
-                indexes.put(
-                    field, index.path(index.hasNonNull("params") ? "params" : "data_type")));
-    return new CollectionDefinition(
-        collection,
-        config,
-        indexes,
-        shardKeys,
-        info.path("points_count").asLong(),
-        info.at("/update_queue/deferred_points").asLong(),
-        false);
+    return retry(() -> CollectionDefinition.read(client, collection));
   }
 
   @Override

@@ -1,0 +1,79 @@
+package io.sampo.node.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * How to search a collection by text, as stored in its metadata.
+ *
+ * @param field the top-level payload key of the text
+ * @param vectors by vector name, the model and options of the document to send for it
+ */
+public record TextSearch(String field, Map<String, JsonNode> vectors) {
+  public static final String METADATA_KEY = "text_search";
+
+  /**
+   * The hits that each vector contributes to a fusion, and that a reranker scores, unless more are
+   * wanted.
+   */
+  private static final int MIN_CANDIDATES = 50;
+
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+  /** Reads the settings from a collection's {@code config}. */
+  public static Optional<TextSearch> of(JsonNode config) {
+    var stored = config.path("metadata").path(METADATA_KEY);
+    var vectors = new TreeMap<String, JsonNode>();
+    stored.path("vectors").forEachEntry(vectors::put);
+    boolean valid =
+        stored.path("field").isTextual()
+            && !vectors.isEmpty()
+            && vectors.values().stream().allMatch(document -> document.path("model").isTextual());
+    return valid
+        ? Optional.of(new TextSearch(stored.path("field").asText(), vectors))
+        : Optional.empty();
+  }
+
+  public ObjectNode toMetadata() {
+    var stored = JSON.objectNode().put("field", field);
+    stored.putObject("vectors").setAll(vectors);
+    return stored;
+  }
+
+  /** Returns the payload path that names a top-level key. */
+  public static String path(String key) {
+    return key.matches("[\\w-]+") ? key : '"' + key + '"';
+  }
+
+  /** Returns the body of a query: one search per vector, fused by rank, and then reranked. */
+  public ObjectNode query(
+      String text, int limit, Optional<JsonNode> filter, Optional<String> reranker) {
+    int candidates = Math.max(limit, MIN_CANDIDATES);
+    var searches = JSON.arrayNode();
+    vectors.forEach(
+        (name, document) -> {
+          var search = searches.addObject().put("using", name).put("limit", candidates);
+          search.set("query", document.<ObjectNode>deepCopy().put("text", text));
+          filter.ifPresent(condition -> search.set("filter", condition));
+        });
+    var query = (ObjectNode) searches.get(0);
+    if (searches.size() > 1) {
+      query = JSON.objectNode().put("limit", candidates).set("prefetch", searches);
+      query.putObject("query").put("fusion", "rrf");
+    }
+    if (reranker.isPresent()) {
+      query = JSON.objectNode().set("prefetch", query);
+      query
+          .putObject("query")
+          .put("text", text)
+          .put("model", reranker.get())
+          .putObject("options")
+          .put("field", path(field));
+    }
+    return query.put("limit", limit);
+  }
+}

@@ -1,0 +1,38 @@
+package io.sampo.node.cli;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The {@code --filter} option. */
+final class FilterOption {
+  @Option(
+      names = "--filter",
+      paramLabel = "JSON",
+      description = "Only points that match this filter of the REST API.")
+  private @Nullable String filter;
+
+  Optional<JsonNode> parse() throws CommandFailure {
+    if (filter == null) {
+      return Optional.empty();
+    }
+    var hint =
+        "Write it as in the API: --filter '{\"must\": [{\"key\": \"city\", \"match\": {\"value\": \"Oulu\"}}]}'";
+    try {
+      var json =
+          new ObjectMapper()
+              .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+              .readTree(filter);
+      if (!json.isObject()) {
+        throw CommandFailure.usage("--filter is not a JSON object", hint);
+      }
+      return Optional.of(json);
+    } catch (JsonProcessingException e) {
+      throw CommandFailure.usage("--filter is not valid JSON: " + e.getOriginalMessage(), hint);
+    }
+  }
+}

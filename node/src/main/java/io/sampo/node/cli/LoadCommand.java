@@ -1,0 +1,190 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.load.LoadPreview;
+import io.sampo.node.load.Loader;
+import io.sampo.node.rows.DataException;
+import io.sampo.node.rows.Input;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The "sampo load" command, which writes the rows of files to a collection. */
+@Command(name = "load", description = "Load CSV, JSON, Parquet or NumPy files into a collection.")
+final class LoadCommand extends ClientCommand {
+  private static final String IF_UNFINISHED = "Run the command again to resume.";
+  private static final int MAX_PARALLEL = 16;
+  private static final int MAX_LISTED_COLUMNS = 100;
+  private static final int SAMPLE_WIDTH = 200;
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "FILE",
+      converter = NonEmptyNameConverter.class,
+      description = "Files, also compressed ones, or - for standard input.")
+  private List<String> files = new ArrayList<>();
+
+  @Option(
+      names = "--collection",
+      required = true,
+      paramLabel = "NAME",
+      converter = NonEmptyNameConverter.class,
+      description = "The collection, which is created if it is missing.")
+  private String collection = "";
+
+  @Option(names = "--dry-run", description = "Check all rows and show the plan; change nothing.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--rejects",
+      paramLabel = "FILE",
+      description = "Collect bad rows in this file, and load the others.")
+  private @Nullable Path rejects;
+
+  @Option(names = "--restart", description = "Do not resume an interrupted load.")
+  private boolean restart;
+
+  @Option(names = "--parallel", paramLabel = "N", description = "Batches in flight. Default: 4")
+  private int parallel = 4;
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+  @Mixin private LongOperationRunner operation = new LongOperationRunner();
+
+  @ArgGroup(validate = false, heading = "%nColumns:%n")
+  private MappingOptions mapping = new MappingOptions();
+
+  @ArgGroup(validate = false, heading = "%nText files:%n")
+  private ReadingOptions reading = new ReadingOptions();
+
+  @Override
+  CommandExitCode run(Session session) throws CommandFailure, InterruptedException {
+    if (parallel < 1 || parallel > MAX_PARALLEL) {
+      throw CommandFailure.usage(
+          "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
+    }
+    if (files.stream().filter("-"::equals).count() > 1
+        || files.stream().anyMatch(this::isRejectsFile)) {
+      throw CommandFailure.usage(
+          "Standard input is named twice, or --rejects names an input file",
+          "Name each only once.");
+    }
+    var options = mapping.parse(collection);
+    var format = reading.parse();
+    var temporary =
+        Path.of(session.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
+    return operation.awaitWithDisplay(
+        session,
+        "Reading the input",
+        IF_UNFINISHED,
+        (poller, display) -> {
+          Consumer<String> warnings =
+              warning -> {
+                display.hide();
+                session.terminal().note("warning: " + warning);
+              };
+          try (var input = Input.open(files, System.in, temporary, format, warnings)) {
+            var loader =
+                new Loader(
+                    input,
+                    options,
+                    new Loader.Settings(dryRun, restart, parallel, rejects),
+                    new Loader.Context(session.client(), poller, session.ticker(), warnings));
+            return load(loader, session, display);
+          } catch (DataException e) {
+            throw CommandFailure.usage(e.getMessage(), e.hint());
+          } catch (OutOfMemoryError e) {
+            throw CommandFailure.failed(
+                "A row, or a page of a Parquet file, is too large for the command's heap",
+                "Raise it, as with SAMPO_CLI_OPTS=-Xmx4g. " + IF_UNFINISHED);
+          }
+        });
+  }
+
+  private boolean isRejectsFile(String file) {
+    try {
+      return rejects != null && Files.isSameFile(rejects, Path.of(file));
+    } catch (IOException | InvalidPathException _) {
+      return false;
+    }
+  }
+
+  private CommandExitCode load(Loader loader, Session session, ProgressDisplay display)
+      throws DataException, AdminException, CommandFailure, InterruptedException {
+    var preview = loader.check(dryRun ? Long.MAX_VALUE : Loader.CHECKED_ROWS);
+    display.hide();
+    if (dryRun) {
+      session.result(preview, describe(preview));
+      return CommandExitCode.OK;
+    }
+    if (preview.creates()) {
+      columns(preview).forEach(session.terminal()::note);
+    }
+    if (loader.mayOverwrite()) {
+      confirmation.require(
+          session,
+          List.of(
+              "The rows have no ids, so they replace the points of '%s' with the ids 0 to %s."
+                  .formatted(collection, preview.rows() - 1),
+              "To add them instead, pass --id COLUMN, or --first-id N with an unused range."));
+    }
+    var report = loader.run();
+    display.hide();
+    var lines =
+        new ArrayList<>(
+            List.of(
+                "Loaded %s into '%s'."
+                    .formatted(TerminalTextFormatter.count(report.loaded(), "point"), collection)));
+    if (report.rejected() > 0) {
+      lines.add(
+          "Rejected %s%s."
+              .formatted(
+                  TerminalTextFormatter.count(report.rejected(), "row"),
+                  rejects == null ? " before the interruption" : "; see " + rejects));
+    }
+    session.result(report, lines);
+    return CommandExitCode.OK;
+  }
+
+  private static List<String> columns(LoadPreview preview) {
+    var table = new Table("COLUMN", "TYPE", "USE");
+    preview.columns().stream()
+        .limit(MAX_LISTED_COLUMNS)
+        .forEach(column -> table.add(column.name(), column.type(), column.use()));
+    if (preview.columns().size() > MAX_LISTED_COLUMNS) {
+      table.add("(" + (preview.columns().size() - MAX_LISTED_COLUMNS) + " more)", "", "");
+    }
+    return table.lines();
+  }
+
+  private static List<String> describe(LoadPreview preview) {
+    var lines = new ArrayList<String>();
+    lines.add(
+        "Would load %s into the %s collection '%s'%s."
+            .formatted(
+                TerminalTextFormatter.count(preview.rows() - preview.rejected(), "row"),
+                preview.creates() ? "new" : "existing",
+                preview.collection(),
+                preview.rejected() == 0
+                    ? ""
+                    : ", and reject " + TerminalTextFormatter.number(preview.rejected())));
+    lines.add("");
+    lines.addAll(columns(preview));
+    lines.add("");
+    for (var point : preview.sample()) {
+      lines.add(
+          TerminalTextFormatter.shorten(
+              point.path("id").asText() + "  " + point.path("payload"), SAMPLE_WIDTH));
+    }
+    return lines;
+  }
+}

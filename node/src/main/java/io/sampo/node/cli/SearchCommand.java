@@ -1,0 +1,120 @@
+package io.sampo.node.cli;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.RestClient;
+import io.sampo.node.admin.TextSearch;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The "sampo search" command, which searches a collection by text. */
+@Command(name = "search", description = "Search a collection by text.")
+final class SearchCommand extends ClientCommand {
+  private static final int MAX_LIMIT = 1000;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "COLLECTION",
+      converter = NonEmptyNameConverter.class,
+      description = "A collection from 'sampo load --text'.")
+  private String collection = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "TEXT",
+      description = "What to search for.")
+  private List<String> words = new ArrayList<>();
+
+  @Option(names = "--limit", paramLabel = "N", description = "The number of hits. Default: 10")
+  private int limit = 10;
+
+  @Mixin private FilterOption filter = new FilterOption();
+
+  @Option(
+      names = "--using",
+      paramLabel = "VECTOR",
+      description = "Search only this vector, such as bm25 or dense.")
+  private @Nullable String using;
+
+  @Option(
+      names = "--model",
+      paramLabel = "NAME",
+      converter = NonEmptyNameConverter.class,
+      description = "The model of that vector, if the collection does not record it.")
+  private @Nullable String model;
+
+  @Option(
+      names = "--rerank",
+      paramLabel = "MODEL",
+      converter = NonEmptyNameConverter.class,
+      description = "Reorder the best hits with this model.")
+  private @Nullable String reranker;
+
+  @Option(
+      names = "--fields",
+      paramLabel = "KEY",
+      split = ",",
+      description = "The payload keys to show.")
+  private List<String> fields = new ArrayList<>();
+
+  @Override
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    var text = String.join(" ", words);
+    if (text.isBlank() || limit < 1 || limit > MAX_LIMIT) {
+      throw CommandFailure.usage(
+          text.isBlank() ? "The text is empty" : "--limit must be from 1 to " + MAX_LIMIT,
+          "Run 'sampo search --help'.");
+    }
+    var condition = filter.parse();
+    var path = "/collections/" + RestClient.segment(collection);
+    var search = settings(TextSearch.of(session.client().get(path).path("config")));
+    var query = new LinkedHashMap<String, Object>();
+    search.query(text, limit, condition, Optional.ofNullable(reranker)).forEachEntry(query::put);
+    query.put(
+        "with_payload", fields.isEmpty() ? true : fields.stream().map(TextSearch::path).toList());
+    var hits = session.client().post(path + "/points/query", query).path("points");
+    session.result(
+        hits, HitTable.lines(hits, search.field(), fields, session.terminal().columns()));
+    if (hits.isEmpty()) {
+      session.terminal().note("No point matches.");
+    }
+    return CommandExitCode.OK;
+  }
+
+  private TextSearch settings(Optional<TextSearch> recorded) throws CommandFailure {
+    if (model != null && (recorded.isPresent() || reranker == null)) {
+      var document = JsonNodeFactory.instance.objectNode().put("model", model);
+      return new TextSearch(
+          recorded.map(TextSearch::field).orElse(""),
+          Map.of(Objects.requireNonNullElse(using, ""), document));
+    }
+    var search =
+        recorded.orElseThrow(
+            () ->
+                CommandFailure.failed(
+                    "Collection '" + collection + "' does not record a text to search",
+                    "Load it with 'sampo load --text COLUMN'. Or name a vector and its model with --using and --model, without --rerank."));
+    if (using == null) {
+      return search;
+    }
+    var document = search.vectors().get(using);
+    if (document == null) {
+      throw CommandFailure.usage(
+          "The model of the vector '" + using + "' is not recorded",
+          "Pass --model, or one of these to --using: "
+              + String.join(", ", search.vectors().keySet())
+              + ".");
+    }
+    return new TextSearch(search.field(), Map.of(using, document));
+  }
+}

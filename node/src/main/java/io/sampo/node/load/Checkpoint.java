@@ -1,0 +1,47 @@
+package io.sampo.node.load;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sampo.node.importer.CollectionDefinition;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * How far a load has come. It is stored in the collection's metadata, so it cannot outlive the
+ * points.
+ *
+ * @param input a hash of the files and options
+ * @param rows the number of leading rows that are all written or rejected
+ * @param rejectsBytes the length of the rejects file for those rows
+ */
+record Checkpoint(String input, long rows, long rejected, long rejectsBytes) {
+  static final String METADATA_KEY = "load_checkpoint";
+
+  static Checkpoint start(String identity) {
+    return new Checkpoint(UUID.nameUUIDFromBytes(identity.getBytes(UTF_8)).toString(), 0, 0, 0);
+  }
+
+  /** Returns the checkpoint that an earlier load of the same input has left in a collection. */
+  Optional<Checkpoint> findIn(CollectionDefinition collection) {
+    var stored = collection.config().path("metadata").path(METADATA_KEY);
+    return stored.path("input").asText().equals(input)
+        ? Optional.of(
+            new Checkpoint(
+                input,
+                stored.path("rows").asLong(),
+                stored.path("rejected").asLong(),
+                stored.path("rejects_bytes").asLong()))
+        : Optional.empty();
+  }
+
+  JsonNode toJson() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("input", input)
+        .put("rows", rows)
+        .put("rejected", rejected)
+        .put("rejects_bytes", rejectsBytes);
+  }
+}

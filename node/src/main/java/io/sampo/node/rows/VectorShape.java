@@ -1,0 +1,52 @@
+package io.sampo.node.rows;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What a vector must share with a collection's definition to be stored there.
+ *
+ * @param size the number of dimensions, or 0 for sparse vectors
+ */
+public record VectorShape(Kind kind, int size) {
+  public static final VectorShape SPARSE = new VectorShape(Kind.SPARSE, 0);
+
+  /** The kinds of vectors. */
+  public enum Kind {
+    DENSE,
+    MULTI,
+    SPARSE
+  }
+
+  /**
+   * Returns the shape of each vector in a collection's {@code config}. The unnamed one has the
+   * empty name.
+   */
+  public static Map<String, VectorShape> ofCollection(JsonNode config) {
+    var shapes = new TreeMap<String, VectorShape>();
+    var dense = config.at("/params/vectors");
+    if (dense.path("size").isNumber()) {
+      shapes.put("", of(dense));
+    } else {
+      dense.forEachEntry((name, params) -> shapes.put(name, of(params)));
+    }
+    config.at("/params/sparse_vectors").forEachEntry((name, _) -> shapes.put(name, SPARSE));
+    return shapes;
+  }
+
+  private static VectorShape of(JsonNode params) {
+    return new VectorShape(
+        params.hasNonNull("multivector_config") ? Kind.MULTI : Kind.DENSE,
+        params.path("size").asInt());
+  }
+
+  @Override
+  public String toString() {
+    return switch (kind) {
+      case DENSE -> size + " dimensions";
+      case MULTI -> "multivector of " + size + " dimensions";
+      case SPARSE -> "sparse";
+    };
+  }
+}
