@@ -24,7 +24,10 @@ import java.util.stream.IntStream;
 final class TenantsBench {
   private static final int POINTS = 100;
   private static final int DIMENSIONS = 16;
-  private static final Duration IDLE_SAMPLE = Duration.ofSeconds(20);
+  private static final Duration IDLE_SAMPLE = Duration.ofSeconds(50);
+
+/** The time until the compiler has finished, and periodic garbage collections have paused. */
+private static final Duration SETTLING = Duration.ofSeconds(150);
   private static final String INDEX = "{\"field_name\":\"text\",\"field_schema\":\"text\"}";
 
   private final SampoProcess server;
@@ -191,7 +194,7 @@ final class TenantsBench {
   private Footprint measure() throws IOException {
     awaitClosed();
     long heap = usedHeap();
-    Waits.sleep(IDLE_SAMPLE); // for the compiler and the collector to finish
+    Waits.sleep(SETTLING);
     var cpu = server.cpuTime();
     Waits.sleep(IDLE_SAMPLE);
     double percent = 100.0 * server.cpuTime().minus(cpu).toNanos() / IDLE_SAMPLE.toNanos();

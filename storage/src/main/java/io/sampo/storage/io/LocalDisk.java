@@ -1,5 +1,7 @@
 package io.sampo.storage.io;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 import io.sampo.storage.memory.HugePageAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +28,12 @@ public final class LocalDisk implements Disk {
 
   private static final FileMappings MAPPINGS = new FileMappings();
 
-  private LocalDisk() {}
+  private final AtomicLong releases = new AtomicLong();
+
+private LocalDisk() {}
+
+/** Counts deletions and closed shards, after which a garbage collection may free resources. */
+public long releases() { return releases.get(); }
 
   @Override
   public DiskFile create(Path file) {
@@ -152,6 +159,7 @@ public final class LocalDisk implements Disk {
 
   @Override
   public void delete(Path path) {
+releases.incrementAndGet();
     try {
       Files.walkFileTree(path, new Deleting());
     } catch (NoSuchFileException _) {
@@ -163,7 +171,8 @@ public final class LocalDisk implements Disk {
 
   @Override
   public void unmap(Path shard) {
-    MAPPINGS.unmap(shard);
+    releases.incrementAndGet();
+MAPPINGS.unmap(shard);
   }
 
   @Override

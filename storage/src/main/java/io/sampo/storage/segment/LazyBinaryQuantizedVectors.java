@@ -1,5 +1,7 @@
 package io.sampo.storage.segment;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.PreQuantizationVectorTransform;
 import io.sampo.storage.quantization.QuantizationTrainingSample;
@@ -21,6 +23,12 @@ public final class LazyBinaryQuantizedVectors {
   private static final int MIN_BATCH = 64;
 
   /**
+   * The first searches of a segment scan it exactly. Quantizing costs about ten such scans, and a
+   * replica that has just opened may close again after a few requests.
+   */
+  static final int SEARCHES_BEFORE_QUANTIZING = 3;
+
+  /**
    * Limits the time that a search spends quantizing vectors to 1/1000 of its timeout, 60 ms by
    * default. The limit matters before JIT compilation, when quantizing is many times slower.
    */
@@ -29,7 +37,8 @@ public final class LazyBinaryQuantizedVectors {
   private final int dimension;
   private final Distance distance;
   private final IntFunction<float[]> vectors;
-  private volatile @Nullable Known known;
+  private final AtomicInteger searches = new AtomicInteger();
+private volatile @Nullable Known known;
 
   private record Known(BinaryQuantizedVectorTable table, int count) {}
 
@@ -61,7 +70,10 @@ public final class LazyBinaryQuantizedVectors {
     if (covers(bound)) {
       return true;
     }
-    long worth = worthNanos / ((long) NANOS_PER_DIMENSION * dimension);
+    if (known == null && searches.incrementAndGet() <= SEARCHES_BEFORE_QUANTIZING) {
+return false;
+}
+long worth = worthNanos / ((long) NANOS_PER_DIMENSION * dimension);
     long untilNanos = System.nanoTime() + deadline.allowed().toNanos() / TIMEOUT_DIVISOR;
     BooleanSupplier isLate = () -> System.nanoTime() - untilNanos >= 0;
     return extend(bound, Math.clamp(worth, MIN_BATCH, Integer.MAX_VALUE), isLate).count() >= bound;
