@@ -163,12 +163,12 @@ public final class PointWriter {
 
   private static void vector(VectorValue vector, JsonGenerator out) throws IOException {
     switch (vector) {
-      case VectorValue.Dense(var values) -> floats(values, 0, values.length, out);
       case VectorValue.Pending pending -> throw pending.unresolved();
+      case VectorValue.Dense(var values) -> FloatArrayWriter.write(values, 0, values.length, out);
       case VectorValue.Multi(var flat, var dimension) -> {
         out.writeStartArray();
         for (int at = 0; at < flat.length; at += dimension) {
-          floats(flat, at, at + dimension, out);
+          FloatArrayWriter.write(flat, at, at + dimension, out);
         }
         out.writeEndArray();
       }
@@ -180,19 +180,10 @@ public final class PointWriter {
         }
         out.writeEndArray();
         out.writeFieldName("values");
-        floats(values, 0, values.length, out);
+        FloatArrayWriter.write(values, 0, values.length, out);
         out.writeEndObject();
       }
     }
-  }
-
-  private static void floats(float[] values, int start, int end, JsonGenerator out)
-      throws IOException {
-    out.writeStartArray();
-    for (int i = start; i < end; i++) {
-      number(values[i], out);
-    }
-    out.writeEndArray();
   }
 
   /** Writes a float, or {@code null} for infinity and NaN, which JSON cannot represent. */
