@@ -209,8 +209,7 @@ public record ShardSearcher(
                   var payload,
                   var vectors) ->
               ordered(order, limit, filter, payload, vectors, deadline);
-          case ShardReadRequest.Sample(var seed, var filter, var limit) ->
-              sample(seed, filter, limit, deadline);
+          case ShardReadRequest.Sample sample -> sample(sample, deadline);
           case ShardReadRequest.SearchText(var search) -> ranked(search, deadline);
           case ShardReadRequest.EvaluateFormula evaluate -> evaluate(evaluate, deadline);
           case ShardReadRequest.Facet facet -> facet(facet, deadline);
@@ -317,9 +316,9 @@ public record ShardSearcher(
     }
   }
 
-  private List<ScoredPoint> sample(long seed, Filter filter, int limit, Deadline deadline) {
+  private List<ScoredPoint> sample(ShardReadRequest.Sample sample, Deadline deadline) {
     try (var tally = usage.tally()) {
-      return new RandomPointSampler(seed, limit).of(seen, filter, deadline, tally);
+      return new RandomPointSampler(sample, seen, deadline, tally).run();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.storage.shard;
 
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ScoredPoint;
 
 /**
  * A pseudo-random order of points that depends only on a seed, so all shards and peers share it.
@@ -15,6 +16,16 @@ public final class RandomSampleOrder {
       case PointId.Num(var value) -> mixed(seed ^ mixed(value));
       case PointId.Uuid(var high, var low) -> mixed(seed ^ mixed(high ^ mixed(~low)));
     };
+  }
+
+  /**
+   * Returns the key by which the samples of several shards are merged. Keys are uniform in [0, 1).
+   * A shard that has drawn its points sets their keys as scores, and other hits have the score 1.
+   */
+  public static double key(long seed, ScoredPoint hit) {
+    return hit.score() < 1
+        ? hit.score()
+        : ((place(seed, hit.id()) ^ Long.MIN_VALUE) >>> 11) * 0x1p-53;
   }
 
   /** Mixes 64 bits with full avalanche (SplitMix64, variant 13 of Stafford's mixers). */

@@ -73,8 +73,15 @@ public sealed interface ShardReadRequest<A> {
       OrderBy order, int limit, Filter filter, PayloadSelector payload, VectorSelector vectors)
       implements SingleThreaded<List<PointRecord>> {}
 
-  /** Fetches a random sample of up to {@code limit} matching points, determined by the seed. */
-  record Sample(long seed, Filter filter, int limit) implements SingleThreaded<List<ScoredPoint>> {}
+  /**
+   * Fetches a random sample of up to {@code limit} matching points.
+   *
+   * @param mayDraw false if all replicas must return the same points for the same seed, which takes
+   *     a pass over all of them. If true, a hit may carry its {@linkplain RandomSampleOrder#key
+   *     key} as its score.
+   */
+  record Sample(long seed, Filter filter, int limit, boolean mayDraw)
+      implements SingleThreaded<List<ScoredPoint>> {}
 
   /** Counts matching points. Unless {@code exact}, it is an estimate capped at the point count. */
   record Count(Filter filter, boolean exact) implements SingleThreaded<Long> {}

@@ -6,7 +6,6 @@ import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.engine.SegmentedShardTest;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
-import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateOperation;
@@ -14,11 +13,12 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.RandomSampleOrder;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,20 +28,29 @@ class RandomPointSamplerTest {
   @TempDir Path folder;
 
   private EngineHarness filled() {
-    var rig = new EngineHarness(folder, EngineHarness.plain(2, Distance.DOT));
-    var points = new ArrayList<Point>();
-    for (int id = 0; id < POINTS; id++) {
-      points.add(SegmentedShardTest.point(id, 1, 2));
-    }
-    rig.apply(new UpdateOperation.Upsert(points));
+    return filled(0, POINTS);
+  }
+
+  private EngineHarness filled(int from, int to) {
+    var rig =
+        new EngineHarness(folder.resolve("from-" + from), EngineHarness.plain(2, Distance.DOT));
+    rig.apply(
+        new UpdateOperation.Upsert(
+            IntStream.range(from, to).mapToObj(id -> SegmentedShardTest.point(id, 1, 2)).toList()));
     return rig;
+  }
+
+  private static List<ScoredPoint> draw(EngineHarness rig, long seed, Filter filter, int limit) {
+    return rig.engine()
+        .view()
+        .readSync(new ShardReadRequest.Sample(seed, filter, limit, true), EngineHarness.LATE);
   }
 
   private static List<PointId> sample(EngineHarness rig, long seed, Filter filter, int limit) {
     return rig
         .engine()
         .view()
-        .readSync(new ShardReadRequest.Sample(seed, filter, limit), EngineHarness.LATE)
+        .readSync(new ShardReadRequest.Sample(seed, filter, limit, false), EngineHarness.LATE)
         .stream()
         .map(ScoredPoint::id)
         .toList();
@@ -91,6 +100,57 @@ class RandomPointSamplerTest {
 
       for (int count : counts) {
         assertThat(count).isBetween(50, 150);
+      }
+    }
+  }
+
+  @Test
+  void drawsDistinctLivePointsThatMatch() {
+    try (var rig = filled(0, 4000)) {
+      rig.apply(
+          new UpdateOperation.DeletePoints(
+              LongStream.range(0, 1000).mapToObj(PointId::num).toList()));
+      var even =
+          LongStream.range(0, 2000).mapToObj(id -> PointId.num(2 * id)).collect(Collectors.toSet());
+      for (long seed = 0; seed < 50; seed++) {
+        var hits = draw(rig, seed, Filter.must(new Condition.HasId(even)), 20);
+        assertThat(hits).as("keys").allMatch(hit -> hit.score() < 1);
+        assertThat(hits)
+            .extracting(hit -> ((PointId.Num) hit.id()).value())
+            .hasSize(20)
+            .doesNotHaveDuplicates()
+            .allMatch(id -> id >= 1000 && id % 2 == 0);
+      }
+    }
+  }
+
+  @Test
+  void findsAllOfAFewLivePoints() {
+    try (var rig = filled(0, 4000)) {
+      rig.apply(
+          new UpdateOperation.DeletePoints(
+              LongStream.range(7, 4000).mapToObj(PointId::num).toList()));
+      assertThat(draw(rig, 1, Filter.ALL, 10)).hasSize(7);
+    }
+  }
+
+  /** The smallest shard hashes its ids, and the others draw. */
+  @Test
+  void mergesShardsOfDifferentSizesUniformly() {
+    try (var small = filled(0, 200);
+        var medium = filled(200, 1000);
+        var large = filled(1000, 4000)) {
+      var counts = new int[20];
+      for (long seed = 0; seed < 2000; seed++) {
+        long shared = seed;
+        Stream.of(small, medium, large)
+            .flatMap(rig -> draw(rig, shared, Filter.ALL, 10).stream())
+            .sorted(Comparator.comparingDouble(hit -> RandomSampleOrder.key(shared, hit)))
+            .limit(10)
+            .forEach(hit -> counts[(int) ((PointId.Num) hit.id()).value() / 200]++);
+      }
+      for (int count : counts) {
+        assertThat(count).isBetween(850, 1150);
       }
     }
   }

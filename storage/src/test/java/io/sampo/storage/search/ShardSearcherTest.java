@@ -29,7 +29,7 @@ class ShardSearcherTest {
     return Stream.of(
         new ShardReadRequest.Retrieve(List.of(PointId.num(1)), payload, vectors),
         new ShardReadRequest.Scroll(null, 10, Filter.ALL, payload, vectors),
-        new ShardReadRequest.Sample(1, Filter.ALL, 10),
+        new ShardReadRequest.Sample(1, Filter.ALL, 10, false),
         new ShardReadRequest.Count(Filter.ALL, true),
         new ShardReadRequest.MatchingIds(Filter.ALL),
         new ShardReadRequest.ReadPointStates(null, 10),

@@ -83,6 +83,14 @@ public final class ShardResultMerger {
     return distinct(lists, order, ScoredPoint::id, limit);
   }
 
+  /** Merges the samples of shards, and removes the keys from their scores. */
+  public static List<ScoredPoint> drawn(List<List<ScoredPoint>> shards, long seed, int limit) {
+    var order = Comparator.comparingDouble((ScoredPoint hit) -> RandomSampleOrder.key(seed, hit));
+    return distinct(shards, order, ScoredPoint::id, limit).stream()
+        .map(hit -> hit.with(1))
+        .toList();
+  }
+
   /**
    * Merges the shards' points, sorted by their order_by value and then by id. A point with several
    * values appears once for each value.

@@ -110,10 +110,10 @@ record PerQueryShardReaders(CollectionRoutes collection, ScatterGather all, Dead
       case ShardQuery.Sampled(var seed, _) ->
           shards
               .ask(
-                  source -> new ShardReadRequest.Sample(seed, filters.apply(source), limit),
+                  source -> new ShardReadRequest.Sample(seed, filters.apply(source), limit, true),
                   ShardReadTarget::keyedHits,
                   deadline)
-              .thenApply(found -> ShardResultMerger.sampled(found, seed, limit));
+              .thenApply(found -> ShardResultMerger.drawn(found, seed, limit));
       case ShardQuery.Scored scored ->
           shards
               .ask(

@@ -81,11 +81,12 @@ record PointListRead(
                   (ids, _) ->
                       new ShardReadRequest.LoadContent(
                           among(ids, hits, ScoredPoint::id), payload, vectors));
-          case ShardReadRequest.Sample(var seed, var filter, var most) ->
+          case ShardReadRequest.Sample(var seed, var filter, var most, _) ->
               ofHits(
-                  request,
+                  new ShardReadRequest.Sample(seed, filter, most, false),
                   most,
-                  (ids, limit) -> new ShardReadRequest.Sample(seed, among(ids, filter), limit));
+                  (ids, limit) ->
+                      new ShardReadRequest.Sample(seed, among(ids, filter), limit, false));
           case ShardReadRequest.Search(var search, var payload, var vectors) ->
               ofHits(
                   request,

@@ -35,8 +35,8 @@ public record ShardReadTarget(
               var payload,
               var vectors) ->
           new ShardReadRequest.OrderedScrollRead(order, limit, filter.and(own), payload, vectors);
-      case ShardReadRequest.Sample(var seed, var filter, var limit) ->
-          new ShardReadRequest.Sample(seed, filter.and(own), limit);
+      case ShardReadRequest.Sample(var seed, var filter, var limit, var mayDraw) ->
+          new ShardReadRequest.Sample(seed, filter.and(own), limit, mayDraw);
       case ShardReadRequest.Count(var filter, var exact) ->
           new ShardReadRequest.Count(filter.and(own), exact);
       case ShardReadRequest.MatchingIds(var filter) ->

@@ -99,8 +99,8 @@ record RemoteShardReader(Sender sender) implements ShardReader {
               var payload,
               var vectors) ->
           new ReadRequest.Ordered(order, limit, filter, payload, vectors);
-      case ShardReadRequest.Sample(var seed, var filter, var limit) ->
-          new ReadRequest.Sample(seed, filter, limit);
+      case ShardReadRequest.Sample(var seed, var filter, var limit, var mayDraw) ->
+          new ReadRequest.Sample(seed, filter, limit, mayDraw);
       case ShardReadRequest.ByExamples(var search) -> new ReadRequest.ByExamples(search);
       case ShardReadRequest.SearchText(var search) -> new ReadRequest.Ranked(search);
       case ShardReadRequest.EvaluateFormula(

@@ -68,7 +68,13 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
   record Complete(List<ScoredPoint> hits, PayloadSelector payload, VectorSelector vectors)
       implements ForHits {}
 
-  record Sample(long seed, Filter filter, int limit) implements ForHits {}
+  /** Release 0.2.0 ignores {@code mayDraw}, and never sets it. */
+  record Sample(
+      long seed,
+      Filter filter,
+      int limit,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean mayDraw)
+      implements ForHits {}
 
   record ByExamples(ShardRecommendRequest search) implements ForHits {}
 

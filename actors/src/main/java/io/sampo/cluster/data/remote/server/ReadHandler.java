@@ -79,7 +79,9 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
       case ReadRequest.Sample r ->
           r.respond(
               read(
-                  replica, new ShardReadRequest.Sample(r.seed(), r.filter(), r.limit()), deadline));
+                  replica,
+                  new ShardReadRequest.Sample(r.seed(), r.filter(), r.limit(), r.mayDraw()),
+                  deadline));
       case ReadRequest.ByExamples r ->
           r.respond(read(replica, new ShardReadRequest.ByExamples(r.search()), deadline));
       case ReadRequest.Ranked r ->
