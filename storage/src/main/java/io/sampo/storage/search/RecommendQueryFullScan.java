@@ -63,13 +63,17 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     var scorer = new RecommendQueryRowScorer(query, view, slot);
     var matching = new FilterMatchingRows(view, plan, tally);
+    float maxScore = query.score().maxScore();
     long compared = 0;
     for (int i = from; i < to; i++) {
       if (i % CHECK_EVERY == 0) {
         query.deadline().check();
       }
-      int row = candidates == null ? i : candidates[i];
+      // Newer rows mostly have larger ids, which win ties, so they come first.
+      int place = size() - 1 - i;
+      int row = candidates == null ? place : candidates[place];
       if (row < view.bound()
+          && (hits.floor() < maxScore || hits.admits(maxScore, segment, row))
           && view.segment().rows().hasVector(row, slot)
           && matching.matches(row)) {
         compared++;

@@ -17,10 +17,18 @@ import org.jspecify.annotations.Nullable;
  * @param vectors the example vectors
  * @param positives for {@code best_score}, the number of positive examples, which come first; 0 for
  *     other queries
+ * @param start the example near which a graph search for the best scores starts, or -1 if the graph
+ *     is not searched by this score
+ * @param maxScore a score that no point exceeds
  * @param weights the weights if the score is a weighted sum, otherwise {@code null}
  */
 record RecommendScoreFunction(
-    List<VectorValue> vectors, Combination combination, int positives, float @Nullable [] weights) {
+    List<VectorValue> vectors,
+    Combination combination,
+    int positives,
+    int start,
+    float maxScore,
+    float @Nullable [] weights) {
   /**
    * The margin by which a point must be closer to the positive than to the negative example of a
    * context pair. It equals the float32 epsilon.
@@ -31,18 +39,24 @@ record RecommendScoreFunction(
     vectors = List.copyOf(vectors);
   }
 
-  private RecommendScoreFunction(List<VectorValue> vectors, Combination combination) {
-    this(vectors, combination, 0, null);
-  }
-
   private static RecommendScoreFunction sum(List<VectorValue> vectors, float[] weights) {
     return new RecommendScoreFunction(
-        vectors, similarities -> sum(similarities, weights), 0, weights);
+        vectors,
+        similarities -> sum(similarities, weights),
+        0,
+        -1,
+        Float.POSITIVE_INFINITY,
+        weights);
   }
 
   /** Returns the same scoring function for other example vectors, given in the same order. */
   RecommendScoreFunction with(List<VectorValue> others) {
-    return new RecommendScoreFunction(others, combination, positives, weights);
+    return new RecommendScoreFunction(others, combination, positives, start, maxScore, weights);
+  }
+
+  /** Returns true for a discovery query, whose target follows the pairs. */
+  boolean hasTarget() {
+    return start >= 0 && vectors.size() % 2 == 1;
   }
 
   /** Reduces the similarities to all examples to one score. */
@@ -63,6 +77,8 @@ record RecommendScoreFunction(
               both(positive, negative),
               similarities -> best(similarities, positive.size()),
               positive.size(),
+              -1,
+              1,
               null);
       case RecommendQueryVectors.SumScores(var positive, var negative) -> {
         var weights = new float[positive.size() + negative.size()];
@@ -72,9 +88,15 @@ record RecommendScoreFunction(
       }
       case RecommendQueryVectors.Discover(var target, var pairs) ->
           new RecommendScoreFunction(
-              both(flat(pairs), List.of(target)), RecommendScoreFunction::discovered);
+              both(flat(pairs), List.of(target)),
+              RecommendScoreFunction::discovered,
+              0,
+              2 * pairs.size(),
+              pairs.size() + 1,
+              null);
       case RecommendQueryVectors.Context(var pairs) ->
-          new RecommendScoreFunction(flat(pairs), RecommendScoreFunction::context);
+          new RecommendScoreFunction(
+              flat(pairs), RecommendScoreFunction::context, 0, pairs.isEmpty() ? -1 : 0, 0, null);
       case RecommendQueryVectors.Feedback feedback -> feedback(feedback);
     };
   }

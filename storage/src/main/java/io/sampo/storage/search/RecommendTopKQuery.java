@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A query by several example vectors (recommend, discover, context, feedback). A weighted sum of
- * dot products reduces to one nearest-neighbor search, and {@code best_score} searches the graph
- * around each positive example. All other cases scan every matching row.
+ * dot products reduces to one nearest-neighbor search, {@code best_score} searches the graph around
+ * each positive example, and discovery and context queries search it by their own score. All other
+ * cases scan every matching row.
  */
 record RecommendTopKQuery(
     VectorField field,
@@ -92,7 +93,7 @@ record RecommendTopKQuery(
     var filter = FilterPlan.of(search.filter(), view, deadline);
     var scan = new RecommendQueryFullScan(this, view, segment, slot, filter);
     var graph = view.segment().vectors(slot).graph();
-    if (score.positives() == 0
+    if ((score.positives() == 0 && score.start() < 0)
         || !field.isPlain()
         || graph == null
         || !graph.isReliable()
@@ -104,9 +105,12 @@ record RecommendTopKQuery(
     long ef = Math.max(asked == null ? graph.settings().ef() : asked, search.limit());
     double accepted =
         FilterMatchingRows.estimate(view, FilterMatchingRows.sample(view, filter)) / view.bound();
+    int width = (int) Math.min(ef, graph.linked());
     var walk =
-        new BestScoreRecommendSearch(
-            this, view, segment, filter, graph, (int) Math.min(ef, graph.linked()), accepted, scan);
+        score.start() < 0
+            ? new BestScoreRecommendSearch(
+                this, view, segment, filter, graph, width, accepted, scan)
+            : new ContextGraphSearch(this, view, segment, filter, graph, width, accepted, scan);
     return walk.costNanos() < scan.costNanos() ? walk : scan;
   }
 

@@ -107,6 +107,11 @@ final class TopHits {
     }
   }
 
+  /** Returns true if a row with this score would be among the best so far. */
+  boolean admits(float score, int segment, int row) {
+    return size < limit || isBetter(score, segment, row, 0);
+  }
+
   private void set(int index, float score, int segment, int row) {
     scores[index] = score;
     segments[index] = segment;

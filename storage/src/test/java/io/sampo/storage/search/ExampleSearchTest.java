@@ -17,6 +17,7 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.shard.RecommendQueryVectors;
 import io.sampo.storage.shard.RecommendQueryVectors.Rated;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -191,5 +192,69 @@ class ExampleSearchTest {
     assertThat(feedback / QUERIES).isGreaterThan(0.95);
     assertThat(saving(new RecommendQueryVectors.SumScores(vectors(3), vectors(1))))
         .isGreaterThan(10);
+  }
+
+  private List<RecommendQueryVectors.Pair> pairs(int count) {
+    return Stream.generate(() -> vectors(2))
+        .limit(count)
+        .map(two -> new RecommendQueryVectors.Pair(two.get(0), two.get(1)))
+        .toList();
+  }
+
+  @Test
+  void discoversOnTheGraph() {
+    double sum = 0;
+    for (int i = 0; i < QUERIES; i++) {
+      sum +=
+          recall(
+              new RecommendQueryVectors.Discover(vectors(1).getFirst(), pairs(1 + i % 3)),
+              Filter.ALL);
+    }
+    assertThat(sum / QUERIES).isGreaterThan(0.95);
+    assertThat(saving(new RecommendQueryVectors.Discover(vectors(1).getFirst(), pairs(2))))
+        .isGreaterThan(2);
+  }
+
+  @Test
+  void findsPointsThatSatisfyTheContextAsWellAsAnExactSearch() {
+    var even =
+        Filter.must(
+            new Condition.HasId(
+                LongStream.range(0, POINTS / 2)
+                    .mapToObj(id -> PointId.num(2 * id))
+                    .collect(Collectors.toSet())));
+    for (int i = 0; i < QUERIES; i++) {
+      var context = new RecommendQueryVectors.Context(pairs(1 + i % 3));
+      var filter = i % 2 == 0 ? even : Filter.ALL;
+      var found = search(context, filter, SearchParams.DEFAULT);
+      assertThat(found)
+          .hasSize(10)
+          .allMatch(hit -> filter.equals(Filter.ALL) || ((PointId.Num) hit.id()).value() % 2 == 0);
+      assertThat(found.getLast().score())
+          .isCloseTo(search(context, filter, EXACT).getLast().score(), within(0.02f));
+    }
+  }
+
+  @Test
+  void skipsPointsThatCannotWinATieInAnExactContextQuery() {
+    var example = vectors(1).getFirst();
+    var opposite = VectorField.dense(example).clone();
+    for (int i = 0; i < opposite.length; i++) {
+      opposite[i] = -opposite[i];
+    }
+    var context =
+        new RecommendQueryVectors.Context(
+            List.of(new RecommendQueryVectors.Pair(example, new VectorValue.Dense(opposite))));
+    var all = new ShardRecommendRequest("", context, Filter.ALL, EXACT, null, POINTS);
+    long start = compared();
+    var ranked =
+        rig.engine()
+            .view()
+            .read(new ShardReadRequest.ByExamples(all), EngineHarness.LATE)
+            .toCompletableFuture()
+            .join();
+    long between = compared();
+    assertThat(search(context, Filter.ALL, EXACT)).isEqualTo(ranked.subList(0, 10));
+    assertThat(compared() - between).isLessThan((between - start) / 10);
   }
 }

@@ -242,8 +242,7 @@ public final class GraphIndex {
   }
 
   /**
-   * Searches the graph with a caller-supplied similarity function. The graph must not use inline
-   * storage.
+   * Searches the graph with a caller-supplied similarity function.
    *
    * @param near a preprocessed vector that selects the entry points
    */

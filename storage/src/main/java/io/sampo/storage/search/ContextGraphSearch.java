@@ -1,0 +1,200 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.GraphSearchFilter;
+import io.sampo.storage.index.graph.QuerySimilarityFunction;
+import io.sampo.storage.model.ProfileDetail;
+import io.sampo.storage.segment.SearchCostModel;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.VectorField;
+import java.lang.foreign.MemorySegment;
+import java.util.function.IntPredicate;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Runs a discovery or context query on the graph of one segment, on one thread. Usually enough
+ * points satisfy all pairs. A discovery query is then a search for its target that is filtered by
+ * the pairs, and a context query ends with the first such points. Otherwise, the query's own score
+ * guides a wider search.
+ */
+final class ContextGraphSearch implements SegmentSearchStrategy {
+  /** Widens a guided search, because the best rows lie at the edge of what the pairs allow. */
+  private static final int EF_FACTOR = 2;
+
+  /** The factor by which rows that fail a pair may widen the search for a target. */
+  private static final int MAX_WIDENING = 12;
+
+  /** Rows between deadline checks. */
+  private static final int CHECK_EVERY = 256;
+
+  private final RecommendTopKQuery query;
+  private final SegmentView view;
+  private final int segment;
+  private final int slot;
+  private final FilterPlan plan;
+  private final GraphIndex graph;
+  private final int ef;
+  private final double accepted;
+  private final SegmentSearchStrategy fallback;
+
+  /**
+   * Creates the search for one segment.
+   *
+   * @param accepted the estimated fraction of the rows that are live and match the filter
+   * @param fallback the scan to use if the search reaches too few matching rows
+   */
+  ContextGraphSearch(
+      RecommendTopKQuery query,
+      SegmentView view,
+      int segment,
+      FilterPlan plan,
+      GraphIndex graph,
+      int ef,
+      double accepted,
+      SegmentSearchStrategy fallback) {
+    this.query = query;
+    this.view = view;
+    this.segment = segment;
+    slot = view.slot(query.field());
+    this.plan = plan;
+    this.graph = graph;
+    this.ef = ef;
+    this.accepted = accepted;
+    this.fallback = fallback;
+  }
+
+  @Override
+  public int size() {
+    return 1;
+  }
+
+  @Override
+  public int unitsPerTask() {
+    return 1;
+  }
+
+  @Override
+  public long costNanos() {
+    return costNanos(HnswSearchBeamWidth.among(wideEf(), accepted, graph.linked()));
+  }
+
+  private int wideEf() {
+    return (int) Math.min((long) EF_FACTOR * ef, graph.linked());
+  }
+
+  private long costNanos(int width) {
+    if (width > HnswSearchBeamWidth.MAX_EF) {
+      return Long.MAX_VALUE;
+    }
+    long rows = Math.min((long) width * graph.settings().m(), graph.linked());
+    long bytes = view.segment().vectors(slot).averageBytes();
+    return rows * SearchCostModel.RANDOM_ROW_NANOS
+        + SearchCostModel.rows(rows * query.score().vectors().size(), bytes, true);
+  }
+
+  @Override
+  public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    var walk = new Walk(new FilterMatchingRows(view, plan, tally));
+    boolean isDone =
+        query.score().hasTarget()
+            ? walk.searchTarget()
+            : walk.guide(query.limit()) && walk.hasPerfectHits();
+    isDone = isDone || walk.guide(wideEf());
+    tally.vectorsCompared(walk.comparedBytes());
+    if (isDone) {
+      walk.offer(hits);
+    } else {
+      fallback.search(0, fallback.size(), hits, tally);
+    }
+  }
+
+  @Override
+  public void describe(SegmentReport report) {
+    report.add("examples_graph", segment, plan).set(ProfileDetail.HNSW_EF, ef);
+  }
+
+  /** Collects the best rows of one or two searches. */
+  private final class Walk implements QuerySimilarityFunction {
+    private final RecommendQueryRowScorer scorer = new RecommendQueryRowScorer(query, view, slot);
+    private final float[] start =
+        VectorField.dense(
+            query.field().toQuery(query.score().vectors().get(query.score().start())));
+    private final RoaringBitmap seen = new RoaringBitmap();
+    private final TopHits best = query.newHits(view);
+    private final FilterMatchingRows matching;
+    private long scored;
+
+    Walk(FilterMatchingRows matching) {
+      this.matching = matching;
+    }
+
+    /**
+     * Searches for the target among the rows that satisfy all pairs. Returns true if that suffices.
+     */
+    boolean searchTarget() {
+      float allPairs = query.score().maxScore() - 1;
+      var scope =
+          scope(row -> matching.matches(row) && score(row) > allPairs, ef, MAX_WIDENING / accepted);
+      return graph.search(start, ef, scope, query.limit(), (row, _) -> add(row, score(row)))
+          && isFull();
+    }
+
+    /** Searches by the query's score. Returns true if it has reached enough matching rows. */
+    boolean guide(int width) {
+      boolean isWhole = plan.matchesAll() && view.live() == view.bound();
+      double scanCost = (double) fallback.costNanos() / costNanos(width);
+      var scope =
+          isWhole
+              ? GraphSearchFilter.ALL
+              : scope(
+                  matching::matches,
+                  width,
+                  HnswSearchBeamWidth.maxWidening(width, accepted, scanCost));
+      return graph.searchBy(start, this, width, scope, query.limit(), this::add) && isFull();
+    }
+
+    private static GraphSearchFilter scope(IntPredicate accepts, int width, double widening) {
+      return new GraphSearchFilter(
+          accepts, null, false, Math.min(widening, 2.0 * HnswSearchBeamWidth.MAX_EF / width));
+    }
+
+    private void add(int row, float score) {
+      if (seen.checkedAdd(row)) {
+        best.offer(score, 0, row);
+      }
+    }
+
+    private boolean isFull() {
+      return best.size() >= Math.min(query.limit(), view.live());
+    }
+
+    boolean hasPerfectHits() {
+      return best.floor() >= query.score().maxScore();
+    }
+
+    void offer(TopHits hits) {
+      for (int i = 0; i < best.size(); i++) {
+        hits.offer(best.score(i), segment, best.row(i));
+      }
+    }
+
+    @Override
+    public float score(int row) {
+      if (scored++ % CHECK_EVERY == 0) {
+        query.deadline().check();
+      }
+      return scorer.score(row);
+    }
+
+    @Override
+    public MemorySegment memory(int row) {
+      return view.segment().vectors(slot).memory(row);
+    }
+
+    long comparedBytes() {
+      return scored * scorer.vectors() * scorer.bytes();
+    }
+  }
+}
