@@ -122,7 +122,7 @@ final class Node {
               : Optional.empty(),
           snapshots);
       JitThreadPriorityAdjuster.lowerPriority();
-PeriodicGcSwitch.start(node.system);
+      PeriodicGcSwitch.start(node.system);
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop();

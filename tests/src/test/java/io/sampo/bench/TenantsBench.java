@@ -26,8 +26,9 @@ final class TenantsBench {
   private static final int DIMENSIONS = 16;
   private static final Duration IDLE_SAMPLE = Duration.ofSeconds(50);
 
-/** The time until the compiler has finished, and periodic garbage collections have paused. */
-private static final Duration SETTLING = Duration.ofSeconds(150);
+  /** The time until the compiler has finished, and periodic garbage collections have paused. */
+  private static final Duration SETTLING = Duration.ofSeconds(150);
+
   private static final String INDEX = "{\"field_name\":\"text\",\"field_schema\":\"text\"}";
 
   private final SampoProcess server;

@@ -1,7 +1,5 @@
 package io.sampo.storage.io;
 
-import java.util.concurrent.atomic.AtomicLong;
-
 import io.sampo.storage.memory.HugePageAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 public final class LocalDisk implements Disk {
@@ -30,10 +29,12 @@ public final class LocalDisk implements Disk {
 
   private final AtomicLong releases = new AtomicLong();
 
-private LocalDisk() {}
+  private LocalDisk() {}
 
-/** Counts deletions and closed shards, after which a garbage collection may free resources. */
-public long releases() { return releases.get(); }
+  /** Counts deletions and closed shards, after which a garbage collection may free resources. */
+  public long releases() {
+    return releases.get();
+  }
 
   @Override
   public DiskFile create(Path file) {
@@ -159,7 +160,7 @@ public long releases() { return releases.get(); }
 
   @Override
   public void delete(Path path) {
-releases.incrementAndGet();
+    releases.incrementAndGet();
     try {
       Files.walkFileTree(path, new Deleting());
     } catch (NoSuchFileException _) {
@@ -172,7 +173,7 @@ releases.incrementAndGet();
   @Override
   public void unmap(Path shard) {
     releases.incrementAndGet();
-MAPPINGS.unmap(shard);
+    MAPPINGS.unmap(shard);
   }
 
   @Override

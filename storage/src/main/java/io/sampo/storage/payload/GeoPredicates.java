@@ -38,13 +38,7 @@ public final class GeoPredicates {
   }
 
   public static GeoPredicate radius(GeoRadius radius) {
-    var center = radius.center();
-    double metres = radius.radiusMetres();
-    // Points outside this latitude band cannot be in the circle, which saves most trigonometry.
-    double band = Math.toDegrees(metres / EARTH_RADIUS_METRES) * (1 + 1e-9);
-    return (lon, lat) ->
-        Math.abs(lat - center.lat()) <= band
-            && metres(center.lon(), center.lat(), lon, lat) < metres;
+    return new Circle(radius.center(), radius.radiusMetres());
   }
 
   /** Returns true if testing a point against the polygon costs more than reading a payload. */
@@ -101,6 +95,67 @@ public final class GeoPredicates {
   private static double member(PayloadPathEvaluator path, byte[] bytes, int at) {
     int value = path.first(bytes, at);
     return value < 0 ? Double.NaN : Cbor.number(bytes, value);
+  }
+
+  /**
+   * Tests the great-circle distance. Polynomial bounds decide all points but those near the edge.
+   */
+  private static final class Circle implements GeoPredicate {
+    /** The relative margin that covers rounding errors. */
+    private static final double SLACK = 1e-6;
+
+    private static final double HALF_RADIANS_PER_DEGREE = Math.PI / 360;
+
+    private final GeoPoint center;
+    private final double metres;
+
+    /** The radius in degrees of latitude. */
+    private final double band;
+
+    /** The haversine of the radius. */
+    private final double limit;
+
+    /** The range of the product of the cosines of the center's latitude and one within the band. */
+    private final double minCosines;
+
+    private final double maxCosines;
+
+    Circle(GeoPoint center, double metres) {
+      this.center = center;
+      this.metres = metres;
+      double angle = metres / EARTH_RADIUS_METRES;
+      band = Math.toDegrees(angle) * (1 + SLACK);
+      limit = Math.pow(Math.sin(Math.min(angle, Math.PI) / 2), 2);
+      double lat = Math.abs(center.lat());
+      minCosines = cosine(lat) * cosine(Math.min(90, lat + band));
+      maxCosines = cosine(lat) * cosine(Math.max(0, lat - band));
+    }
+
+    private static double cosine(double degrees) {
+      return Math.cos(Math.toRadians(degrees));
+    }
+
+    @Override
+    public boolean test(double lon, double lat) {
+      double latGap = Math.abs(lat - center.lat());
+      if (!(latGap <= band)) {
+        return false;
+      }
+      double lonGap = Math.abs(lon - center.lon());
+      double y = latGap * HALF_RADIANS_PER_DEGREE;
+      double x = (lonGap > 180 ? 360 - lonGap : lonGap) * HALF_RADIANS_PER_DEGREE;
+      if (minSineSquared(y) + minCosines * minSineSquared(x) > limit * (1 + SLACK)) {
+        return false;
+      }
+      return y * y + maxCosines * x * x < limit * (1 - SLACK)
+          || metres(center.lon(), center.lat(), lon, lat) < metres;
+    }
+
+    /** Returns a lower bound from the Taylor series, for angles up to a right angle. */
+    private static double minSineSquared(double angle) {
+      double square = angle * angle;
+      return square * (1 - square * (1.0 / 3));
+    }
   }
 
   private enum Side {

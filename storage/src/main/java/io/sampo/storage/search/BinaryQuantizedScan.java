@@ -1,6 +1,7 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.index.graph.QuantizedScanPrefilter;
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
@@ -11,6 +12,8 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.vector.DenseVectors;
 import io.sampo.storage.vector.DistanceKernels;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Estimates each row's similarity from its 1-bit code, then exactly scores the rows that could be
@@ -26,6 +29,11 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
    * most other rows.
    */
   private static final int FIRST_PASS_ROWS = 32;
+
+  /** Rows whose 4-bit codes are fetched together, so that their cache misses overlap. */
+  private static final int PENDING_ROWS = 16;
+
+  private static final int SAMPLED_BLOCKS = 8;
 
   /** Under a selective filter, about one in this many candidates is not pruned before its test. */
   private static final int CANDIDATES_PER_TEST = 4;
@@ -81,6 +89,24 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
     isComplete = view.segment().vectors(slot).allHave(view.bound());
   }
 
+  /**
+   * Estimates how many blocks hold a candidate. Candidates that were written together, such as the
+   * chunks of a document, share their blocks.
+   */
+  static long estimateBlocks(int rows, @Nullable RoaringBitmap candidates) {
+    int block = BinaryQuantizedBlockEncoder.BLOCK;
+    int count = candidates == null ? rows : candidates.getCardinality();
+    if (candidates == null || count <= SAMPLED_BLOCKS * block) {
+      return Math.min(rows / block, count);
+    }
+    double blocks = 0;
+    for (int i = 0; i < SAMPLED_BLOCKS; i++) {
+      long start = candidates.select((int) ((2L * i + 1) * count / (2 * SAMPLED_BLOCKS))) & -block;
+      blocks += (double) count / SAMPLED_BLOCKS / candidates.rangeCardinality(start, start + block);
+    }
+    return Math.min(rows / block, (long) blocks);
+  }
+
   @Override
   public int size() {
     return view.bound();
@@ -109,22 +135,55 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
     Arrays.fill(highest, Float.NEGATIVE_INFINITY);
     estimate(from, to, matching, signs, bounds, highest, promising);
     // Score the best estimates first, so that the threshold prunes most other rows.
-    for (int i = 0; i < promising.size(); i++) {
-      int place = promising.row(i) - first;
-      if (bounds[place] > hits.floor()) {
-        compare(promising.row(i), hits, tally);
+    for (int row : promising.rows()) {
+      if (bounds[row - first] > hits.floor()) {
+        compare(row, hits, tally);
       }
-      bounds[place] = Float.NEGATIVE_INFINITY;
+      bounds[row - first] = Float.NEGATIVE_INFINITY;
     }
+    var pending = new Pending(hits, tally);
     for (int block = 0; block < highest.length; block++) {
       for (int i = block * BinaryQuantizedBlockEncoder.BLOCK;
           highest[block] > hits.floor() && i < (block + 1) * BinaryQuantizedBlockEncoder.BLOCK;
           i++) {
         int row = first + i;
         if (bounds[i] > hits.floor() && row >= from && row < to && isWanted(matching, row)) {
-          compare(row, hits, tally);
+          pending.add(row);
         }
       }
+    }
+    pending.flush();
+  }
+
+  /** Rows that their 1-bit codes could not rule out. The 4-bit codes rule out most of them. */
+  private final class Pending {
+    private final int[] rows = new int[PENDING_ROWS];
+    private final QuantizedScanPrefilter.@Nullable Pruner pruner;
+    private final TopHits hits;
+    private final UsageCounter tally;
+    private int count;
+
+    Pending(TopHits hits, UsageCounter tally) {
+      this.hits = hits;
+      this.tally = tally;
+      var graph = view.segment().vectors(slot).graph();
+      var prefilter = graph == null ? null : graph.scanPrefilter();
+      pruner = prefilter == null ? null : prefilter.test(query.dense());
+    }
+
+    void add(int row) {
+      rows[count++] = row;
+      if (count == rows.length || pruner == null) {
+        flush();
+      }
+    }
+
+    void flush() {
+      int kept = pruner == null || count == 0 ? count : pruner.keep(rows, count, hits.floor());
+      for (int i = 0; i < kept; i++) {
+        compare(rows[i], hits, tally);
+      }
+      count = 0;
     }
   }
 

@@ -111,12 +111,12 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
     // Score the best estimates first, so that the threshold prunes most other rows.
     var scorer = vectors.scorer(query.vector());
     long compared = 0;
-    for (int i = 0; i < promising.size(); i++) {
-      if (highest[promising.row(i) - from] > hits.floor()) {
-        compare(scorer, promising.row(i), hits);
+    for (int row : promising.rows()) {
+      if (highest[row - from] > hits.floor()) {
+        compare(scorer, row, hits);
         compared++;
       }
-      highest[promising.row(i) - from] = Float.NEGATIVE_INFINITY;
+      highest[row - from] = Float.NEGATIVE_INFINITY;
     }
     for (int row = from; row < to; row++) {
       if (highest[row - from] > hits.floor() && matching.candidateMatches(row)) {

@@ -1,6 +1,5 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.Cardinality;
 import io.sampo.storage.filter.FilterAccess;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
@@ -235,7 +234,7 @@ public final class SearchPlan {
   private @Nullable SegmentSearchStrategy choose(DenseFieldStorage dense) {
     var params = query.search().params();
     var graph = dense.graph();
-    var matching = filter.estimate();
+
     var rows = new ExactDenseScan(query, view, segment, slot, dense.rows(), filter);
     if (params.exact()) {
       return exact(rows, dense);
@@ -249,7 +248,7 @@ public final class SearchPlan {
     var compact = graph == null || QuantizationPolicy.areIgnored(params) ? null : graph.compact();
     int limit = query.search().limit();
     if (compact == null) {
-      return cheapest(dense, limit, new GraphScoringMode.Vectors(), scan(rows, dense, matching));
+      return cheapest(dense, limit, new GraphScoringMode.Vectors(), scan(rows, dense));
     }
     boolean isRescored = QuantizationPolicy.areRescored(compact.bits(), params);
     int wanted =
@@ -450,17 +449,13 @@ public final class SearchPlan {
   }
 
   /** Returns the cheapest scan, exact or quantized, of a dense vector field. */
-  private SegmentSearchStrategy scan(
-      ExactDenseScan rows, DenseFieldStorage dense, Cardinality matching) {
+  private SegmentSearchStrategy scan(ExactDenseScan rows, DenseFieldStorage dense) {
     var graph = dense.graph();
     if (!BinaryQuantizedBlockEncoder.supports(query.distance())
         || (graph == null && view.bound() < MIN_ROWS_FOR_CODES)) {
       return rows;
     }
-    long blocks =
-        Math.min(
-            view.bound() / BinaryQuantizedBlockEncoder.BLOCK,
-            filter.candidates() == null ? Long.MAX_VALUE : matching.max());
+    long blocks = BinaryQuantizedScan.estimateBlocks(view.bound(), filter.candidates());
     long least =
         Math.min(rows.costNanos(), SearchCostModel.codes(blocks, dense.rows().scoringCostBytes()));
     var few = filter.candidates();

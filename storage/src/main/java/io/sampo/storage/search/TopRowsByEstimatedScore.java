@@ -1,43 +1,71 @@
 package io.sampo.storage.search;
 
-/** A bounded list of the rows with the best estimated scores, best first. Not thread-safe. */
-final class TopRowsByEstimatedScore {
-  /**
-   * Maximum list size, kept small because insertion takes linear time. Scans handle the rows that
-   * do not fit in a second pass.
-   */
-  private static final int MAX_ROWS = 1024;
+import java.util.Arrays;
 
-  private final int[] rows;
-  private final float[] estimates;
+/** Collects the rows with the best estimated scores in a min-heap. Not thread-safe. */
+final class TopRowsByEstimatedScore {
+  /** Bounds the memory. Scans handle the rows that do not fit in a second pass. */
+  private static final int MAX_ROWS = 1 << 13;
+
+  /** Each entry holds the estimate in its high half, so that entries compare like estimates. */
+  private final long[] heap;
+
   private int size;
+  private float floor = Float.NEGATIVE_INFINITY;
 
   TopRowsByEstimatedScore(int most) {
-    rows = new int[Math.min(most, MAX_ROWS)];
-    estimates = new float[rows.length];
+    heap = new long[Math.min(most, MAX_ROWS)];
   }
 
-  int size() {
-    return size;
-  }
-
-  int row(int index) {
-    return rows[index];
-  }
-
-  /** Returns the estimate that a row must exceed to enter the list. */
+  /** Returns the estimate that a row must exceed to be collected. */
   float floor() {
-    return size < rows.length ? Float.NEGATIVE_INFINITY : estimates[size - 1];
+    return floor;
   }
 
-  /** Inserts a row, whose estimate must be high enough to enter the list. */
+  /** Adds a row, whose estimate must exceed the floor. */
   void offer(float estimate, int row) {
-    int at = size < rows.length ? size++ : size - 1;
-    for (; at > 0 && estimates[at - 1] < estimate; at--) {
-      estimates[at] = estimates[at - 1];
-      rows[at] = rows[at - 1];
+    long entry = (long) ordered(Float.floatToRawIntBits(estimate)) << Integer.SIZE | row;
+    if (size < heap.length) {
+      add(entry);
+    } else {
+      replaceWorst(entry);
     }
-    estimates[at] = estimate;
-    rows[at] = row;
+    if (size == heap.length) {
+      floor = Float.intBitsToFloat(ordered((int) (heap[0] >> Integer.SIZE)));
+    }
+  }
+
+  /** Maps the bits of a float to an integer with the same order, and back. */
+  private static int ordered(int bits) {
+    return bits ^ ((bits >> (Integer.SIZE - 1)) & Integer.MAX_VALUE);
+  }
+
+  private void add(long entry) {
+    int at = size++;
+    for (; at > 0 && heap[(at - 1) / 2] > entry; at = (at - 1) / 2) {
+      heap[at] = heap[(at - 1) / 2];
+    }
+    heap[at] = entry;
+  }
+
+  private void replaceWorst(long entry) {
+    int at = 0;
+    for (int child = 1; child < size; child = 2 * at + 1) {
+      child += child + 1 < size && heap[child + 1] < heap[child] ? 1 : 0;
+      if (heap[child] >= entry) {
+        break;
+      }
+      heap[at] = heap[child];
+      at = child;
+    }
+    heap[at] = entry;
+  }
+
+  /** Returns the rows, best first. No more may be offered afterwards. */
+  int[] rows() {
+    Arrays.sort(heap, 0, size);
+    var rows = new int[size];
+    Arrays.setAll(rows, i -> (int) heap[size - 1 - i]);
+    return rows;
   }
 }

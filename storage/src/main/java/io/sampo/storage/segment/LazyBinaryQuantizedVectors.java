@@ -1,7 +1,5 @@
 package io.sampo.storage.segment;
 
-import java.util.concurrent.atomic.AtomicInteger;
-
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.PreQuantizationVectorTransform;
 import io.sampo.storage.quantization.QuantizationTrainingSample;
@@ -9,6 +7,7 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +37,7 @@ public final class LazyBinaryQuantizedVectors {
   private final Distance distance;
   private final IntFunction<float[]> vectors;
   private final AtomicInteger searches = new AtomicInteger();
-private volatile @Nullable Known known;
+  private volatile @Nullable Known known;
 
   private record Known(BinaryQuantizedVectorTable table, int count) {}
 
@@ -71,9 +70,9 @@ private volatile @Nullable Known known;
       return true;
     }
     if (known == null && searches.incrementAndGet() <= SEARCHES_BEFORE_QUANTIZING) {
-return false;
-}
-long worth = worthNanos / ((long) NANOS_PER_DIMENSION * dimension);
+      return false;
+    }
+    long worth = worthNanos / ((long) NANOS_PER_DIMENSION * dimension);
     long untilNanos = System.nanoTime() + deadline.allowed().toNanos() / TIMEOUT_DIVISOR;
     BooleanSupplier isLate = () -> System.nanoTime() - untilNanos >= 0;
     return extend(bound, Math.clamp(worth, MIN_BATCH, Integer.MAX_VALUE), isLate).count() >= bound;

@@ -61,10 +61,11 @@ class LazyBinaryQuantizedVectorsTest {
   }
 
   @Test
-  void quantizesOnlyAfterTheFirstSearches(@TempDir Path folder) { try (var rig = filled(folder)) {
-for (int i = 0; i < LazyBinaryQuantizedVectors.SEARCHES_BEFORE_QUANTIZING; i++) {
-assertThat(planned(rig, EngineHarness.LATE)).isInstanceOf(ExactDenseScan.class);
-}
+  void quantizesOnlyAfterTheFirstSearches(@TempDir Path folder) {
+    try (var rig = filled(folder)) {
+      for (int i = 0; i < LazyBinaryQuantizedVectors.SEARCHES_BEFORE_QUANTIZING; i++) {
+        assertThat(planned(rig, EngineHarness.LATE)).isInstanceOf(ExactDenseScan.class);
+      }
       assertThat(planned(rig, EngineHarness.LATE)).isInstanceOf(BinaryQuantizedScan.class);
     }
   }

@@ -56,8 +56,13 @@ public final class Longs {
 
   /** Returns the index of the first value that is at least {@code value}. Values must ascend. */
   public int lowerBound(long value) {
-    int low = 0;
-    int high = size;
+    return lowerBound(value, 0, size);
+  }
+
+  /** Does the same within the indexes {@code [from, to)}. */
+  public int lowerBound(long value, int from, int to) {
+    int low = from;
+    int high = to;
     while (low < high) {
       int middle = (low + high) >>> 1;
       if (get(middle) < value) {

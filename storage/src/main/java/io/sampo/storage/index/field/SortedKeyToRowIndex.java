@@ -13,6 +13,8 @@ import java.util.PriorityQueue;
 record SortedKeyToRowIndex(List<Run> runs) {
   /** Pairs that are sorted by key and then by row. */
   record Run(Longs keys, Ints rows) {
+    private static final int NEAR_PAIRS = 32;
+
     int size() {
       return keys.size();
     }
@@ -25,6 +27,16 @@ record SortedKeyToRowIndex(List<Run> runs) {
     /** Returns the index of the first pair whose key is greater than {@code key}. */
     int upper(long key) {
       return key == Long.MAX_VALUE ? size() : lower(key + 1);
+    }
+
+    /**
+     * Does the same in less time if the result is a little beyond {@code from}, its lower bound.
+     */
+    int upper(long key, int from) {
+      int near = (int) Math.min(size(), (long) from + NEAR_PAIRS);
+      return near < size() && keys.get(near) > key
+          ? keys.lowerBound(key + 1, from, near)
+          : upper(key);
     }
   }
 
@@ -64,7 +76,8 @@ record SortedKeyToRowIndex(List<Run> runs) {
       return;
     }
     for (var run : runs) {
-      set.add(run.rows, run.lower(low), run.upper(high));
+      int from = run.lower(low);
+      set.add(run.rows, from, run.upper(high, from));
     }
   }
 
