@@ -2,7 +2,7 @@
 
 pip install -r tests/requirements.txt
 
-Both write the same ids and vectors to a collection of one node that builds no index. Then a load is
+Needs Linux. All write the same ids and vectors to a collection of one node that builds no index. Then a load is
 killed halfway and run again, and an export of its collection is compared with the file.
 """
 
@@ -15,6 +15,7 @@ import tempfile
 import time
 from collections.abc import Callable
 from pathlib import Path
+from typing import NamedTuple
 
 import numpy as np
 import pyarrow as pa
@@ -27,6 +28,13 @@ HEAP = "-Xmx256m"
 WARM_UP_ROWS = 20_000
 
 
+class Result(NamedTuple):
+    rows: int
+    seconds: float
+    client_cpu: float
+    server_cpu: float
+
+
 def write(path: Path, vectors: np.ndarray) -> None:
     lists = pa.FixedSizeListArray.from_arrays(vectors.ravel(), vectors.shape[1])
     table = pa.table({"id": np.arange(len(vectors)), "vector": lists})
@@ -37,7 +45,8 @@ def write(path: Path, vectors: np.ndarray) -> None:
 class Bench:
     """Fills the collection `c` of one node in several ways."""
 
-    def __init__(self, http: int, grpc: int, dimensions: int) -> None:
+    def __init__(self, pid: int, http: int, grpc: int, dimensions: int) -> None:
+        self.pid = pid
         self.url = f"http://127.0.0.1:{http}"
         self.clients = {
             name: QdrantClient(self.url, grpc_port=grpc, prefer_grpc=name == "gRPC", timeout=300)
@@ -68,22 +77,28 @@ class Bench:
         assert process.returncode == 0, errors
         return json.loads(output)
 
-    def measure(self, fill: Callable[[], object], rows: int) -> tuple[float, float]:
-        """Returns the seconds until all points are visible, and the client's CPU seconds."""
+    def measure(self, fill: Callable[[], object], rows: int) -> Result:
+        """Measures until all points are visible."""
         self.recreate()
-        started, cpu = time.monotonic(), cpu_seconds()
+        before = self.clocks()
         fill()
         deadline = time.monotonic() + 300
         while self.clients["REST"].count("c").count < rows:
             assert time.monotonic() < deadline, "points are missing"
             time.sleep(0.05)
-        return time.monotonic() - started, cpu_seconds() - cpu
+        return Result(rows, *np.subtract(self.clocks(), before))
 
-    def upload(self, protocol: str, vectors: np.ndarray) -> tuple[float, float]:
+    def clocks(self) -> tuple[float, float, float]:
+        usages = map(resource.getrusage, (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
+        client = sum(usage.ru_utime + usage.ru_stime for usage in usages)
+        ticks = Path(f"/proc/{self.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
+        return time.monotonic(), client, sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
+
+    def upload(self, protocol: str, vectors: np.ndarray) -> Result:
         client, rows = self.clients[protocol], len(vectors)
         return self.measure(lambda: client.upload_collection("c", vectors, ids=range(rows)), rows)
 
-    def load(self, path: Path, rows: int) -> tuple[float, float]:
+    def load(self, path: Path, rows: int) -> Result:
         return self.measure(lambda: self.command("load", path, "--collection", "c"), rows)
 
     def kill_and_resume(self, path: Path) -> int:
@@ -104,40 +119,38 @@ class Bench:
             first = end
 
 
-def cpu_seconds() -> float:
-    usages = map(resource.getrusage, (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
-    return sum(usage.ru_utime + usage.ru_stime for usage in usages)
-
-
 def main() -> None:
     parser = argparse.ArgumentParser(prog="./dev bench load", description=__doc__)
     parser.add_argument("--rows", type=int, default=1_000_000)
     parser.add_argument("--dimensions", type=int, default=256)
-    parser.add_argument("--protocol", choices=("gRPC", "REST"), default="gRPC", help="of Python")
+    parser.add_argument("--rest-rows", type=int, help="fewer rows for the slow upload over REST")
     options = parser.parse_args()
     rows = options.rows
     vectors = np.random.default_rng(1).standard_normal((rows, options.dimensions), dtype=np.float32)
     vectors /= np.linalg.norm(vectors, axis=1, keepdims=True)
 
-    with tempfile.TemporaryDirectory() as folder, node.started(folder) as (_, http, grpc):
+    with tempfile.TemporaryDirectory() as folder, node.started(folder) as (server, http, grpc):
         path = Path(folder, "points.parquet")
-        bench = Bench(http, grpc, options.dimensions)
+        bench = Bench(server.pid, http, grpc, options.dimensions)
         few = vectors[:WARM_UP_ROWS]
         write(path, few)
-        bench.upload(options.protocol, few)
+        bench.upload("gRPC", few)
         bench.load(path, len(few))
 
         write(path, vectors)
-        results = {
-            f"upload_collection, {options.protocol}": bench.upload(options.protocol, vectors),
-            f"sampo load, {HEAP}": bench.load(path, rows),
+        runs = {
+            "upload_collection, REST": lambda: bench.upload("REST", vectors[: options.rest_rows]),
+            "upload_collection, gRPC": lambda: bench.upload("gRPC", vectors),
+            f"sampo load, {HEAP}": lambda: bench.load(path, rows),
         }
-        for name, (seconds, cpu) in results.items():
+        print(f"{'':24}   points  seconds  points/s  client CPU-s  server CPU-s  load average")
+        for name, run in runs.items():
+            count, seconds, client_cpu, server_cpu = run()
             print(
-                f"{name:26}{seconds:7.1f} s{rows / seconds:9,.0f} points/s{cpu:7.1f} client CPU-s"
+                f"{name:24}{count:9,}{seconds:9.1f}{count / seconds:10,.0f}"
+                f"{client_cpu:14.1f}{server_cpu:14.1f}{os.getloadavg()[0]:14.1f}",
+                flush=True,
             )
-        python, sampo = (seconds for seconds, _ in results.values())
-        print(f"sampo load is {python / sampo:.1f} times as fast", flush=True)
 
         resumed_at = bench.kill_and_resume(path)
         bench.assert_equal(Path(folder, "export.parquet"), vectors)

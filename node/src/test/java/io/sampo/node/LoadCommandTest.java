@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.sampo.node.cli.CommandRun;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,17 +41,58 @@ class LoadCommandTest {
 
   @TempDir static Path storage;
   private static StartedNode node;
+  private static HttpServer provider;
 
   @TempDir Path folder;
 
   @BeforeAll
   static void start() throws Exception {
-    node = StartedNode.startPeer(storage, Map.of("QDRANT__SERVICE__MAX_REQUEST_SIZE_MB", "1"));
+    provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    provider.createContext("/", LoadCommandTest::infer);
+    provider.start();
+    node =
+        StartedNode.startPeer(
+            storage,
+            Map.of(
+                "QDRANT__SERVICE__MAX_REQUEST_SIZE_MB",
+                "1",
+                "SAMPO__INFERENCE__PROVIDERS__P__URL",
+                "http://127.0.0.1:" + provider.getAddress().getPort(),
+                "SAMPO__INFERENCE__PROVIDERS__P__RERANK_MODELS",
+                "short"));
+  }
+
+  /** Plays a model that tells the sea from the land, and a reranker that prefers short texts. */
+  private static void infer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      var request = JSON.readTree(exchange.getRequestBody());
+      var response = JSON.createObjectNode();
+      for (var text : request.path("input")) {
+        var data = response.withArrayProperty("data");
+        boolean sea = text.asText().matches(".*(whale|shark|ocean).*");
+        data.addObject()
+            .put("index", data.size() - 1)
+            .putArray("embedding")
+            .add(sea ? 1 : 0)
+            .add(sea ? 0 : 1);
+      }
+      for (var text : request.path("documents")) {
+        var results = response.withArrayProperty("results");
+        results
+            .addObject()
+            .put("index", results.size() - 1)
+            .put("relevance_score", -text.asText().length());
+      }
+      exchange.getResponseHeaders().add("Connection", "close");
+      exchange.sendResponseHeaders(200, 0);
+      exchange.getResponseBody().write(JSON.writeValueAsBytes(response));
+    }
   }
 
   @AfterAll
   static void stop() {
     node.close();
+    provider.stop(0);
   }
 
   @AfterEach
@@ -135,9 +180,25 @@ class LoadCommandTest {
   }
 
   @Test
+  void searchesByWordsAndMeaningWithAModel() throws Exception {
+    write("b.csv", BOOKS.replace("summary", "The plot"));
+    run("load @b.csv --collection c --text the_plot --model nobody/m")
+        .assertExit(2, "Cannot embed with 'nobody/m'");
+    assertThat(collections()).isEmpty();
+    run("load @b.csv --collection c --text the_plot --model p/sea").assertExit(0);
+
+    assertThat(run("search c ocean swimmers --limit 2 --json").json().findValuesAsText("title"))
+        .containsExactly("Jaws", "Moby-Dick");
+    assertThat(run("search c ocean swimmers --using bm25 --json").json().findValuesAsText("title"))
+        .containsExactly("Jaws");
+    assertThat(run("search c goats --rerank p/short --json").json().findValuesAsText("title"))
+        .containsExactly("Jaws", "Moby-Dick", "Dracula", "Heidi");
+  }
+
+  @Test
   void embedsLaterFilesAsTheCollectionRecords() throws Exception {
     write("b.csv", BOOKS);
-    write("more.jsonl", "{\"id\": 9, \"summary\": \"Zwei Häuser\"}");
+    write("more.jsonl", "{\"id\": 9, \"summary\": \"Zwei Ha\u0308user\"}");
     run("load @b.csv --collection c --text summary --language german").assertExit(0);
     run("load @more.jsonl --collection c").assertExit(0);
 

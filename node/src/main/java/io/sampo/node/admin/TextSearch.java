@@ -3,6 +3,7 @@ package io.sampo.node.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.text.Normalizer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -44,6 +45,14 @@ public record TextSearch(String field, Map<String, JsonNode> vectors) {
     return stored;
   }
 
+  /**
+   * Returns a text as it is embedded. An accent must match whether or not it was typed as a
+   * separate character.
+   */
+  public static String normalize(String text) {
+    return Normalizer.normalize(text, Normalizer.Form.NFC);
+  }
+
   /** Returns the payload path that names a top-level key. */
   public static String path(String key) {
     return key.matches("[\\w-]+") ? key : '"' + key + '"';
@@ -57,7 +66,7 @@ public record TextSearch(String field, Map<String, JsonNode> vectors) {
     vectors.forEach(
         (name, document) -> {
           var search = searches.addObject().put("using", name).put("limit", candidates);
-          search.set("query", document.<ObjectNode>deepCopy().put("text", text));
+          search.set("query", document.<ObjectNode>deepCopy().put("text", normalize(text)));
           filter.ifPresent(condition -> search.set("filter", condition));
         });
     var query = (ObjectNode) searches.get(0);

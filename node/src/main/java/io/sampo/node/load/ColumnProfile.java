@@ -45,7 +45,7 @@ final class ColumnProfile {
         kind = structure instanceof String ? ValueKind.ofCell(cell, delimiter) : ValueKind.JSON;
         hasPointFraction |= kind == ValueKind.POINT && cell.indexOf('.') >= 0;
       } else {
-        kind = ValueKind.ofTyped(text);
+        kind = ValueKind.ofString(text);
       }
     } else {
       kind = ValueKind.ofTyped(value);
@@ -77,7 +77,10 @@ final class ColumnProfile {
     return switch (value) {
       case String text -> text.startsWith("[");
       case List<?> list ->
-          !list.isEmpty() && !(list.getFirst() instanceof String || list.getFirst() instanceof Map);
+          !list.isEmpty()
+              && !(list.getFirst() instanceof Map)
+              && !(list.getFirst() instanceof String first
+                  && ValueKind.ofCell(first, ',') == ValueKind.TEXT);
       case Map<?, ?> map -> map.containsKey("indices");
       default -> value instanceof float[];
     };
@@ -89,7 +92,7 @@ final class ColumnProfile {
       if (shapes.size() < MAX_SHAPES || shapes.containsKey(vector.shape())) {
         shapes.merge(vector.shape(), 1L, Long::sum);
       }
-      hasNumberList = true;
+      hasNumberList |= !(value instanceof List<?> list && list.getFirst() instanceof String);
       var numbers = vector.parts().getFirst();
       for (int i = 0; i < numbers.length && !hasVectorFraction; i++) {
         hasVectorFraction = numbers[i] != Math.rint(numbers[i]);

@@ -114,7 +114,7 @@ record ColumnType(Kind kind, NumberStyle style, @Nullable DateTimeFormatter date
 
   private String date(String text) throws BadValueException {
     if (dates == null) {
-      if (ValueKind.ofTyped(text) != ValueKind.ISO_DATE) {
+      if (ValueKind.ofString(text) != ValueKind.ISO_DATE) {
         throw new BadValueException(JsonValues.quote(text) + " is not a date such as 2024-01-31");
       }
       return text;

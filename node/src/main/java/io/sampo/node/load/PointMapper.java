@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.sampo.node.admin.TextSearch;
 import io.sampo.node.rows.BadValueException;
 import io.sampo.node.rows.JsonValues;
 import io.sampo.node.rows.Row;
@@ -207,7 +208,7 @@ final class PointMapper {
           "expected %s, but found %s".formatted(wanted.shape(), vector.shape()));
     }
     vector.requireFinite();
-    vectors.put(wanted.name(), vector.toJson());
+    vectors.put(wanted.name(), vector);
   }
 
   private void addDocuments(@Nullable Object value, Map<String, Object> vectors)
@@ -219,7 +220,7 @@ final class PointMapper {
       documents.forEach(
           (name, settings) -> {
             var document = new LinkedHashMap<>(settings);
-            document.put("text", value.toString());
+            document.put("text", TextSearch.normalize(value.toString()));
             vectors.putIfAbsent(name, document);
           });
     }

@@ -55,7 +55,8 @@ record Survey(
         }
         if (rows % SAMPLE_ROWS == 0) {
           poller.checkTimeout();
-          if (size.isPresent() && (points || columns.keySet().containsAll(filled))) {
+          if (size.isPresent()
+              && (cursor.exportHeader().isPresent() || columns.keySet().containsAll(filled))) {
             break;
           }
         }
@@ -67,7 +68,8 @@ record Survey(
       var header = cursor.exportHeader();
       if (rows == 0 && header.isEmpty()) {
         throw new DataException(
-            input.firstName() + " has no rows", "A table needs a header and at least one row.");
+            input.firstName() + " has no rows",
+            "Check the file. A table needs a row below its header.");
       }
       var export =
           header.isPresent()

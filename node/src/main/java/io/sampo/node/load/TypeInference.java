@@ -135,7 +135,19 @@ final class TypeInference {
               .formatted(column.example(ValueKind.LOCAL_DATE::equals), survey.key(name)));
       return;
     }
-    if (column.delimiter() == 0 || column.count(ValueKind.CODE) > 0) {
+    if (column.count(ValueKind.CODE) > 0) {
+      return;
+    }
+    if (column.delimiter() == 0) {
+      if (column.count(ValueKind.NUMBERS) + column.count(ValueKind.QUOTED) >= half) {
+        warn(
+            name,
+            "has numbers, but %s stays text; --type '%s=float' converts or rejects such values"
+                .formatted(
+                    column.example(
+                        kind -> kind != ValueKind.MISSING && !ValueKind.NUMBERS.contains(kind)),
+                    survey.key(name)));
+      }
       return;
     }
     KINDS.forEach(
@@ -145,11 +157,11 @@ final class TypeInference {
             var label = kind.name().toLowerCase(Locale.ROOT);
             warn(
                 name,
-                "is text, because %s is no %s; --type '%s=%s' rejects such rows"
+                "is text, because %s is not a %s; --type '%s=%s' rejects such rows"
                     .formatted(
                         column.example(
                             other -> other != ValueKind.MISSING && !kinds.contains(other)),
-                        kind == Kind.FLOAT ? "number" : label,
+                        kind == Kind.FLOAT ? "number" : kind == Kind.JSON ? "JSON value" : label,
                         name,
                         label));
           }
@@ -157,6 +169,9 @@ final class TypeInference {
   }
 
   private void warn(String column, String text) {
-    warnings.accept("column '" + survey.key(column) + "' " + text);
+    // The values of an export are meant as they are.
+    if (survey.export().isEmpty()) {
+      warnings.accept("column '" + survey.key(column) + "' " + text);
+    }
   }
 }

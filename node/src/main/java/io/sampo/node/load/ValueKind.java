@@ -26,6 +26,8 @@ enum ValueKind {
   DECORATED,
   /** A marker such as NA, which is a missing value unless its column is text. */
   MISSING,
+  /** A number in a string of a format that has types. */
+  QUOTED,
   BOOLEAN,
   ISO_DATE,
   LOCAL_DATE,
@@ -56,11 +58,21 @@ enum ValueKind {
   /** Classifies a value of a format that has types. */
   static ValueKind ofTyped(Object value) {
     return switch (value) {
-      case String text -> ofText(text);
+      case String text -> ofString(text);
       case Boolean _ -> BOOLEAN;
       case Long _, BigInteger _ -> INTEGER;
       case Number number -> Double.isFinite(number.doubleValue()) ? FLOAT : MISSING;
       default -> JSON;
+    };
+  }
+
+  /** Classifies a string of a format that has types. */
+  static ValueKind ofString(String text) {
+    var kind = ofCell(text, ',');
+    return switch (kind) {
+      case INTEGER, FLOAT, POINT -> QUOTED;
+      case CODE, ISO_DATE, LOCAL_DATE -> kind;
+      default -> TEXT;
     };
   }
 

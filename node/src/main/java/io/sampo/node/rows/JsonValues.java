@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads and writes the values of rows as JSON. A value is null, a {@link Boolean}, {@link Long},
  * {@link BigInteger}, {@link Float}, {@link Double}, {@link String}, {@code float[]}, {@link List}
- * or {@link Map}.
+ * or {@link Map}. A finite {@link RowVector} can be written too.
  */
 public final class JsonValues {
   /** The most characters in one row, which matches the server's default limit for a request. */
@@ -127,6 +127,7 @@ public final class JsonValues {
       case Double number when !Double.isFinite(number) -> out.writeNull();
       case Float number when !Float.isFinite(number) -> out.writeNull();
       case Float number -> out.writeNumber(number);
+      case RowVector vector -> writeVector(vector, out);
       case float[] numbers -> {
         out.writeStartArray();
         for (float number : numbers) {
@@ -157,8 +158,24 @@ public final class JsonValues {
     }
   }
 
+  private static void writeVector(RowVector vector, JsonGenerator out) throws IOException {
+    switch (vector) {
+      case RowVector.Dense(var values) -> {
+        // The generator writes the separator and its buffer, and the formatter continues in its
+        // stream.
+        out.writeRawValue("");
+        out.flush();
+        VectorFormatter.write(values, (OutputStream) out.getOutputTarget());
+      }
+      case RowVector.Multi(var parts) ->
+          write(parts.stream().map(RowVector.Dense::new).toList(), out);
+      case RowVector.Sparse(var indices, var values) ->
+          write(Map.of("indices", indices, "values", new RowVector.Dense(values)), out);
+    }
+  }
+
   public static byte[] toBytes(@Nullable Object value) {
-    var bytes = new ByteArrayOutputStream();
+    var bytes = new ByteArrayOutputStream(Math.clamp(estimateBytes(value), 0, MAX_ROW_CHARS));
     try (var out = generator(bytes)) {
       write(value, out);
     } catch (IOException e) {
@@ -175,7 +192,10 @@ public final class JsonValues {
   public static long estimateBytes(@Nullable Object value) {
     return switch (value) {
       case String text -> 3 + text.length() * 5L / 4;
-      case float[] numbers -> 2 + 13L * numbers.length;
+      case float[] numbers -> 2 + 14L * numbers.length;
+      case RowVector.Sparse(var indices, var values) ->
+          estimateBytes(indices) + estimateBytes(values);
+      case RowVector vector -> estimateBytes(vector.parts());
       case List<?> list -> 2 + list.stream().mapToLong(JsonValues::estimateBytes).sum();
       case Map<?, ?> map -> {
         long bytes = 2;

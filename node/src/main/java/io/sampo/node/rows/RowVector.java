@@ -13,9 +13,6 @@ public sealed interface RowVector {
   /** Returns the arrays of its numbers. */
   List<float[]> parts();
 
-  /** Returns the vector as the REST API writes it, in the types of {@link JsonValues}. */
-  Object toJson();
-
   /** A dense vector. */
   record Dense(float[] values) implements RowVector {
     @Override
@@ -27,11 +24,6 @@ public sealed interface RowVector {
     public List<float[]> parts() {
       return List.of(values);
     }
-
-    @Override
-    public Object toJson() {
-      return values;
-    }
   }
 
   /** One or more vectors of the same length. */
@@ -39,11 +31,6 @@ public sealed interface RowVector {
     @Override
     public VectorShape shape() {
       return new VectorShape(VectorShape.Kind.MULTI, parts.getFirst().length);
-    }
-
-    @Override
-    public Object toJson() {
-      return parts;
     }
   }
 
@@ -57,11 +44,6 @@ public sealed interface RowVector {
     @Override
     public List<float[]> parts() {
       return List.of(values);
-    }
-
-    @Override
-    public Object toJson() {
-      return Map.of("indices", indices, "values", values);
     }
   }
 
@@ -146,6 +128,8 @@ public sealed interface RowVector {
           switch (list.get(i)) {
             case null -> Float.NaN;
             case Number number -> number.floatValue();
+            case String text when text.matches("-?\\d+(\\.\\d+)?([eE][-+]?\\d+)?") ->
+                Float.parseFloat(text);
             case Object other ->
                 throw new BadValueException(
                     "the vector holds " + JsonValues.quote(other) + ", which is not a number");

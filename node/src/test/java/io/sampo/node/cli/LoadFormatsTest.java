@@ -172,6 +172,13 @@ class LoadFormatsTest {
             "--type n=integer",
             "[{'n': 7, 'x': null}]",
             "missing or infinite"),
+        arguments(
+            "{\"n\": \"7\", \"zip\": \"01\"}",
+            "",
+            "[{'n': '7', 'zip': '01'}]",
+            "'n' has numbers, but '7'"),
+        arguments("{\"n\": 1}\n{\"n\": \"n/a\"}", "", "[{'n': 1}, {'n': 'n/a'}]", "but 'n/a'"),
+        arguments("{\"n\": 1, \"embedding\": [\"0.5\", \"1\"]}", "", "[{'n': 1}]", ""),
         arguments("{\"r\": {\"hits\": [{\"a\": 1}]}}", "--rows r.hits", "[{'a': 1}]", ""),
         arguments("{\"hits\": [{\"a\": 1}]}", "", "[{'hits': [{'a': 1}]}]", "pass --rows 'hits'"),
         arguments(
