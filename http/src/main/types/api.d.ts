@@ -138,7 +138,10 @@ declare namespace Api {
       vectors?: VectorParams | Record<string, VectorParams>;
       sparse_vectors?: Record<string, object>;
     };
-    metadata?: { sampo_expiry?: { field: string; after_sec: number } | null } | null;
+    metadata?: {
+      sampo_expiry?: { field: string; after_sec: number } | null;
+      text_search?: unknown;
+    } | null;
     quantization_config?: object | null;
     strict_mode_config?: { enabled?: boolean; max_query_limit?: number };
   }

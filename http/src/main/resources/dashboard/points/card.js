@@ -57,7 +57,7 @@ function readable(value, depth = 0) {
  * @param {Scope} scope
  * @param {Api.Point} point
  */
-export function pointCard({ collection, using, update }, point) {
+export function pointCard({ collection, using, textQuery, update }, point) {
   const id = asText(point.id);
   const inspect = async () =>
     showDetails(`Point ${id}`, h(Code, { text: pretty(await reloadPoint(collection, point)) }));
@@ -75,7 +75,11 @@ export function pointCard({ collection, using, update }, point) {
       "footer",
       { class: "chips" },
       using !== undefined &&
-        button("Find similar", () => update({ similar: id, tab: "" }), "quiet"),
+        button(
+          "Find similar",
+          () => update({ similar: id, tab: "", ...(textQuery && { search: "" }) }),
+          "quiet",
+        ),
       button("JSON", () => attempt(inspect), "quiet"),
       can.changePoints(collection) && [
         button("Edit", () => attempt(() => edit(collection, point)), "quiet"),

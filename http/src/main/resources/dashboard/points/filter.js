@@ -16,6 +16,12 @@ const MAX_FIELDS = 50;
 export const parseId = (text) => (INTEGER.test(text) ? JSON.rawJSON(text) : text);
 
 /**
+ * Spells a payload key as a step of a path.
+ * @param {string} name
+ */
+export const quoteKey = (name) => (/^[\w-]+$/.test(name) ? name : `"${name}"`);
+
+/**
  * Lists the scalar values of a payload, each with its key as a filter spells it.
  * @param {unknown} value
  * @returns {[key: string, value: unknown][]}
@@ -26,9 +32,7 @@ export function leaves(value, key = "") {
   if (!isObject(value)) return [[key, value]];
   return Object.entries(value)
     .filter(([name]) => /^[^"\\]+$/.test(name)) // Filter keys have no escapes.
-    .flatMap(([name, each]) =>
-      leaves(each, (key && `${key}.`) + (/^[\w-]+$/.test(name) ? name : `"${name}"`)),
-    );
+    .flatMap(([name, each]) => leaves(each, (key && `${key}.`) + quoteKey(name)));
 }
 
 /**
@@ -58,6 +62,23 @@ function equals(key, text, indexType = "") {
     byType.float = { key, range: { gte: +text, lte: +text } };
   }
   return byType[indexType] ?? { should: Object.values(byType) };
+}
+
+/**
+ * Separates the words of a search from its conditions. Quoted text belongs to both.
+ * @param {string} search
+ */
+export function splitWords(search) {
+  if (search.startsWith("{")) return { words: "", conditions: search };
+  const terms = [...search.matchAll(TERM)].map(([term, key, , quoted, bare = ""]) =>
+    key || bare.startsWith("#")
+      ? { word: "", condition: term }
+      : { word: quoted ?? bare, condition: quoted ? term : "" },
+  );
+  return {
+    words: terms.flatMap(({ word }) => word || []).join(" "),
+    conditions: terms.flatMap(({ condition }) => condition || []).join(" "),
+  };
 }
 
 /**

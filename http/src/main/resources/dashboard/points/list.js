@@ -7,7 +7,7 @@ import { postPoints } from "./requests.js";
 /** @import { Scope } from "./view.js" */
 
 /**
- * Pages through the matching points, by id or by similarity to one point.
+ * Pages through the matching points, by id, by a text, or by similarity to one point.
  * @param {Scope} scope
  */
 export function PointList(scope) {
@@ -49,16 +49,13 @@ export function PointList(scope) {
  * @param {AbortSignal} signal
  * @returns {Promise<Api.Page>}
  */
-async function loadPage({ collection, using, similar, pageSize, filter }, offset, signal) {
+async function loadPage(scope, offset, signal) {
+  const { collection, using, similar, textQuery, pageSize, filter } = scope;
+  const ranking = similar ? { using, query: parseId(similar) } : textQuery;
   const body = { filter: filter(), offset, limit: pageSize, with_payload: true };
-  if (!similar) return postPoints(collection, "/scroll", body, signal);
+  if (!ranking) return postPoints(collection, "/scroll", body, signal);
   /** @type {Api.Page} */
-  const { points } = await postPoints(
-    collection,
-    "/query",
-    { ...body, using, query: parseId(similar) },
-    signal,
-  );
+  const { points } = await postPoints(collection, "/query", { ...body, ...ranking }, signal);
   return {
     points,
     next_page_offset: points.length < pageSize ? null : Number(offset ?? 0) + pageSize,

@@ -7,11 +7,13 @@ import { form, picker, submitButton } from "../ui/fields.js";
 import { plural } from "../ui/format.js";
 import { loaded, useResource } from "../ui/resource.js";
 import { pageHeader, segmented } from "../ui/widgets.js";
-import { fieldsOf, toFilter } from "./filter.js";
+import { fieldsOf, splitWords, toFilter } from "./filter.js";
 import { PointList } from "./list.js";
 import { PointMap } from "./map.js";
 import { Recall } from "./recall.js";
 import { postPoints } from "./requests.js";
+import { textSearchOf, toTextQuery } from "./text-search.js";
+/** @import { TextSearch } from "./text-search.js" */
 
 /**
  * What the tabs of this view work on.
@@ -21,6 +23,7 @@ import { postPoints } from "./requests.js";
  * @property {number} pageSize
  * @property {string | undefined} using the vector's name, or undefined if there are no vectors
  * @property {() => object | undefined} filter throws if the search is invalid
+ * @property {object | undefined} textQuery the stages that rank the list by the words of the search
  * @property {string} similar the id of the point whose neighbours are listed, or empty
  * @property {(changes: Record<string, string>) => void} update changes the route's parameters
  */
@@ -54,7 +57,11 @@ async function loadSchema(collection, signal) {
   /** @type {Api.CollectionInfo} */
   const info = await request("GET", path`/collections/${collection}`, undefined, signal);
   const strict = info.config.strict_mode_config;
-  const pageSize = Math.min(PAGE_SIZE, (strict?.enabled && strict.max_query_limit) || Infinity);
+  const maxLimit = (strict?.enabled && strict.max_query_limit) || Infinity;
+  const pageSize = Math.min(PAGE_SIZE, maxLimit);
+  const textSearch = textSearchOf(info.config, maxLimit);
+  /** @type {{reranking: string[]} | undefined} */
+  const models = textSearch && (await request("GET", "/inference/models", undefined, signal));
   /** @type {Api.Page} */
   const { points } = await postPoints(collection, "/scroll", { limit: pageSize }, signal);
   const indexed = Object.entries(info.payload_schema).flatMap(([key, { data_type }]) =>
@@ -63,6 +70,8 @@ async function loadSchema(collection, signal) {
   const sampled = fieldsOf(points, (value) => typeof value === "string");
   return {
     pageSize,
+    textSearch,
+    rerankers: models?.reranking ?? [],
     indexes: info.payload_schema,
     vectors: vectorsOf(info.config),
     textFields: [...new Set([...indexed, ...sampled])],
@@ -73,10 +82,13 @@ async function loadSchema(collection, signal) {
 function Explorer({ collection, params }) {
   const schema = useResource((signal) => loadSchema(collection, signal), [collection]);
   const route = Object.fromEntries(params);
-  const { search = "", tab = "", similar = "" } = route;
+  const { search = "", tab = "", similar = "", rank, reranker = "" } = route;
   /** @type {Scope["update"]} */
   const update = (changes) => navigate("points", { ...route, collection, ...changes });
-  return loaded(schema, "the collection", ({ vectors, textFields, indexes, pageSize }) => {
+  return loaded(schema, "the collection", (data) => {
+    const { vectors, textFields, indexes, pageSize, textSearch, rerankers } = data;
+    const { words, conditions } = splitWords(search);
+    const ranking = words && !tab && !similar ? textSearch : undefined;
     const using = route.using ?? vectors[0]?.name;
     const props = {
       key: params.toString(),
@@ -85,7 +97,8 @@ function Explorer({ collection, params }) {
       similar,
       pageSize,
       update,
-      filter: () => toFilter(search, textFields, indexes),
+      textQuery: ranking && toTextQuery(ranking, words, rank, reranker),
+      filter: () => toFilter(ranking ? conditions : search, textFields, indexes),
     };
     return [
       div(
@@ -93,7 +106,9 @@ function Explorer({ collection, params }) {
         vectors.length > 0 &&
           segmented("Show", TABS, tab, (next) => update({ tab: next, similar: "" })),
         h(SearchBox, { search, update }),
-        vectors.length > 1 &&
+        ranking && rankingPickers(ranking, rerankers, { rank, reranker }, update),
+        !ranking &&
+          vectors.length > 1 &&
           picker(
             "Vector",
             vectors.map(({ name, label }) => [name, label]),
@@ -104,6 +119,24 @@ function Explorer({ collection, params }) {
       h(tab === "map" ? PointMap : tab === "recall" ? Recall : PointList, props),
     ];
   });
+}
+
+/**
+ * @param {TextSearch} search
+ * @param {string[]} rerankers
+ * @param {{rank: string | undefined, reranker: string}} chosen
+ * @param {Scope["update"]} update
+ */
+function rankingPickers({ vectors }, rerankers, { rank, reranker }, update) {
+  const names = vectors.map(([name]) => name);
+  return [
+    names.length > 1 &&
+      picker("Rank by", [["", "Hybrid"], ...names], rank ?? "", (next) => update({ rank: next })),
+    rerankers.length > 0 &&
+      picker("Rerank with", [["", "None"], ...rerankers], reranker, (next) =>
+        update({ reranker: next }),
+      ),
+  ];
 }
 
 /** @param {{search: string, update: Scope["update"]}} props */

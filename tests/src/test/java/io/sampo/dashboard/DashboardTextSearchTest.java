@@ -1,0 +1,131 @@
+package io.sampo.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.contract.MockModelServer;
+import io.sampo.contract.RawHttpClient;
+import io.sampo.contract.SampoProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** Tests the ranked search of the Points view, with a {@link MockModelServer}. */
+@Tag("long")
+class DashboardTextSearchTest {
+  private static final List<String> TEXTS = List.of("red fox", "red red hen!", "baobab", "kebab!!");
+  private static final String BM25 = "'bm25': {'model': 'qdrant/bm25'}";
+
+  @TempDir private static Path folder;
+  @AutoClose private static Browser browser;
+  @AutoClose private static MockModelServer models;
+  @AutoClose private static SampoProcess server;
+
+  @BeforeAll
+  static void start() throws IOException {
+    browser = new Browser(folder);
+    models = new MockModelServer();
+    server =
+        SampoProcess.launched(
+            folder,
+            Map.of(
+                "QDRANT__INFERENCE__PROVIDERS__MOCK__URL",
+                models.url(),
+                "QDRANT__INFERENCE__PROVIDERS__MOCK__RERANK_MODELS",
+                "ranker"));
+    server.awaitReady(Browser.STARTUP_TIMEOUT);
+  }
+
+  @AfterEach
+  void noScriptFailed() {
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void wordsRankAndOtherTermsFilter() throws IOException {
+    var page = open("words", "{" + BM25 + "}");
+
+    page.fill("search", "red foxes unicorn" + Keys.ENTER).shows("Score").lacks("Rank by");
+    lists(0, 1);
+    page.fill("search", "red foxes id>0" + Keys.ENTER);
+    lists(1);
+    page.fill("search", "hen \"fox\"" + Keys.ENTER);
+    lists(0);
+    page.fill("search", "id>1" + Keys.ENTER).lacks("Score");
+    lists(2, 3);
+  }
+
+  @Test
+  void aModelsVectorMakesTheSearchHybrid() throws IOException {
+    var page = open("hybrid", "{" + BM25 + ", 'dense': {'model': 'mock/m'}}");
+
+    page.fill("search", "hen bbb id>0" + Keys.ENTER);
+    lists(1, 2, 3);
+    page.click("mock/ranker");
+    lists(3, 1, 2);
+    page.click("None").click("dense");
+    lists(2, 3, 1);
+    page.click("Find similar").shows("Nearest to point 2", "Point 3");
+  }
+
+  @Test
+  void aFailingModelIsReportedAndCanBeBypassed() throws IOException {
+    var page = open("failing", "{" + BM25 + ", 'dense': {'model': 'mock/status-503'}}");
+
+    page.fill("search", "hen" + Keys.ENTER).shows("responded with status 503").click("bm25");
+    lists(1);
+  }
+
+  @Test
+  void wordsFilterIfTheMetadataIsUnusable() throws IOException {
+    var page = open("unusable", "{'gone': {'model': 'qdrant/bm25'}, 'dense': 7}");
+
+    page.fill("search", "red hen" + Keys.ENTER);
+    lists(1);
+    page.lacks("Score");
+  }
+
+  private static void lists(int... ids) {
+    var expected = IntStream.of(ids).mapToObj(id -> "Point " + id).toList();
+    var cards =
+        "[...document.querySelector('.points')?.children ?? []].map(card => card.ariaLabel)";
+    browser.await(() -> assertThat(browser.evaluate(cards)).isEqualTo(expected));
+  }
+
+  private static Browser.Region open(String collection, String vectors) throws IOException {
+    put(
+        collection,
+        """
+        {'vectors': {'dense': {'size': 3, 'distance': 'Dot'}}, 'sparse_vectors': {'bm25': {'modifier': 'idf'}},
+         'metadata': {'text_search': {'field': 'the text', 'vectors': %s}}}"""
+            .formatted(vectors));
+    var point =
+        """
+        {'id': %1$d, 'payload': {'id': %1$d, 'the text': '%2$s'}, 'vector': {
+          'bm25': {'text': '%2$s', 'model': 'qdrant/bm25'}, 'dense': {'text': '%2$s', 'model': 'mock/m'}}}""";
+    put(
+        collection + "/points?wait=true",
+        IntStream.range(0, TEXTS.size())
+            .mapToObj(id -> point.formatted(id, TEXTS.get(id)))
+            .collect(Collectors.joining(",", "{'points': [", "]}")));
+    browser.open(server.url(), "points?collection=" + collection);
+    return browser.page().shows("4 points in " + collection, "Point 3");
+  }
+
+  private static void put(String path, String json) throws IOException {
+    try (var http = new RawHttpClient(server.url(), Browser.TIMEOUT)) {
+      var response = http.send("PUT", "/collections/" + path, Optional.of(json.replace('\'', '"')));
+      assertThat(response.status()).as(response.text()).isEqualTo(200);
+    }
+  }
+}
