@@ -18,6 +18,9 @@ import io.qdrant.client.VectorsFactory;
 import io.qdrant.client.grpc.Points;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -518,6 +521,30 @@ class InferenceContractTest {
             "{'prefetch': {'query': %s}, %s}".formatted(text("a"), rerank("text")));
 
     assertThat(response.json().toString()).contains("\"embed\"", "\"rerank\"");
+  }
+
+  @Test
+  void aServerWithoutProvidersConnectsNowhere(@TempDir Path own) throws IOException {
+    try (var proxy =
+        ServerSocketChannel.open()
+            .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+      var url = "http://127.0.0.1:" + proxy.socket().getLocalPort();
+      try (var plain =
+              SampoProcess.start(
+                  own, Map.of("HTTP_PROXY", url, "HTTPS_PROXY", url, "NO_PROXY", "none"));
+          var http = new RawHttpClient(plain.url())) {
+        http.send("PUT", C, Optional.of("{\"vectors\": {\"size\": 3, \"distance\": \"Dot\"}}"));
+        var points = points("openai/text-embedding-3-small", "a").replace('\'', '"');
+
+        var response = http.send("PUT", C + "/points", Optional.of(points));
+
+        assertThat(response.text()).contains("InferenceService URL not configured");
+        assertThat(http.send("GET", "/metrics", Optional.empty()).text())
+            .doesNotContain("sampo_inference");
+        proxy.configureBlocking(false);
+        assertThat(proxy.accept()).isNull();
+      }
+    }
   }
 
   @Test

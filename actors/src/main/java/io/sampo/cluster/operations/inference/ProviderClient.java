@@ -180,6 +180,9 @@ final class ProviderClient {
     }
     var detail = sanitize(message(connection), request);
     var text = "responded with status " + status + (detail.isEmpty() ? "" : ": " + detail);
+    if (status == HttpURLConnection.HTTP_NOT_FOUND) {
+      text += "; check the model's name and the configured URL";
+    }
     if (status == TOO_MANY_REQUESTS) {
       var delay = Duration.ofSeconds(Math.max(1, connection.getHeaderFieldInt("Retry-After", 1)));
       return new RejectedException(new Rejection.RateLimited(server + " " + text, delay));
