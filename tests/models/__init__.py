@@ -1,0 +1,1 @@
+"""Checks embedding and reranking with real models: `./dev models`."""
