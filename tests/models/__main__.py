@@ -146,7 +146,7 @@ def check_commands(port: int, file: Path, glosses: list[str]) -> None:
     sampo(port, "load", file, "--collection", "glosses", "--text", "gloss")
     require(ANSWER in best("glosses", QUESTION), "hybrid search finds it by its meaning")
     reranked = best("glosses", QUESTION, "--rerank", f"torch/{RERANKER}")
-    require(ANSWER in reranked, "reranking keeps it")
+    require(ANSWER in reranked.splitlines()[1], "reranking puts it first, below the header")
 
 
 def main() -> None:

@@ -237,6 +237,7 @@ class InferenceContractTest {
           """
       mock/status-429  | 429 | provider `mock` responded with status 429: no luck with Bearer ***
       mock/status-400  | 400 | provider `mock` responded with status 400: no luck with Bearer ***
+      mock/status-404  | 400 | and the configured URL
       mock/status-401  | 500 | provider `mock` rejected the credentials with status 401
       mock/status-503  | 500 | responded with status 503
       mock/status-307  | 500 | responded with status 307

@@ -2,6 +2,7 @@ package io.sampo.cluster.recorded;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyList;
+import io.sampo.cluster.data.remote.codec.SealedTypeIntrospector;
 import io.sampo.storage.model.JsonPath;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -10,7 +11,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Finds the variants reachable from a type: records that implement sealed interfaces, and enum
@@ -31,9 +31,7 @@ final class TypeVariants {
 
   /** Returns the records that implement a sealed interface, directly or through sub-interfaces. */
   static List<Class<?>> records(Class<?> type) {
-    return type.isSealed()
-        ? Stream.of(type.getPermittedSubclasses()).flatMap(kind -> records(kind).stream()).toList()
-        : List.of(type);
+    return type.isSealed() ? SealedTypeIntrospector.records(type).toList() : List.of(type);
   }
 
   /** Returns true for a component that is computed from the others, and so is not encoded. */

@@ -36,6 +36,11 @@ public record JsonPath(String text, List<Step> steps) {
     return ((Step.Key) steps.getFirst()).name();
   }
 
+  /** Returns the path of the first key alone. It is quoted, because peers parse the text. */
+  public JsonPath rootPath() {
+    return new JsonPath('"' + root().replace("\"", "\"\"") + '"', steps.subList(0, 1));
+  }
+
   /** Returns true if the path is a single top-level key. */
   public boolean isSingleKey() {
     return steps.size() == 1;

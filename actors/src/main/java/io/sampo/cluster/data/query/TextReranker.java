@@ -29,8 +29,7 @@ public record TextReranker(JsonPath field, TextScorer scorer, @Nullable Float sc
 
   /** Selects the whole top-level field, because selecting a nested path can change its shape. */
   public PayloadSelector payload() {
-    return new PayloadSelector.Include(
-        List.of(new JsonPath(field.root(), List.of(new JsonPath.Step.Key(field.root())))));
+    return new PayloadSelector.Include(List.of(field.rootPath()));
   }
 
   /**

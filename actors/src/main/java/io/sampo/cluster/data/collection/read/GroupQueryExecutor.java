@@ -7,8 +7,6 @@ import io.sampo.cluster.data.query.GroupCollector;
 import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.GroupRequest;
-import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.JsonPath.Step;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointId;
@@ -61,8 +59,7 @@ public final class GroupQueryExecutor {
   private CompletionStage<List<PointGroup>> gather(
       GroupCollector grouping, Prepared prepared, GroupRequest request, Deadline deadline) {
     // Load the whole top-level field, because selecting a nested path can change its shape.
-    var key =
-        new JsonPath(request.groupBy().root(), List.of(new Step.Key(request.groupBy().root())));
+    var key = request.groupBy().rootPath();
     var grouped =
         new PayloadAndVectorSelector(
             new PayloadSelector.Include(List.of(key)), VectorSelector.NONE);

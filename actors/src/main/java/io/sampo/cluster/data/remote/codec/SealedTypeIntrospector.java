@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.VectorValue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -52,11 +53,14 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
         .toList();
   }
 
-  /** Returns the records that implement a sealed interface, directly or through sub-interfaces. */
+  /**
+   * Returns the records that implement a sealed interface, directly or through sub-interfaces. A
+   * pending vector is omitted, because it never leaves the peer that received it.
+   */
   public static Stream<Class<?>> records(Class<?> type) {
     return type.isInterface()
         ? Arrays.stream(type.getPermittedSubclasses()).flatMap(SealedTypeIntrospector::records)
-        : Stream.of(type);
+        : Stream.<Class<?>>of(type).filter(kind -> kind != VectorValue.Pending.class);
   }
 
   private static boolean isSealed(Class<?> type) {
