@@ -33,11 +33,12 @@ class InferenceClusterTest {
       receiver.set("inference.providers.mock.rerank_models", "ranker");
       cluster.start();
       send(receiver, "PUT", "", "{'vectors': {'size': 3, 'distance': 'Dot'}, 'shard_number': 2}");
-      var point =
-          "{'id': %d, 'vector': {'text': '%s', 'model': 'mock/m'}, 'payload': {'a.b c': '%s'}}";
       var points =
           IntStream.range(0, COUNT)
-              .mapToObj(id -> point.formatted(id, "a".repeat(id + 1), "!".repeat(COUNT - id)))
+              .mapToObj(
+                  id ->
+                      "{'id': %d, 'vector': {'text': '%s', 'model': 'mock/m'}, 'payload': {'a.b c': '%s'}}"
+                          .formatted(id, "a".repeat(id + 1), "!".repeat(COUNT - id)))
               .collect(Collectors.joining(",", "{'points': [", "]}"));
 
       send(receiver, "PUT", "/points?wait=true", points);
