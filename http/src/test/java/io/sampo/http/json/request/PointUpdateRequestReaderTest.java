@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonReader;
+import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
@@ -193,12 +194,24 @@ class PointUpdateRequestReaderTest {
   }
 
   @Test
-  void vectorsToMakeOfTextsAreRejectedAfterTheRulesWereChecked() {
+  void aTextForAnotherModelStaysPending() {
+    var upsert =
+        (UpdateRequest.Upsert)
+            PointUpdateRequestReader.upsert(
+                reader("{\"points\":[{\"id\":1,\"vector\":{\"text\":\"x\",\"model\":\"m\"}}]}"),
+                FieldValidationContext.root());
+
+    assertThat(upsert.points().getFirst().vectors())
+        .containsEntry("", new VectorValue.Pending(InferenceInput.text("x", "m", Map.of())));
+  }
+
+  @Test
+  void anInvalidInputOfBm25IsRejectedAfterTheRulesWereChecked() {
     var at = FieldValidationContext.root();
     PointUpdateRequestReader.upsert(
-        reader("{\"points\":[{\"id\":1,\"vector\":{\"text\":\"x\",\"model\":\"m\"}}]}"), at);
+        reader("{\"points\":[{\"id\":1,\"vector\":{\"image\":\"x\",\"model\":\"bm25\"}}]}"), at);
     assertThat(at.violations().isEmpty()).isTrue();
-    assertThat(at.rejection()).containsInstanceOf(Rejection.Internal.class);
+    assertThat(at.rejection()).containsInstanceOf(Rejection.BadInput.class);
   }
 
   @Test
