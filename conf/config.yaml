@@ -50,6 +50,9 @@ service:
   hardware_reporting: false
   # A slower read that filters on an unindexed field is reported in `GET /issues`.
   slow_query_secs: 1.2
+  # Percent of one core for repeating searches exactly, to measure their recall. With 0, recall is
+  # not measured and `sampo_recall` has no effect.
+  recall_cpu_percent: 2.0
   # Allows restoring a snapshot from a URL given in the request.
   enable_snapshot_url_recovery: true
   # Key with full access. If no key is set, requests are not authenticated.

@@ -112,7 +112,8 @@ final class ModuleSettingsFactory {
             new QuotaAndIssueServices.Settings(
                 storage.quotas(),
                 new MemoryAndDiskUsageMeter(storage.storagePath()),
-                settings.service().slowRead())),
+                settings.service().slowRead(),
+                settings.service().recallCpuShare())),
         metrics,
         memory,
         cluster);

@@ -1,5 +1,6 @@
 package io.sampo.node;
 
+import io.sampo.cluster.data.recall.RecallReport;
 import io.sampo.cluster.operations.diagnostics.NodeHealth;
 import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
@@ -27,6 +28,30 @@ record ReplicaMetrics(MetricBuilding kamon, TelemetryAnonymizationMode anonymity
     }
     health.lags().forEach(this::lag);
     health.transfers().forEach(this::transfer);
+    health.recall().forEach(this::recall);
+  }
+
+  private void recall(RecallReport report) {
+    var tags =
+        tags(report.collection())
+            .withTag("vector", label(report.vector()))
+            .withTag("filtered", Boolean.toString(report.filtered()));
+    kamon
+        .gauge("sampo_search_recall", "Measured recall of recent searches on this peer's replicas.")
+        .withTags(tags)
+        .update(report.recall());
+    kamon
+        .gauge("sampo_search_recall_samples", "Searches on which the measured recall is based.")
+        .withTags(tags)
+        .update(report.samples());
+    for (var beam : report.beams()) {
+      kamon
+          .gauge(
+              "sampo_search_tuned_ef",
+              "The beam that meets `sampo_recall`, for searches up to a limit.")
+          .withTags(tags.withTag("max_limit", Integer.toString(beam.maxLimit())))
+          .update(beam.hnswEf());
+    }
   }
 
   private void shards(CollectionTelemetry collection, Set<PeerId> reachable) {
@@ -132,7 +157,15 @@ record ReplicaMetrics(MetricBuilding kamon, TelemetryAnonymizationMode anonymity
   }
 
   private TagSet tags(String collection) {
-    return TagSet.of(
-        "id", anonymity.name(collection).replace("\n", ESCAPE + "n").replace("\"", ESCAPE + "\""));
+    return TagSet.of("id", label(collection));
+  }
+
+  private String label(String name) {
+    // A vector's name, unlike a collection's, may contain the placeholder.
+    return anonymity
+        .name(name)
+        .replace(ESCAPE, ' ')
+        .replace("\n", ESCAPE + "n")
+        .replace("\"", ESCAPE + "\"");
   }
 }

@@ -3,6 +3,7 @@ package io.sampo.node;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.control.membership.TransferProgress;
+import io.sampo.cluster.data.recall.RecallReport;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.upkeep.QuotaConfig;
 import io.sampo.cluster.data.upkeep.ResourceUsage;
@@ -140,6 +141,9 @@ final class FullScrape {
                 Duration.ZERO,
                 null,
                 null,
-                null)));
+                null)),
+        List.of(
+            new RecallReport(
+                "c", "v", false, 1, 0, 1, 0.9, List.of(new RecallReport.Beam(20, 64)))));
   }
 }

@@ -29,6 +29,8 @@ public final class Benches {
               IndexBench::run,
               "quantization",
               QuantizationBench::run,
+              "recall",
+              RecallBench::run,
               "scale",
               ScaleBench::run,
               "upload",

@@ -318,6 +318,20 @@ class DiagnosticsClusterTest {
   }
 
   @Test
+  void eachPeerMeasuresTheRecallOfItsOwnShard() {
+    cluster.awaitTrue(
+        "a sample on each peer",
+        TIMEOUT,
+        () -> {
+          ok("POST", COLLECTION + "/points/query", "{'query':[1,2]}");
+          return !ok("GET", COLLECTION + "/recall", "").path("searches").isEmpty()
+              && send(cluster.peer(1), "GET", COLLECTION + "/recall", "")
+                  .text()
+                  .contains("\"recall\":1.0");
+        });
+  }
+
+  @Test
   void explainsAGrpcCallInItsTrailer() throws Exception {
     var key = Metadata.Key.of("x-sampo-explain", Metadata.ASCII_STRING_MARSHALLER);
     var headers = new Metadata();

@@ -13,6 +13,7 @@ import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ReplicaStateReporter;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.hosting.WalOperationReader;
+import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ReplicaSettings;
@@ -72,6 +73,7 @@ final class DataPlane {
   private final DefaultLocalReplicaFileStore files;
   private final Scrubber scrubber;
   private final ExpiredPointDeleter expiredPoints;
+  private final RecallSampler recall;
 
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
   DataPlane(
@@ -98,6 +100,16 @@ final class DataPlane {
     registry.expireBy(
         id -> sets.of(id).settings().expiry().map(expiry -> ExpiryCutoff.of(expiry, now())));
     expiredPoints = newExpiredPointDeleter();
+    recall =
+        new RecallSampler(
+            new RecallSampler.Dependencies(
+                catalog::state,
+                registry::find,
+                settings.memory(),
+                executors.recall(),
+                settings.nanoTime(),
+                settings.mode().upkeep().recallCpuShare()));
+    registry.wrapClientViews(recall::wrap);
     scrubber = Scrubber.start(settings.mode().scrubBytesPerSecond(), settings.nanoTime());
     var space = diskSpace();
     var idle =
@@ -251,6 +263,10 @@ final class DataPlane {
 
   ExpiredPointDeleter expiredPoints() {
     return expiredPoints;
+  }
+
+  RecallSampler recall() {
+    return recall;
   }
 
   ReplicaRegistry registry() {

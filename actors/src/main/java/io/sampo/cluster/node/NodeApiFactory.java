@@ -78,6 +78,7 @@ final class NodeApiFactory {
             new IssueRegistry(
                 catalog::state, data.registry()::find, settings.clock(), care.slowRead()));
     upkeep.issues().watchClocks(plane.peers()::clockSkews);
+    upkeep.issues().watchRecall(data.recall()::reports);
     return upkeep;
   }
 
@@ -171,6 +172,7 @@ final class NodeApiFactory {
             plane.peers(),
             lag,
             schedules,
+            data.recall(),
             executors.management()));
   }
 
@@ -182,6 +184,7 @@ final class NodeApiFactory {
     return new NodeDiagnostics(
         new MemoryReporter(catalog, data.registry(), peers, ownThread),
         new AuditSearch(audit, peers, ownThread),
+        data.recall(),
         logging);
   }
 

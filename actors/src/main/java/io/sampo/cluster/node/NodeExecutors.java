@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * The node's thread pools, separated by workload so that none starves another: reads and searches,
  * management requests, applying updates, flushes, optimization, optimization on idle cores, short
  * chores, opening shards, joins, waiting for other peers, snapshot copies, backup files, steps of
- * restores and resharding.
+ * restores and resharding, and samples of recall.
  */
 record NodeExecutors(
     ThreadPoolExecutor reads,
@@ -30,7 +30,8 @@ record NodeExecutors(
     ExecutorService copies,
     ExecutorService backups,
     ExecutorService restores,
-    ExecutorService moves) {
+    ExecutorService moves,
+    ExecutorService recall) {
 
   /** The limit on flush threads; the disk gains little from more concurrent fsyncs. */
   private static final int MAX_FLUSH_THREADS = 8;
@@ -78,7 +79,8 @@ record NodeExecutors(
         pool("copies", COPY_THREADS, ThreadPriority.BULK),
         pool("backups", COPY_THREADS, ThreadPriority.BULK),
         restorePool(),
-        pool("moves", Math.max(1, readThreads / 2), ThreadPriority.BULK));
+        pool("moves", Math.max(1, readThreads / 2), ThreadPriority.BULK),
+        pool("recall", 1, ThreadPriority.BULK));
   }
 
   private static ThreadPoolExecutor pool(String name, int threads) {
@@ -123,6 +125,7 @@ record NodeExecutors(
   void stop() {
     var all =
         List.of(
+            recall,
             moves,
             restores,
             copies,

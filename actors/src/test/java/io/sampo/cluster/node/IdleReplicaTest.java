@@ -28,6 +28,7 @@ import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.ShardHeapOverhead;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -171,6 +172,23 @@ class IdleReplicaTest {
       }
     }
     return files;
+  }
+
+  @Test
+  void measuringRecallNeitherOpensAReplicaNorKeepsItOpen() {
+    var peer = startFilled();
+    assertThat(visitResident(peer)).isZero();
+    assertThat(replicas(peer).counts().open()).isZero();
+
+    Polling.await(() -> count(peer) == 100 && visitResident(peer) > 0);
+
+    Polling.await(() -> visitResident(peer) == 0);
+  }
+
+  private static int visitResident(TestNode peer) {
+    var views = new ArrayList<LocalShardReader>();
+    replicas(peer).all().values().forEach(replica -> replica.ifResident(views::add));
+    return views.size();
   }
 
   @Test

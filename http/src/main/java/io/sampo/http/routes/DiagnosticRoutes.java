@@ -7,6 +7,7 @@ import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.request.DiagnosticsRequestReader;
 import io.sampo.http.json.response.DiagnosticsResponseWriter;
 import io.sampo.http.json.response.MemoryReportWriter;
+import io.sampo.http.json.response.RecallWriter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -15,7 +16,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The endpoints for memory reports, logging, slow requests, stack traces and the audit log. */
+/**
+ * The endpoints for memory and recall reports, logging, slow requests, stack traces and the audit
+ * log.
+ */
 public final class DiagnosticRoutes {
   private static final int DEFAULT_SLOW_REQUESTS = 10;
   private static final Duration DEFAULT_AUDIT_TIMEOUT = Duration.ofSeconds(60);
@@ -33,6 +37,8 @@ public final class DiagnosticRoutes {
     return List.of(
         Route.withoutBody(
             RequiredAccess.READ, "GET", "/collections/{collection_name}/memory", routes::memory),
+        Route.withoutBody(
+            RequiredAccess.READ, "GET", "/collections/{collection_name}/recall", routes::recall),
         Route.withoutBody(RequiredAccess.READ_ALL, "GET", "/logger", _ -> routes.logger()),
         Route.withBody(RequiredAccess.MANAGE, "POST", "/logger", routes::updateLogger),
         Route.withoutBody(
@@ -46,6 +52,11 @@ public final class DiagnosticRoutes {
   private CompletionStage<RestResponse> memory(RestCall call) {
     return RestResponseFactory.later(
         diagnostics.memory(RequestParamParser.collection(call)), MemoryReportWriter::write);
+  }
+
+  private CompletionStage<RestResponse> recall(RestCall call) {
+    var reports = diagnostics.recall(RequestParamParser.collection(call));
+    return RestResponseFactory.now(out -> RecallWriter.write(reports, out));
   }
 
   private CompletionStage<RestResponse> logger() {

@@ -277,6 +277,7 @@ final class ConfigKeyRegistry {
     add("service.enforce_internal_auth", new ConfigValueType.Flag(), true, EFFECTIVE);
     add("service.hardware_reporting", new ConfigValueType.Flag(), false, EFFECTIVE);
     add("service.slow_query_secs", new ConfigValueType.Decimal(0, 86_400), 1.2, EFFECTIVE);
+    add("service.recall_cpu_percent", new ConfigValueType.Decimal(0, 100), 2.0, EFFECTIVE);
     add("service.enable_static_content", new ConfigValueType.Flag(), true, EFFECTIVE);
     optional("service.static_content_dir", new ConfigValueType.Text(), EFFECTIVE);
     add("service.enable_snapshot_url_recovery", new ConfigValueType.Flag(), true, EFFECTIVE);

@@ -132,6 +132,7 @@ public final class ConfigLoader {
         from.flag("service.enable_cors"),
         from.flag("service.enable_snapshot_url_recovery"),
         Duration.ofMillis((long) (from.decimal("service.slow_query_secs") * 1000)),
+        from.decimal("service.recall_cpu_percent") / 100,
         ApiKeyConfig.of(from),
         TlsConfig.ofClients(from, workingFolder),
         audit(from, workingFolder),

@@ -19,6 +19,7 @@ import java.util.OptionalInt;
  * @param cors whether cross-origin requests are allowed
  * @param fetchesSnapshots whether snapshots may be recovered from a URL
  * @param slowRead duration above which a read with an unindexed filter is reported as an issue
+ * @param recallCpuShare the part of one core that measuring recall may use
  * @param keys the API keys that clients must send; never logged
  * @param tls empty disables TLS
  * @param audit empty disables the audit log
@@ -35,6 +36,7 @@ public record ServiceSettings(
     boolean cors,
     boolean fetchesSnapshots,
     Duration slowRead,
+    double recallCpuShare,
     ApiKeyAuthenticator keys,
     Optional<Tls> tls,
     Optional<Audit> audit,

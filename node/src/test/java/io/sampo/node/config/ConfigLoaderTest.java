@@ -51,6 +51,7 @@ class ConfigLoaderTest {
                 true,
                 true,
                 Duration.ofMillis(1200),
+                0.02,
                 ApiKeyAuthenticator.NONE,
                 Optional.empty(),
                 Optional.empty(),

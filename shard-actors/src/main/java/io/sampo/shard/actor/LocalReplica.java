@@ -40,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -96,6 +97,7 @@ final class LocalReplica implements ReplicaHandle {
    *     behind other replicas
    * @param readable checked on every read; the replica rejects the read if this returns false
    * @param expiry returns the current cutoff, or empty if points do not expire
+   * @param clientView wraps the view that serves clients
    */
   record Dependencies(
       Consumer<ReplicaId> onOpened,
@@ -105,7 +107,8 @@ final class LocalReplica implements ReplicaHandle {
       Function<ReplicaId, Optional<ExpiryCutoff>> expiry,
       Scheduler scheduler,
       WriteBackpressure backlog,
-      Supplier<ReplicaHost> host) {}
+      Supplier<ReplicaHost> host,
+      BiFunction<ReplicaId, LocalShardReader, LocalShardReader> clientView) {}
 
   LocalReplica(
       ReplicaId id,
@@ -370,8 +373,15 @@ final class LocalReplica implements ReplicaHandle {
     dependencies.onUsed().run();
     files.touch();
     return !closed && confirmed && state.servesReads() && dependencies.readable().test(id)
-        ? Optional.of(hideExpired(data()))
+        ? Optional.of(dependencies.clientView().apply(id, hideExpired(data())))
         : Optional.empty();
+  }
+
+  @Override
+  public void ifResident(Consumer<LocalShardReader> work) {
+    if (isOpen()) {
+      files.ifOpen(view -> work.accept(hideExpired(view)));
+    }
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -90,6 +91,12 @@ public interface ReplicaHandle {
   default <T> CompletionStage<T> whileOpen(Supplier<CompletionStage<T>> work) {
     return work.get();
   }
+
+  /**
+   * Runs {@code work} on this thread with what clients would see, unless the replica is closed. It
+   * neither opens the replica nor restarts its idle time.
+   */
+  default void ifResident(Consumer<LocalShardReader> work) {}
 
   /**
    * Returns a lower bound of the datetimes by which a closed replica's points expire, in epoch

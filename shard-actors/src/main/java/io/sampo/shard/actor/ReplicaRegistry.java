@@ -7,6 +7,7 @@ import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.segment.ShardHeapOverhead;
+import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -51,6 +53,8 @@ public final class ReplicaRegistry {
   private final LongAdder closings = new LongAdder();
   private volatile ReplicaHost host = ReplicaHost.NONE;
   private volatile Predicate<ReplicaId> readable = _ -> true;
+  private volatile BiFunction<ReplicaId, LocalShardReader, LocalShardReader> clientViews =
+      (_, view) -> view;
   private volatile Function<ReplicaId, Optional<ExpiryCutoff>> expiry = _ -> Optional.empty();
 
   public ReplicaRegistry() {
@@ -75,7 +79,8 @@ public final class ReplicaRegistry {
             this::expiryOf,
             scheduler,
             backlog,
-            () -> host);
+            () -> host,
+            this::clientView);
   }
 
   public WriteBackpressure backlog() {
@@ -176,6 +181,15 @@ public final class ReplicaRegistry {
   /** Sets the source of each replica's current expiry cutoff. By default no point expires. */
   public void expireBy(Function<ReplicaId, Optional<ExpiryCutoff>> cutoffs) {
     expiry = cutoffs;
+  }
+
+  /** Sets a wrapper for the views that serve clients' reads. */
+  public void wrapClientViews(BiFunction<ReplicaId, LocalShardReader, LocalShardReader> wrapper) {
+    clientViews = wrapper;
+  }
+
+  private LocalShardReader clientView(ReplicaId id, LocalShardReader view) {
+    return clientViews.apply(id, view);
   }
 
   private Optional<ExpiryCutoff> expiryOf(ReplicaId id) {

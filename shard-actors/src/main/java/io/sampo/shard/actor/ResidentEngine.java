@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -228,6 +229,17 @@ final class ResidentEngine {
       return open.apply(engine());
     } finally {
       gate.release();
+    }
+  }
+
+  /** Runs {@code work} on the engine's view under a lease. Never opens the replica. */
+  void ifOpen(Consumer<LocalShardReader> work) {
+    if (gate.acquireIfOpen() == null) {
+      try {
+        work.accept(currentView());
+      } finally {
+        gate.release();
+      }
     }
   }
 }

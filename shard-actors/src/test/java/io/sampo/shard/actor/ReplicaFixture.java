@@ -57,7 +57,8 @@ final class ReplicaFixture {
               _ -> Optional.empty(),
               SystemClockScheduler.INSTANCE,
               new WriteBackpressure(MemoryBudget.unlimited(), SystemClockScheduler.INSTANCE),
-              () -> ReplicaHost.NONE));
+              () -> ReplicaHost.NONE,
+              (_, view) -> view));
 
   /** Runs all queued worker tasks. */
   void work() {

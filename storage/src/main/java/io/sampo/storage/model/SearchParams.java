@@ -24,6 +24,10 @@ public record SearchParams(
     this(hnswEf, exact, indexedOnly, quantization, acorn, idfCorpus, null);
   }
 
+  public SearchParams withHnswEf(long ef) {
+    return new SearchParams(ef, exact, indexedOnly, quantization, acorn, idfCorpus, maxSparseDims);
+  }
+
   /** Controls how a search uses quantized vectors. */
   public record Quantization(
       boolean ignore, @Nullable Boolean rescore, @Nullable Double oversampling) {}

@@ -82,6 +82,19 @@ public record CollectionSetting<T>(
               afterwards. With `{}`, no point expires.
               """));
 
+  public static final CollectionSetting<Double> RECALL =
+      declare(
+          new CollectionSetting<>(
+              "sampo_recall",
+              SettingType.zeroOrBetween(0.5, 0.999),
+              0.0,
+              List.of(),
+              RELEASE_0_3,
+              """
+              The [recall target](../guides/recall.md#set-a-target) of searches without `hnsw_ef`. Each
+              peer gives them the narrowest beam that has met it. With `0`, the beam is `ef_construct`.
+              """));
+
   private static <T> CollectionSetting<T> declare(CollectionSetting<T> setting) {
     DECLARED.add(setting);
     return setting;

@@ -50,6 +50,11 @@ public record CollectionSettings(Map<String, Object> values) {
     return get(CollectionSetting.CONSISTENCY).equals("linearizable");
   }
 
+  /** Returns the recall that searches without a beam should reach, or 0 if there is no target. */
+  public double recall() {
+    return get(CollectionSetting.RECALL);
+  }
+
   /** Returns when points expire, or empty if they never do. */
   public Optional<Expiry> expiry() {
     return Expiry.parse(get(CollectionSetting.EXPIRY));

@@ -25,6 +25,17 @@ public record SettingType<T>(String description, Function<Object, Optional<T>> p
                 : Optional.empty());
   }
 
+  /** Returns the type of a number in a range, in which 0 stands for none. */
+  static SettingType<Double> zeroOrBetween(double min, double max) {
+    return new SettingType<>(
+        "0, or a number from " + min + " to " + max,
+        value ->
+            value instanceof Number number
+                ? Optional.of(Math.abs(number.doubleValue()))
+                    .filter(it -> it == 0 || (number.doubleValue() >= min && it <= max))
+                : Optional.empty());
+  }
+
   static SettingType<String> oneOf(String... words) {
     var accepted = List.of(words);
     return new SettingType<>(

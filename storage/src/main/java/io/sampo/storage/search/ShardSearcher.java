@@ -29,6 +29,7 @@ import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.RecallProbe;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardRecommendRequest;
 import io.sampo.storage.shard.ShardTextSearchRequest;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -176,6 +178,12 @@ public record ShardSearcher(
       failures.accept(e);
       throw e;
     }
+  }
+
+  @Override
+  public Optional<RecallProbe> recallProbe(String vector) {
+    return Optional.ofNullable(schema.find(vector))
+        .map(field -> new SegmentRecallProbe(field, seen, this::unexpired));
   }
 
   private ShardSearcher charged(Deadline deadline) {

@@ -3,6 +3,7 @@ package io.sampo.storage.shard;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.ReplicatedPoint;
 import java.util.List;
+import java.util.Optional;
 
 /** A point-in-time view of a shard on this node. Reads never block writers. */
 public interface LocalShardReader extends ShardReader {
@@ -36,6 +37,11 @@ public interface LocalShardReader extends ShardReader {
   default List<ReplicatedPoint> tombstonesOfExpired(
       ExpiryCutoff cutoff, int limit, Deadline deadline) {
     return List.of();
+  }
+
+  /** Returns the means to repeat searches of this vector, or empty if it has none. */
+  default Optional<RecallProbe> recallProbe(String vector) {
+    return Optional.empty();
   }
 
   /** Returns how far client reads lag behind applied operations. Cheap and thread-safe. */

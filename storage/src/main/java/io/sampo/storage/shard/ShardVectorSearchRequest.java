@@ -25,6 +25,10 @@ public record ShardVectorSearchRequest(
         using, query, filter.and(others), params, scoreThreshold, limit);
   }
 
+  public ShardVectorSearchRequest withParams(SearchParams other) {
+    return new ShardVectorSearchRequest(using, query, filter, other, scoreThreshold, limit);
+  }
+
   public ShardVectorSearchRequest withLimit(int other) {
     return new ShardVectorSearchRequest(using, query, filter, params, scoreThreshold, other);
   }

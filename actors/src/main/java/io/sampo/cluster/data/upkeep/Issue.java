@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.upkeep;
 
+import io.sampo.cluster.data.recall.RecallReport;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.FieldSchema.FieldType;
@@ -41,6 +42,9 @@ public sealed interface Issue {
   /** A peer's clock is too far from this peer's; {@code ahead} is negative if it is behind. */
   record ClockSkew(PeerId peer, Duration ahead, Instant seen) implements Issue {}
 
+  /** The measured recall of a kind of search is below its target, or low without one. */
+  record LowRecall(RecallReport report, Instant seen) implements Issue {}
+
   /** Returns the affected collection, or {@code null} for a node-level issue. */
   default @Nullable String relatedCollection() {
     return switch (this) {
@@ -49,6 +53,7 @@ public sealed interface Issue {
       case UnopenableShard shard -> shard.collection();
       case FailedIndex index -> index.collection();
       case IneffectiveSetting setting -> setting.collection();
+      case LowRecall low -> low.report().collection();
       case ClockSkew _, TooManyCollections _ -> null;
     };
   }

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.upkeep;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.recall.RecallReport;
 import io.sampo.cluster.data.upkeep.Issue.ClockSkew;
 import io.sampo.cluster.data.upkeep.Issue.DivergedReplicas;
 import io.sampo.cluster.data.upkeep.Issue.FailedIndex;
@@ -51,6 +52,8 @@ public final class IssueRegistry {
   private volatile int accepted;
 
   private volatile Supplier<Map<PeerId, Duration>> clockSkews = Map::of;
+
+  private volatile Supplier<List<RecallReport>> recall = List::of;
 
   private record Field(String collection, JsonPath path) {}
 
@@ -106,6 +109,10 @@ public final class IssueRegistry {
     clockSkews = skews;
   }
 
+  public void watchRecall(Supplier<List<RecallReport>> reports) {
+    recall = reports;
+  }
+
   /** Records that a peer's replica matches the local one again. */
   public void agrees(ReplicaId replica, PeerId peer) {
     differing.remove(new Pair(replica, peer));
@@ -128,6 +135,9 @@ public final class IssueRegistry {
                     .isEmpty());
     var all = new ArrayList<Issue>(fields.values());
     all.addAll(differing.values());
+    recall.get().stream()
+        .filter(RecallReport::isLow)
+        .forEach(low -> all.add(new Issue.LowRecall(low, clock.instant())));
     clockSkews.get().forEach((peer, ahead) -> all.add(new ClockSkew(peer, ahead, clock.instant())));
     for (var entry : state.collections().values()) {
       all.addAll(ofReplicas(entry));

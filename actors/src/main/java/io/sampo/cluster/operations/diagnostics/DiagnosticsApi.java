@@ -2,8 +2,10 @@ package io.sampo.cluster.operations.diagnostics;
 
 import io.sampo.cluster.data.access.AuditEntry;
 import io.sampo.cluster.data.access.AuditQuery;
+import io.sampo.cluster.data.recall.RecallReport;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The services behind the diagnostic endpoints. Thread-safe. */
@@ -13,6 +15,9 @@ public interface DiagnosticsApi {
 
   /** Returns the newest matching audit entries of all peers. Fails if this peer does not audit. */
   CompletionStage<ClusterWideResult<AuditEntry>> auditEntries(AuditQuery query, Duration timeout);
+
+  /** Returns the measured recall of a collection's searches on this peer. */
+  List<RecallReport> recall(String collection);
 
   RuntimeLoggingConfigurator logging();
 }

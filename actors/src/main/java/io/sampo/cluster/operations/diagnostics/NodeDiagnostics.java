@@ -2,16 +2,27 @@ package io.sampo.cluster.operations.diagnostics;
 
 import io.sampo.cluster.data.access.AuditEntry;
 import io.sampo.cluster.data.access.AuditQuery;
+import io.sampo.cluster.data.recall.RecallReport;
+import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 public record NodeDiagnostics(
-    MemoryReporter reporter, AuditSearch audit, RuntimeLoggingConfigurator logging)
+    MemoryReporter reporter,
+    AuditSearch audit,
+    RecallSampler sampler,
+    RuntimeLoggingConfigurator logging)
     implements DiagnosticsApi {
   @Override
   public CompletionStage<ClusterWideResult<ShardComponentMemoryUsage>> memory(String collection) {
     return reporter.report(collection);
+  }
+
+  @Override
+  public List<RecallReport> recall(String collection) {
+    return sampler.report(collection);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.diagnostics;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.control.membership.TransferProgress;
+import io.sampo.cluster.data.recall.RecallReport;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
@@ -26,7 +27,8 @@ public record NodeHealth(
     long damagedReplicas,
     List<ReplicaLagTracker.Lag> lags,
     List<RunningTransfer> transfers,
-    List<ScheduleStatus> backupSchedules) {
+    List<ScheduleStatus> backupSchedules,
+    List<RecallReport> recall) {
   /** A shard transfer with its progress. */
   public record RunningTransfer(
       String collection, TransferEntry transfer, TransferProgress progress) {}

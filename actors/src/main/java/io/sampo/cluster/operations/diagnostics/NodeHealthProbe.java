@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.diagnostics;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.schedule.BackupSchedules;
 import io.sampo.shard.actor.ReplicaHandle;
@@ -38,6 +39,7 @@ public final class NodeHealthProbe {
       ClusterMembershipView peers,
       ReplicaLagTracker lag,
       BackupSchedules schedules,
+      RecallSampler recall,
       Executor executor) {}
 
   public NodeHealthProbe(Dependencies dependencies) {
@@ -67,7 +69,8 @@ public final class NodeHealthProbe {
                     damagedReplicas(),
                     lags.join(),
                     transfers.join(),
-                    dependencies.schedules().list()),
+                    dependencies.schedules().list(),
+                    dependencies.recall().reports()),
             dependencies.executor());
   }
 

@@ -178,6 +178,7 @@ public final class QuotaAndIssueJsonCodec {
               .field("id", "IGNORED_SETTING/" + collection + "/" + setting.key())
               .field("description", setting.description())
               .object("solution", all -> all.field("refactor", setting.remedy()));
+      case Issue.LowRecall(var report, _) -> RecallWriter.issue(report, members);
       case Issue.TooManyCollections(var collections, _) ->
           members
               .field("id", "TOO_MANY_COLLECTIONS/")
