@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.collection.routing;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalLong;
 
 /** The recent read latencies of one remote replica. Not thread-safe. */
@@ -14,6 +15,7 @@ final class ReplicaReadLatencyTracker {
   private static final int STALL_READS = 3;
 
   private final long[] samplesNanos = new long[WINDOW];
+  private final ReadKind[] kinds = new ReadKind[WINDOW];
   private long responses;
   private long lastResponseNanos;
   private long unanswered;
@@ -25,7 +27,8 @@ final class ReplicaReadLatencyTracker {
     }
   }
 
-  void responded(long sentNanos, long nowNanos) {
+  void responded(ReadKind kind, long sentNanos, long nowNanos) {
+    kinds[(int) (responses % WINDOW)] = kind;
     samplesNanos[(int) (responses++ % WINDOW)] = nowNanos - sentNanos;
     lastResponseNanos = nowNanos;
     unanswered = 0;
@@ -53,7 +56,30 @@ final class ReplicaReadLatencyTracker {
     for (int i = 1; i < size(); i++) {
       lowest = Math.min(lowest, samplesNanos[i]);
     }
-    return unanswered < STALL_READS ? lowest : Math.max(lowest, nowNanos - stalledSinceNanos);
+    return Math.max(lowest, stallNanos(nowNanos));
+  }
+
+  /** Returns how long the replica has been stalled, or 0. */
+  long stallNanos(long nowNanos) {
+    return unanswered < STALL_READS ? 0 : nowNanos - stalledSinceNanos;
+  }
+
+  /** Returns the kinds of the recent responses. */
+  List<ReadKind> kinds() {
+    return Arrays.asList(kinds).subList(0, size());
+  }
+
+  /**
+   * Returns the fastest recent response of this kind, or {@code Long.MAX_VALUE} if there is none.
+   */
+  long lowestNanos(ReadKind kind) {
+    long lowest = Long.MAX_VALUE;
+    for (int i = 0; i < size(); i++) {
+      if (kinds[i].equals(kind)) {
+        lowest = Math.min(lowest, samplesNanos[i]);
+      }
+    }
+    return lowest;
   }
 
   /** Returns the median of the recent latencies, if there was a response after the given time. */

@@ -75,8 +75,8 @@ final class ReplicaSelector {
     long limit = slowAboveNanos(now);
     var ranks = new ArrayList<Rank>(peers.size());
     for (var peer : peers) {
-      long estimate = replicas.computeIfAbsent(peer, MeasuredView::new).latency.estimateNanos(now);
-      ranks.add(new Rank(peer, Math.max(0, estimate - limit), tiers.apply(peer)));
+      var replica = replicas.computeIfAbsent(peer, MeasuredView::new);
+      ranks.add(new Rank(peer, excessNanos(replica, limit, now), tiers.apply(peer)));
     }
     ranks.sort(BEST_FIRST);
     int tied = 0;
@@ -91,10 +91,42 @@ final class ReplicaSelector {
     long limit = Long.MAX_VALUE;
     for (var replica : replicas.values()) {
       if (replica.latency.isMeasured()) {
-        limit = Math.min(limit, replica.latency.estimateNanos(nowNanos) * 3 / 2 + TOLERANCE_NANOS);
+        limit = Math.min(limit, tolerated(replica.latency.estimateNanos(nowNanos)));
       }
     }
     return limit;
+  }
+
+  private static long tolerated(long bestNanos) {
+    return bestNanos * 3 / 2 + TOLERANCE_NANOS;
+  }
+
+  /**
+   * Returns by how much a replica is too slow, or 0. A latency above {@code limit} counts only if
+   * the replica has stalled, or is also slow at every kind of read that another replica has served
+   * too.
+   */
+  private long excessNanos(MeasuredView replica, long limit, long nowNanos) {
+    long excess = replica.latency.estimateNanos(nowNanos) - limit;
+    if (excess <= 0) {
+      return 0;
+    }
+    long likeForLike = Long.MAX_VALUE;
+    for (var kind : replica.latency.kinds()) {
+      long best = Long.MAX_VALUE;
+      for (var other : replicas.values()) {
+        if (!other.equals(replica)) {
+          best = Math.min(best, other.latency.lowestNanos(kind));
+        }
+      }
+      if (best != Long.MAX_VALUE) {
+        likeForLike = Math.min(likeForLike, replica.latency.lowestNanos(kind) - tolerated(best));
+      }
+    }
+    boolean isSlow =
+        (likeForLike > 0 && likeForLike != Long.MAX_VALUE)
+            || replica.latency.stallNanos(nowNanos) > limit;
+    return isSlow ? excess : 0;
   }
 
   /**
@@ -112,7 +144,7 @@ final class ReplicaSelector {
     long limit = slowAboveNanos(now);
     var found = new ArrayList<PeerReadLatencyReport>();
     for (var replica : replicas.values()) {
-      boolean slow = replica.latency.estimateNanos(now) > limit;
+      boolean slow = excessNanos(replica, limit, now) > 0;
       replica
           .latency
           .medianNanos(now - REPORT_WINDOW_NANOS)
@@ -123,15 +155,21 @@ final class ReplicaSelector {
   }
 
   /**
-   * Records that a read went to {@code chosen}. Returns another replica that has gone unused long
-   * enough to need a latency probe, or {@code null}.
+   * Records that a read went to {@code chosen}. Returns another replica that needs a latency probe,
+   * or {@code null}: one that has long had no reads, or none of the kinds that the others get.
    */
-  private synchronized @Nullable MeasuredView nextProbe(MeasuredView chosen) {
+  private synchronized @Nullable MeasuredView nextProbe(MeasuredView chosen, ReadKind kind) {
     chosen.skipped = 0;
     MeasuredView due = null;
     for (var replica : replicas.values()) {
-      if (replica.skipped++ >= PROBE_INTERVAL_READS && replica.inFlight == 0 && due == null) {
+      if (!replica.equals(chosen) && replica.latency.lowestNanos(kind) == Long.MAX_VALUE) {
+        replica.unlike++;
+      }
+      boolean isDue =
+          replica.skipped++ >= PROBE_INTERVAL_READS || replica.unlike > PROBE_INTERVAL_READS;
+      if (isDue && !replica.equals(chosen) && replica.inFlight == 0 && due == null) {
         replica.skipped = 0;
+        replica.unlike = 0;
         due = replica;
       }
     }
@@ -143,6 +181,10 @@ final class ReplicaSelector {
     private final PeerId peer;
     private final ReplicaReadLatencyTracker latency = new ReplicaReadLatencyTracker();
     private long skipped;
+
+    /** Reads that went elsewhere, and had no counterpart among the responses of this replica. */
+    private long unlike;
+
     private int inFlight;
 
     MeasuredView(PeerId peer) {
@@ -151,15 +193,17 @@ final class ReplicaSelector {
 
     @Override
     public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
-      var probed = nextProbe(this);
-      var response = measure(request, deadline);
+      var kind = ReadKind.of(request);
+      var probed = nextProbe(this, kind);
+      var response = measure(request, kind, deadline);
       if (probed != null) {
-        var _ = probed.measure(request, deadline.chargedTo(null).within(ProfileStep.NONE));
+        var _ = probed.measure(request, kind, deadline.chargedTo(null).within(ProfileStep.NONE));
       }
       return response;
     }
 
-    private <A> CompletionStage<A> measure(ShardReadRequest<A> request, Deadline deadline) {
+    private <A> CompletionStage<A> measure(
+        ShardReadRequest<A> request, ReadKind kind, Deadline deadline) {
       long sentNanos = nanoTime.getAsLong();
       synchronized (ReplicaSelector.this) {
         inFlight++;
@@ -167,10 +211,11 @@ final class ReplicaSelector {
       }
       return CompletableFuture.completedFuture(peer)
           .thenCompose(_ -> views.apply(peer).read(request, deadline))
-          .whenComplete((_, failure) -> record(sentNanos, failure, deadline));
+          .whenComplete((_, failure) -> record(kind, sentNanos, failure, deadline));
     }
 
-    private void record(long sentNanos, @Nullable Throwable failure, Deadline deadline) {
+    private void record(
+        ReadKind kind, long sentNanos, @Nullable Throwable failure, Deadline deadline) {
       var rejection =
           failure != null
                   && FutureExceptionUnwrapper.cause(failure) instanceof RejectedException rejected
@@ -182,7 +227,7 @@ final class ReplicaSelector {
       synchronized (ReplicaSelector.this) {
         inFlight--;
         if (failure == null || late) {
-          latency.responded(sentNanos, nanoTime.getAsLong());
+          latency.responded(kind, sentNanos, nanoTime.getAsLong());
         } else if (rejection != null && !HedgedRead.isRetryable(rejection)) {
           latency.rejected();
         }

@@ -6,11 +6,14 @@ import io.sampo.cluster.control.consensus.EventScheduler;
 import io.sampo.cluster.data.collection.routing.ReplicaSelector.Tier;
 import io.sampo.shard.replication.ReadFanOutSettings;
 import io.sampo.storage.memory.ChildMemoryReservation;
+import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
@@ -23,8 +26,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads a shard with three remote replicas, in virtual time. */
@@ -155,6 +160,65 @@ class ReplicaSelectorTest {
     read(READS, 25 * MILLIS);
 
     assertThat(served).containsOnly(A);
+  }
+
+  private void readFrom(PeerId peer, ShardReadRequest<?> request, long nanos) {
+    costNanos = nanos;
+    selector.view(peer).read(request, Deadline.in("Read", Duration.ofDays(1)));
+    time.run(3 * DELAY, () -> false);
+  }
+
+  private static ShardReadRequest<?> scroll(int limit, VectorSelector vectors) {
+    return new ShardReadRequest.Scroll(null, limit, Filter.ALL, PayloadSelector.ALL, vectors);
+  }
+
+  private List<Long> slowPeers() {
+    return selector.latencies().stream()
+        .filter(PeerReadLatencyReport::slow)
+        .map(PeerReadLatencyReport::peer)
+        .toList();
+  }
+
+  static List<ShardReadRequest<?>> largeReads() {
+    return List.of(
+        scroll(500, VectorSelector.NONE),
+        scroll(10, VectorSelector.ALL),
+        new ShardReadRequest.Scroll(
+            null,
+            10,
+            Filter.must(new Condition.HasVector("v")),
+            PayloadSelector.ALL,
+            VectorSelector.NONE),
+        new ShardReadRequest.ComputeDigest());
+  }
+
+  @ParameterizedTest
+  @MethodSource("largeReads")
+  void largeReadsDoNotMakeAHealthyReplicaSlow(ShardReadRequest<?> large) {
+    tiers.put(A, Tier.OWN_ZONE);
+    order().forEach(peer -> readFrom(peer, scroll(10, VectorSelector.NONE), MILLIS));
+
+    IntStream.range(0, 20).forEach(_ -> readFrom(A, large, DELAY));
+    assertThat(slowPeers()).isEmpty();
+    readFrom(B, large, DELAY);
+    assertThat(slowPeers()).isEmpty();
+    assertThat(order()).startsWith(A);
+
+    readFrom(B, large, DELAY / 5);
+    assertThat(slowPeers()).containsExactly(A.value());
+  }
+
+  @Test
+  void aSlowReplicaIsFoundEvenIfItGetsOtherKindsOfReads() {
+    delays.put(A, DELAY);
+
+    for (int i = 0; i < 60 && slowPeers().isEmpty(); i++) {
+      var _ = order();
+      readFrom(A, scroll(500, VectorSelector.ALL), MILLIS);
+      readFrom(B, scroll(10, VectorSelector.NONE), MILLIS);
+    }
+
+    assertThat(slowPeers()).containsExactly(A.value());
   }
 
   @Test
