@@ -40,6 +40,7 @@
     <s3proxy.version>2.6.0</s3proxy.version>
     <netty.version>4.2.20.Final</netty.version>
     <kamon.version>2.7.7</kamon.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <jspecify.version>1.0.0</jspecify.version>
     <error-prone.version>2.50.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -161,6 +162,18 @@
         </exclusions>
       </dependency>
       <!-- OkHttp is only needed for the Prometheus Pushgateway, which Sampo does not use. -->
+      <dependency>
+        <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version>
+        <type>pom</type><scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.kamon</groupId><artifactId>kamon-opentelemetry_2.13</artifactId><version>${kamon.version}</version>
+        <!-- Spans are sent with the JDK's HTTP client instead. -->
+        <exclusions>
+          <exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-okhttp</artifactId></exclusion>
+          <exclusion><groupId>com.google.auto.value</groupId><artifactId>auto-value-annotations</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency>
         <groupId>io.kamon</groupId><artifactId>kamon-prometheus_2.13</artifactId><version>${kamon.version}</version>
         <exclusions>

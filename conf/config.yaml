@@ -21,6 +21,17 @@ logger:
     # Format of the file.
     format: text
 
+tracing:
+  # Base URL of an OTLP/HTTP receiver, such as `http://collector:4318`. Spans are sent to its path
+  # `/v1/traces`. If unset, nothing is traced.
+  endpoint: null
+  # Headers of each export, such as a key: `name=value,name=value`.
+  headers: null
+  # Share of the requests without a `traceparent` header that are traced.
+  sample_ratio: 1.0
+  # The `service.name` of the spans.
+  service_name: sampo
+
 service:
   # Address on which REST, gRPC and the metrics port listen.
   host: 0.0.0.0

@@ -10,6 +10,7 @@ import io.sampo.cluster.operations.telemetry.ProfileWriter;
 import io.sampo.cluster.operations.telemetry.RequestProfile;
 import io.sampo.cluster.operations.telemetry.RequestProfiler;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.cluster.operations.telemetry.TraceExporter;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestErrorException;
@@ -346,7 +347,12 @@ final class RequestHandler {
     var profile =
         recorder
             .profiler()
-            .begin(call.match().route().name(), call.collection(), call.rights(), explain);
+            .begin(
+                call.match().route().name(),
+                call.collection(),
+                call.rights(),
+                explain,
+                call.header(TraceExporter.PARENT_HEADER));
     var response =
         call.answer(body, MultipartUpload.NONE, profile.root())
             .whenComplete(

@@ -15,6 +15,7 @@ import io.sampo.cluster.operations.telemetry.RequestProfiler;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.cluster.operations.telemetry.SlowRequestLog;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
+import io.sampo.cluster.operations.telemetry.TraceExporter;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerAuthenticationPolicy;
@@ -279,7 +280,8 @@ final class ModuleSettingsFactory {
       LocalNode node,
       KamonMetricsRegistry metrics,
       AuditLog audit,
-      RequestHistory history) {
+      RequestHistory history,
+      TraceExporter traces) {
     var clock = InstantSource.system();
     var storage = settings.storage();
     var cluster = settings.cluster();
@@ -288,7 +290,7 @@ final class ModuleSettingsFactory {
             Collections.min(
                 List.of(SlowRequestLog.DEFAULT_THRESHOLD, settings.service().slowRead())),
             clock);
-    var profiler = new RequestProfiler(node.self(), slowRequests);
+    var profiler = new RequestProfiler(node.self(), slowRequests, traces);
     var process = new ProcessMetrics(storage.storagePath(), storage.snapshotsPath());
     return new NodeTelemetry(
         new NodeTelemetry.Dependencies(

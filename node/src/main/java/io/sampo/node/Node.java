@@ -8,6 +8,7 @@ import io.sampo.cluster.node.DistributedModeSettings;
 import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
+import io.sampo.cluster.operations.telemetry.TraceExporter;
 import io.sampo.cluster.wire.PeerBindException;
 import io.sampo.grpc.GrpcServer;
 import io.sampo.http.RestServer;
@@ -18,6 +19,8 @@ import io.sampo.node.config.StorageSettings;
 import io.sampo.node.pod.LocalPeerDrainer;
 import io.sampo.node.pod.ScaleDownPeerDrainer;
 import io.sampo.node.telemetry.PeerResourceMeter;
+import io.sampo.node.tracing.KamonTraceExporter;
+import io.sampo.node.tracing.TraceMetrics;
 import io.sampo.node.warmup.ClientRequestCounts;
 import io.sampo.node.warmup.Warmup;
 import io.sampo.storage.io.StorageException;
@@ -74,6 +77,7 @@ final class Node {
   private @Nullable ServerBinding metricsServer;
   private @Nullable ScaleDownPeerDrainer scaleDown;
   private @Nullable Warmup warmup;
+  private @Nullable KamonTraceExporter traces;
   private AuditLog audit = AuditLog.NONE;
 
   /** True while all servers are listening. */
@@ -170,7 +174,9 @@ final class Node {
     var overview =
         opened.startOverview(
             history, new PeerResourceMeter(settings.storage().storagePath(), history));
-    var telemetry = ModuleSettingsFactory.telemetry(settings, opened, metrics, audit, history);
+    var exporter = startTracing(settings);
+    var telemetry =
+        ModuleSettingsFactory.telemetry(settings, opened, metrics, audit, history, exporter);
     if (settings.storage().warmUp()) {
       warmup =
           new Warmup(
@@ -253,6 +259,17 @@ final class Node {
       warm.join();
       logLoaded(opened);
     }
+  }
+
+  private TraceExporter startTracing(NodeSettings settings) {
+    if (settings.tracing().isEmpty()) {
+      return TraceExporter.NONE;
+    }
+    var started =
+        KamonTraceExporter.start(
+            settings.tracing().get(), Version.SAMPO, new TraceMetrics(metrics.instruments()));
+    traces = started;
+    return started;
   }
 
   /**
@@ -396,6 +413,9 @@ final class Node {
     }
     close(List.copyOf(servers));
     audit.close();
+    if (traces != null) {
+      traces.close();
+    }
     if (opened != null) {
       await(opened.stop(), "the storage");
     }

@@ -21,6 +21,7 @@ import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
 import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import io.sampo.http.metrics.NodeMetricsRenderer;
+import io.sampo.node.tracing.TraceMetrics;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.memory.MemoryBudget;
@@ -60,6 +61,7 @@ final class FullScrape {
     var names = TelemetryAnonymizationMode.of(false);
     var registry = KamonMetricsRegistry.start();
     registry.beforeEach(new NodeMetrics(registry.instruments())::refresh);
+    var _ = new TraceMetrics(registry.instruments());
     var memory = new MemoryMetrics(registry.instruments());
     memory.watch(MemoryBudget.unlimited());
     memory.refresh();

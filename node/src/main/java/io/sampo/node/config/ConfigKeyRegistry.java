@@ -49,6 +49,10 @@ final class ConfigKeyRegistry {
     add("logger.on_disk.format", new ConfigValueType.OneOf(FORMATS), "text", EFFECTIVE);
     optional("logger.on_disk.span_events", new ConfigValueType.Tree(), LATER);
     optional("logger.on_disk.buffer_size_bytes", new ConfigValueType.IntegerRange(1, MAX), LATER);
+    optional("tracing.endpoint", new ConfigValueType.Text(), EFFECTIVE);
+    secret("tracing.headers", EFFECTIVE);
+    add("tracing.sample_ratio", new ConfigValueType.Decimal(0, 1), 1.0, EFFECTIVE);
+    add("tracing.service_name", new ConfigValueType.Text(), "sampo", EFFECTIVE);
     add("telemetry_disabled", new ConfigValueType.Flag(), false, LATER);
     optional("debugger", new ConfigValueType.Tree(), LATER);
 

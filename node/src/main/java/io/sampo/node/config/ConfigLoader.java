@@ -64,6 +64,7 @@ public final class ConfigLoader {
     var bucket = new S3Config(merged, environment);
     faults.addAll(bucket.faults());
     faults.addAll(ApiKeyConfig.faults(merged));
+    faults.addAll(TracingConfig.faults(merged));
     faults.addAll(InferenceConfig.faults(merged));
     faults.addAll(CollectionDefaultsReader.faults(merged));
     if (!faults.isEmpty()) {
@@ -81,6 +82,7 @@ public final class ConfigLoader {
             service(merged, workingFolder),
             cluster(merged, workingFolder),
             InferenceConfig.of(merged),
+            TracingConfig.of(merged),
             new OutboundSettings(
                 ProxyVariables.of(environment),
                 TlsConfig.ofOutbound(merged, workingFolder, environment))),

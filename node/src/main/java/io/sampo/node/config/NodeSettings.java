@@ -2,6 +2,8 @@ package io.sampo.node.config;
 
 import io.sampo.cluster.operations.inference.InferenceSettings;
 import io.sampo.node.outbound.OutboundSettings;
+import io.sampo.node.tracing.TracingSettings;
+import java.util.Optional;
 
 /** All validated settings of a node. */
 public record NodeSettings(
@@ -10,4 +12,5 @@ public record NodeSettings(
     ServiceSettings service,
     ClusterSettings cluster,
     InferenceSettings inference,
+    Optional<TracingSettings> tracing,
     OutboundSettings outbound) {}

@@ -1,15 +1,18 @@
 package io.sampo.cluster.operations.telemetry;
 
+import io.sampo.cluster.data.access.ErrorTextTruncator;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Profile;
+import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ProfileRecorder;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +23,11 @@ public final class RequestProfiler {
 
   private final PeerId self;
   private final SlowRequestLog slowRequests;
+  private final TraceExporter traces;
   private final Map<String, Boolean> isPointEndpoint = new ConcurrentHashMap<>();
 
-  public RequestProfiler(PeerId self, SlowRequestLog slowRequests) {
+  public RequestProfiler(PeerId self, SlowRequestLog slowRequests, TraceExporter traces) {
+    this.traces = traces;
     this.self = self;
     this.slowRequests = slowRequests;
   }
@@ -36,16 +41,22 @@ public final class RequestProfiler {
    *
    * @param endpoint the route or method, from a fixed set
    * @param explain the client's flag, or {@code null}
+   * @param traceparent the client's header, or {@code null}
    * @throws RejectedException if the flag is malformed, or the client may not see the profile
    */
   public RequestProfile begin(
-      String endpoint, @Nullable String collection, Rights rights, @Nullable String explain) {
+      String endpoint,
+      @Nullable String collection,
+      Rights rights,
+      @Nullable String explain,
+      @Nullable String traceparent) {
     if (collection == null
         || !isPointEndpoint.computeIfAbsent(endpoint, name -> RequestKind.of(name).isPresent())) {
       return RequestProfile.NONE;
     }
+    var trace = traces.begin(traceparent);
     var level =
-        slowRequests.isSlow(ProfileStep.DETAIL_NANOS)
+        trace != null || slowRequests.isSlow(ProfileStep.DETAIL_NANOS)
             ? ProfileStep.Level.DETAILED
             : ProfileStep.Level.BASIC;
     if (isSet(explain)) {
@@ -59,7 +70,8 @@ public final class RequestProfiler {
               });
       level = ProfileStep.Level.EXPLAINED;
     }
-    return new RecordedRequest(endpoint, collection, new ProfileRecorder(endpoint, self, level));
+    return new RecordedRequest(
+        endpoint, collection, new ProfileRecorder(endpoint, self, level), trace);
   }
 
   private static boolean isSet(@Nullable String flag) {
@@ -75,11 +87,17 @@ public final class RequestProfiler {
     private final String endpoint;
     private final String collection;
     private final ProfileRecorder recorder;
+    private final @Nullable Consumer<Profile> trace;
 
-    RecordedRequest(String endpoint, String collection, ProfileRecorder recorder) {
+    RecordedRequest(
+        String endpoint,
+        String collection,
+        ProfileRecorder recorder,
+        @Nullable Consumer<Profile> trace) {
       this.endpoint = endpoint;
       this.collection = collection;
       this.recorder = recorder;
+      this.trace = trace;
     }
 
     @Override
@@ -97,6 +115,13 @@ public final class RequestProfiler {
         long nanos, @Nullable Throwable failure, B body, Function<B, String> summarizer) {
       if (failure != null) {
         root().end(failure);
+      }
+      if (trace != null) {
+        root()
+            .put(
+                ProfileDetail.COLLECTION,
+                ErrorTextTruncator.abbreviate(collection, SlowRequestLog.MAX_COLLECTION_BYTES));
+        trace.accept(recorder.snapshot());
       }
       slowRequests.record(endpoint, collection, nanos, body, summarizer, this::snapshot);
     }

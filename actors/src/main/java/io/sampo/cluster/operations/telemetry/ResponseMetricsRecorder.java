@@ -33,7 +33,9 @@ public final class ResponseMetricsRecorder {
     this(
         clock,
         new RequestProfiler(
-            new PeerId(0), new SlowRequestLog(SlowRequestLog.DEFAULT_THRESHOLD, clock)),
+            new PeerId(0),
+            new SlowRequestLog(SlowRequestLog.DEFAULT_THRESHOLD, clock),
+            TraceExporter.NONE),
         new RequestHistory(clock));
   }
 

@@ -31,7 +31,7 @@ public final class SlowRequestLog {
    */
   static final Duration RETENTION = Duration.ofHours(24);
 
-  private static final int MAX_COLLECTION_BYTES = 1024;
+  static final int MAX_COLLECTION_BYTES = 1024;
 
   /** Bounds a full log to about 15 MB. */
   private static final int MAX_PROFILE_STEPS = 200;

@@ -26,10 +26,11 @@ class RequestProfilerTest {
 
   private final SlowRequestLog log =
       new SlowRequestLog(SlowRequestLog.DEFAULT_THRESHOLD, () -> Instant.EPOCH);
-  private final RequestProfiler profiler = new RequestProfiler(new PeerId(7), log);
+  private final RequestProfiler profiler =
+      new RequestProfiler(new PeerId(7), log, TraceExporter.NONE);
 
   private RequestProfile begin(@Nullable String explain) {
-    return profiler.begin(QUERY, "c", Rights.READ, explain);
+    return profiler.begin(QUERY, "c", Rights.READ, explain, null);
   }
 
   @Test
@@ -37,7 +38,8 @@ class RequestProfilerTest {
     assertThat(begin("true").isExplained()).isTrue();
     assertThat(begin("false").isExplained()).isFalse();
     assertThat(begin(null).isExplained()).isFalse();
-    assertThat(profiler.begin("/qdrant.Collections/Get", "c", Rights.ALL, "true").isExplained())
+    assertThat(
+            profiler.begin("/qdrant.Collections/Get", "c", Rights.ALL, "true", null).isExplained())
         .isFalse();
     assertThatThrownBy(() -> begin("yes")).hasMessageContaining("`true` or `false`");
   }
@@ -50,12 +52,12 @@ class RequestProfilerTest {
     var points = new Rights.PerCollection(Map.of("c", Rights.Level.POINTS));
 
     for (var rights : List.of(tenant, points)) {
-      assertThatThrownBy(() -> profiler.begin(QUERY, "c", rights, "true"))
+      assertThatThrownBy(() -> profiler.begin(QUERY, "c", rights, "true", null))
           .hasMessageContaining("Cannot explain");
-      assertThat(profiler.begin(QUERY, "c", rights, null).root().isRecorded()).isTrue();
+      assertThat(profiler.begin(QUERY, "c", rights, null, null).root().isRecorded()).isTrue();
     }
     var reader = new Rights.PerCollection(Map.of("c", Rights.Level.READ));
-    assertThat(profiler.begin(QUERY, "c", reader, "true").isExplained()).isTrue();
+    assertThat(profiler.begin(QUERY, "c", reader, "true", null).isExplained()).isTrue();
   }
 
   @Test

@@ -1,0 +1,31 @@
+package io.sampo.node.tracing;
+
+import kamon.metric.Counter;
+import kamon.metric.MetricBuilding;
+
+/** Counts the spans of a node that traces requests. */
+public final class TraceMetrics {
+  private final Counter exported;
+  private final Counter dropped;
+
+  public TraceMetrics(MetricBuilding kamon) {
+    exported =
+        kamon
+            .counter("sampo_spans_exported_total", "Spans that the OTLP receiver has accepted.")
+            .withoutTags();
+    dropped =
+        kamon
+            .counter(
+                "sampo_spans_dropped_total",
+                "Spans lost because the OTLP receiver failed or was too slow.")
+            .withoutTags();
+  }
+
+  void exported(int spans) {
+    exported.increment(spans);
+  }
+
+  void dropped(int spans) {
+    dropped.increment(spans);
+  }
+}

@@ -1,0 +1,230 @@
+package io.sampo.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.qdrant.client.QdrantClient;
+import io.qdrant.client.QdrantGrpcClient;
+import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.peers.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Traces requests on two peers into the OpenTelemetry Collector that {@code ./dev long} builds. */
+@Tag("long")
+@Timeout(600)
+class TracingClusterTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String CLIENT_SPAN = "00f067aa0ba902b7";
+  private static final String SECRET = "do-not-export";
+
+  @TempDir private static Path folder;
+
+  private static Process collector;
+
+  @AutoClose private static LocalCluster cluster;
+
+  private record Span(String peer, JsonNode json) {
+    String get(String field) {
+      return json.path(field).asText();
+    }
+  }
+
+  @BeforeAll
+  static void start() throws IOException {
+    int port = FreePortAllocator.next();
+    var config =
+        Files.writeString(
+            folder.resolve("collector.yaml"),
+            """
+      receivers: {otlp: {protocols: {http: {endpoint: "127.0.0.1:%d"}}}}
+      exporters: {file: {path: "%s", flush_interval: 100ms}}
+      service: {pipelines: {traces: {receivers: [otlp], exporters: [file]}}}
+      """
+                .formatted(port, folder.resolve("spans.json")));
+    collector =
+        new ProcessBuilder("sampo-otelcol", "--config", config.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("collector.log").toFile())
+            .start();
+    cluster = LocalCluster.direct(folder, 2);
+    cluster.awaitTrue("the collector", TIMEOUT, () -> isListening(port));
+    cluster.peer(0).set("tracing.endpoint", "http://127.0.0.1:" + port);
+    cluster.peer(0).set("tracing.sample_ratio", "0");
+    cluster.start();
+    send("PUT", "/collections/c", "", "{'vectors':{'size':2,'distance':'Dot'},'shard_number':2}");
+  }
+
+  @AfterAll
+  static void stopCollector() throws InterruptedException {
+    collector.destroyForcibly().waitFor();
+  }
+
+  private static boolean isListening(int port) {
+    assertThat(collector.isAlive()).as("the collector runs").isTrue();
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return socket.isConnected();
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static String traceparent(String trace, String flags) {
+    return "00-" + trace + "-" + CLIENT_SPAN + "-" + flags;
+  }
+
+  private static int send(String method, String path, String traceparent, String body)
+      throws IOException {
+    var headers =
+        Map.of("Content-Type", "application/json", "traceparent", traceparent, "api-key", SECRET);
+    try (var http = new RawHttpClient(cluster.peer(0).process().url())) {
+      return http.send(method, path, headers, Optional.of(body.replace('\'', '"'))).status();
+    }
+  }
+
+  private static String exported() {
+    try {
+      var text = Files.readString(folder.resolve("spans.json"));
+      return text.substring(0, text.lastIndexOf('\n') + 1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Waits for a trace, and checks that it is one tree below the client's span. */
+  private static List<Span> await(String trace) throws IOException {
+    cluster.awaitTrue("trace " + trace, TIMEOUT, () -> exported().contains(trace));
+    var spans = new ArrayList<Span>();
+    for (var line : exported().lines().toList()) {
+      for (var resource : JSON.readTree(line).path("resourceSpans")) {
+        var peer = attribute(resource.path("resource"), "service.instance.id");
+        resource.findValues("spans").stream()
+            .flatMap(JsonNode::valueStream)
+            .filter(span -> span.path("traceId").asText().equals(trace))
+            .forEach(span -> spans.add(new Span(peer, span)));
+      }
+    }
+    var ids = spans.stream().map(span -> span.get("spanId")).toList();
+    assertThat(spans.stream().map(span -> span.get("parentSpanId")).filter(id -> !ids.contains(id)))
+        .containsExactly(CLIENT_SPAN);
+    assertThat(exported()).doesNotContain(SECRET);
+    return spans;
+  }
+
+  private static String attribute(JsonNode owner, String key) {
+    return owner
+        .path("attributes")
+        .valueStream()
+        .filter(one -> one.path("key").asText().equals(key))
+        .map(one -> one.at("/value/stringValue").asText())
+        .findFirst()
+        .orElse("");
+  }
+
+  private static List<String> peersOf(List<Span> spans, String name) {
+    return spans.stream()
+        .filter(span -> span.get("name").equals(name))
+        .map(Span::peer)
+        .distinct()
+        .toList();
+  }
+
+  @Test
+  void continuesTheTracesOfAWriteAndAReadOnBothPeers() throws IOException {
+    var write = "1".repeat(32);
+    var read = "2".repeat(32);
+    var points =
+        IntStream.range(0, 20)
+            .mapToObj(
+                id ->
+                    "{'id':%d,'vector':[1,%d],'payload':{'%3$s':'%3$s'}}".formatted(id, id, SECRET))
+            .collect(Collectors.joining(",", "{'points':[", "]}"));
+    var query =
+        "{'query':[1,1],'with_payload':true,'filter':{'must':{'key':'%1$s','match':{'value':'%1$s'}}}}"
+            .formatted(SECRET);
+
+    assertThat(send("PUT", "/collections/c/points?wait=true", traceparent(write, "01"), points))
+        .isEqualTo(200);
+    assertThat(send("POST", "/collections/c/points/query", traceparent(read, "03"), query))
+        .isEqualTo(200);
+
+    assertThat(peersOf(await(write), "store")).hasSize(2);
+    var spans = await(read);
+    assertThat(peersOf(spans, "segment")).hasSize(2);
+    assertThat(spans)
+        .filteredOn(span -> span.get("parentSpanId").equals(CLIENT_SPAN))
+        .singleElement()
+        .satisfies(
+            root -> {
+              assertThat(root.get("name"))
+                  .isEqualTo("POST /collections/{collection_name}/points/query");
+              assertThat(attribute(root.json(), "db.collection.name")).isEqualTo("c");
+            });
+  }
+
+  @Test
+  void continuesAGrpcCall() throws Exception {
+    var trace = "3".repeat(32);
+    var headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), traceparent(trace, "01"));
+    var channel =
+        ManagedChannelBuilder.forAddress("127.0.0.1", cluster.peer(0).process().grpcPort())
+            .usePlaintext()
+            .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .build();
+    try (var client = new QdrantClient(QdrantGrpcClient.newBuilder(channel, true, false).build())) {
+      assertThat(client.countAsync("c").get()).isNotNegative();
+    }
+
+    assertThat(peersOf(await(trace), "replica")).hasSize(2);
+  }
+
+  @Test
+  void reportsTheTypeOfAnErrorAndSkipsUnsampledRequests() throws IOException {
+    var unsampled = "4".repeat(32);
+    var failed = "5".repeat(32);
+
+    assertThat(send("POST", "/collections/c/points/count", traceparent(unsampled, "00"), "{}"))
+        .isEqualTo(200);
+    assertThat(
+            send(
+                "POST",
+                "/collections/c/points/query",
+                traceparent(failed, "01"),
+                "{'query':[1,1],'using':'" + SECRET + "'}"))
+        .isEqualTo(400);
+
+    assertThat(await(failed))
+        .singleElement()
+        .satisfies(
+            span -> {
+              assertThat(span.json().at("/status/code").asInt()).isEqualTo(2);
+              assertThat(attribute(span.json(), "error.type")).isNotEmpty();
+            });
+    assertThat(exported()).doesNotContain(unsampled);
+  }
+}
