@@ -2,8 +2,8 @@
 
 pip install -r tests/requirements.txt
 
-Needs Linux. All write the same ids and vectors to a collection of one node that builds no index. Then a load is
-killed halfway and run again, and an export of its collection is compared with the file.
+Needs Linux. All write the same ids and vectors to a collection of one node that builds no index.
+Then a load is killed halfway and run again, and an export is compared with the file.
 """
 
 import argparse

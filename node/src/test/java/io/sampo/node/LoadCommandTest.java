@@ -173,6 +173,8 @@ class LoadCommandTest {
             .assertExit(0)
             .json();
     assertThat(recent.findValues("payload")).containsExactly(json("{'title': 'Jaws'}"));
+    run("search c whale --rerank nobody/r").assertExit(1, "inference settings provide nobody/r");
+    run("search typo whale").assertExit(1, "lists the collections");
     run("search c zeppelin").assertExit(0, "No point matches");
     run("search c whale --using dense").assertExit(2, "one of these to --using: bm25");
     assertThat(call("GET /c", "").at("/payload_schema/year/data_type").asText())

@@ -39,6 +39,11 @@ public record TextSearch(String field, Map<String, JsonNode> vectors) {
         : Optional.empty();
   }
 
+  /** Returns true if a document needs no model server. */
+  public static boolean isBm25(JsonNode document) {
+    return document.path("model").asText().matches("(?i)(qdrant/)?bm25");
+  }
+
   public ObjectNode toMetadata() {
     var stored = JSON.objectNode().put("field", field);
     stored.putObject("vectors").setAll(vectors);

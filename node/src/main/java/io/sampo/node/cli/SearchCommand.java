@@ -1,5 +1,6 @@
 package io.sampo.node.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.RestClient;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,18 +79,54 @@ final class SearchCommand extends ClientCommand {
     }
     var condition = filter.parse();
     var path = "/collections/" + RestClient.segment(collection);
-    var search = settings(TextSearch.of(session.client().get(path).path("config")));
+    var search = settings(TextSearch.of(config(session, path)));
     var query = new LinkedHashMap<String, Object>();
     search.query(text, limit, condition, Optional.ofNullable(reranker)).forEachEntry(query::put);
     query.put(
         "with_payload", fields.isEmpty() ? true : fields.stream().map(TextSearch::path).toList());
-    var hits = session.client().post(path + "/points/query", query).path("points");
+    var hits = send(session, path, query, search);
     session.result(
         hits, HitTable.lines(hits, search.field(), fields, session.terminal().columns()));
     if (hits.isEmpty()) {
       session.terminal().note("No point matches.");
     }
     return CommandExitCode.OK;
+  }
+
+  private static JsonNode config(Session session, String path)
+      throws CommandFailure, InterruptedException {
+    try {
+      return session.client().get(path).path("config");
+    } catch (AdminException e) {
+      throw e.kind() == AdminException.Kind.NOT_FOUND
+          ? CommandFailure.failed(e.getMessage(), "'sampo status' lists the collections.")
+          : CommandFailure.of(e);
+    }
+  }
+
+  private JsonNode send(Session session, String path, Map<String, Object> query, TextSearch search)
+      throws CommandFailure, InterruptedException {
+    try {
+      return session.client().post(path + "/points/query", query).path("points");
+    } catch (AdminException e) {
+      if (e.kind() != AdminException.Kind.REJECTED && e.kind() != AdminException.Kind.UNAVAILABLE) {
+        throw CommandFailure.of(e);
+      }
+      var models =
+          Stream.concat(
+                  search.vectors().values().stream()
+                      .filter(document -> !TextSearch.isBm25(document))
+                      .map(document -> document.path("model").asText()),
+                  Stream.ofNullable(reranker))
+              .toList();
+      throw CommandFailure.failed(
+          e.getMessage(),
+          models.isEmpty()
+              ? "Check the options, and 'sampo status'."
+              : "Check the options, and that the server's inference settings provide "
+                  + String.join(" and ", models)
+                  + ".");
+    }
   }
 
   private TextSearch settings(Optional<TextSearch> recorded) throws CommandFailure {

@@ -75,7 +75,9 @@ public final class Exporter {
       if (chosen.keySet().stream().noneMatch(present -> matches(present, key))) {
         throw new DataException(
             "Collection '%s' has no shard key %s".formatted(name, key),
-            "'sampo status --replicas' lists the keys.");
+            chosen.isEmpty()
+                ? "Leave out --shard-key."
+                : "Its first keys are " + chosen.keySet().stream().limit(10).toList() + ".");
       }
     }
     chosen

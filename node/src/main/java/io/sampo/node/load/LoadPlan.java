@@ -38,7 +38,7 @@ record LoadPlan(
   /** A text column, with the model and options of each vector. */
   record Text(String column, Map<String, JsonNode> documents) {
     boolean needsModel() {
-      return documents.values().stream().anyMatch(document -> !TextPlanner.isBm25(document));
+      return documents.values().stream().anyMatch(document -> !TextSearch.isBm25(document));
     }
   }
 

@@ -162,7 +162,7 @@ public final class Loader {
             : new RejectsFile(settings.rejects(), reached.rejectsBytes())) {
       var collection = target.prepare(plan);
       savedNanos = context.ticker().nanoTime();
-      if (plan.idColumn() == null) {
+      if (plan.idColumn() == null || stored.isPresent()) {
         save(reached.toJson());
       }
       try (var uploader =
@@ -183,7 +183,7 @@ public final class Loader {
       }
     }
     // Numbered rows leave the hash of their input, by which mayOverwrite recognizes a repetition.
-    if (saved || stored.isPresent()) {
+    if (saved) {
       save(plan.idColumn() == null ? start.toJson() : NullNode.getInstance());
     }
     long loaded = reached.rows() - reached.rejected();

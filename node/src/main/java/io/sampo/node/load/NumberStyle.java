@@ -9,6 +9,9 @@ public enum NumberStyle {
   POINT('.', ','),
   COMMA(',', '.');
 
+  /** More than the digits of the largest double. */
+  private static final int MAX_CHARS = 400;
+
   private final char mark;
   private final Pattern pattern;
 
@@ -35,7 +38,7 @@ public enum NumberStyle {
 
   /** Returns a Long, a BigInteger or a finite Double, or null if the text is none of them. */
   @Nullable Number parse(String text) {
-    if (!pattern.matcher(text).matches()) {
+    if (text.length() > MAX_CHARS || !pattern.matcher(text).matches()) {
       return null;
     }
     var plain = new StringBuilder(text.length());

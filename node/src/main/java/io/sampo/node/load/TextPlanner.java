@@ -24,10 +24,6 @@ record TextPlanner(Survey survey, LoadOptions options, LoadTarget target) {
   /** Characters of prose per term that BM25 keeps, counting spaces and stop words. */
   private static final double CHARS_PER_TERM = 9;
 
-  static boolean isBm25(JsonNode document) {
-    return document.path("model").asText().matches("(?i)(qdrant/)?bm25");
-  }
-
   /** Returns the embedding model for a collection that is not set up for text yet. */
   Optional<String> chooseModel() throws DataException, AdminException, InterruptedException {
     if (options.model() != null) {
@@ -50,7 +46,7 @@ record TextPlanner(Survey survey, LoadOptions options, LoadTarget target) {
             : Optional.of(survey.require(options.text(), "--text"));
     var models =
         recorded.vectors().values().stream()
-            .filter(document -> !isBm25(document))
+            .filter(document -> !TextSearch.isBm25(document))
             .map(document -> document.path("model").asText())
             .toList();
     boolean sameModel =
@@ -62,7 +58,7 @@ record TextPlanner(Survey survey, LoadOptions options, LoadTarget target) {
             || recorded.vectors().values().stream()
                 .anyMatch(
                     document ->
-                        isBm25(document)
+                        TextSearch.isBm25(document)
                             && document
                                 .at("/options/language")
                                 .asText("english")
@@ -136,7 +132,8 @@ record TextPlanner(Survey survey, LoadOptions options, LoadTarget target) {
                   vector.shape(),
                   exists ? "the collection lacks" : "the input has too"),
           exists
-              ? "Load into a new collection, or pass --model none to do without a model."
+              ? "Load into a new collection"
+                  + (vector.name().equals(MODEL_VECTOR) ? ", or pass --model none." : ".")
               : "Rename the input's vector with --vector NAME=COLUMN, or --skip it.");
     }
     VectorPlanner.define(config, vector, "Cosine");

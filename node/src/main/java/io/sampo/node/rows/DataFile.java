@@ -47,7 +47,7 @@ final class DataFile implements AutoCloseable {
           "SQLite format 3.*", "an SQLite database",
           "%PDF-.*", "a PDF document",
           "\u0080[\2-\5].*", "a Python pickle",
-          ".{257}ustar.*", "a tar archive",
+          ".{257}ustar(  )?\0.*", "a tar archive",
           "\\s*<(\\?xml|!DOCTYPE|html).*", "XML or HTML",
           "version https://git-lfs.*", "a Git LFS pointer in place of the data");
 

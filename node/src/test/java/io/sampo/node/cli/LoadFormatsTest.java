@@ -161,6 +161,7 @@ class LoadFormatsTest {
         arguments("a\tb\n\"Hi\" she said\tx\n", "", "[{'a': '\\'Hi\\' she said', 'b': 'x'}]", ""),
         arguments(
             "a,b\n\"x \\\"y\\\"\",z\n", "--quotes backslash", "[{'a': 'x \\'y\\'', 'b': 'z'}]", ""),
+        arguments("a" + " ".repeat(254) + "\nmustard\n", "", "[{'a': 'mustard'}]", ""),
         arguments("1,x\n", "--columns a,b --skip B", "[{'a': 1}]", ""),
         arguments(
             "a,n\nx,1\nTotal,1\n",
