@@ -65,6 +65,12 @@ final class ExampleRunner {
     if (!page.examples("sh").isEmpty()) {
       runShell(name);
     }
+    runPrograms(name);
+  }
+
+  /** Runs each Python and Java block of a page, and checks the results that the page shows. */
+  void runPrograms(String name) throws IOException, InterruptedException {
+    var page = Page.read(Page.ROOT.resolve(name));
     for (var interpreter : INTERPRETERS.entrySet()) {
       for (var example : page.examples(interpreter.getKey())) {
         ShownResult.check(example, execute(interpreter.getValue(), example.code()));

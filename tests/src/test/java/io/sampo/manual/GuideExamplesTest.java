@@ -3,11 +3,13 @@ package io.sampo.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.qdrant.client.QdrantClient;
+import io.sampo.contract.MockModelServer;
 import io.sampo.contract.SampoProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,18 +27,41 @@ class GuideExamplesTest {
           "docs/guides/tutorial.md",
           "docs/guides/filtering.md",
           "docs/guides/hybrid-search.md",
-          "docs/guides/recommendations.md");
+          "docs/guides/recommendations.md",
+          "docs/guides/explain.md");
 
+  private static MockModelServer models;
   private static SampoProcess server;
 
   @BeforeAll
-  static void startServer(@TempDir Path directory) {
-    server = SampoProcess.start(directory);
+  static void startServer(@TempDir Path directory) throws IOException {
+    models = new MockModelServer();
+    server =
+        SampoProcess.start(
+            directory,
+            Map.of(
+                "QDRANT__INFERENCE__PROVIDERS__RANKER__URL",
+                models.url(),
+                "QDRANT__INFERENCE__PROVIDERS__RANKER__RERANK_MODELS",
+                "ms-marco-MiniLM-L6-v2"));
   }
 
   @AfterAll
   static void stopServer() {
     server.close();
+    models.close();
+  }
+
+  @Test
+  void readmeLoadsAndSearchesAFile(@TempDir Path directory) throws Exception {
+    Files.createSymbolicLink(directory.resolve("bin"), Page.ROOT.resolve("bin"));
+    new ExampleRunner(directory, server).runShell("README.md");
+  }
+
+  @Test
+  @Tag("long")
+  void readmeClientWorks(@TempDir Path directory) throws Exception {
+    new ExampleRunner(directory, server).runPrograms("README.md");
   }
 
   @ParameterizedTest
@@ -71,8 +96,7 @@ class GuideExamplesTest {
                   page ->
                       !CURL_GUIDES.contains(page) && !page.equals(MultitenancyExamplesTest.PAGE))
               .sorted();
-      var others =
-          Stream.of("README.md", "docs/consistency.md", "docs/reference/collection-settings.md");
+      var others = Stream.of("docs/consistency.md", "docs/reference/collection-settings.md");
       return Stream.concat(others, guides).toList();
     }
   }
