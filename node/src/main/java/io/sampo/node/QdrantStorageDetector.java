@@ -22,16 +22,22 @@ final class QdrantStorageDetector {
 
   private static final String RAFT_STATE = "raft_state.json";
 
+  /**
+   * A find in a folder of Sampo's is only a warning, which must not slow the start of a large node.
+   */
+  private static final long MAX_CHECKED_IN_OWN_FOLDER = 1000;
+
   private QdrantStorageDetector() {}
 
   /** Fails startup if the folder holds Qdrant's data. Call it before writing anything there. */
   static void reject(Path storage) throws StartFailure {
     var raftState = raftState(storage);
-    var found = qdrantFile(storage, raftState);
+    boolean isOwn = raftState.contains("\"applied\""); // only Sampo writes this field
+    var found = qdrantFile(storage, raftState, isOwn ? MAX_CHECKED_IN_OWN_FOLDER : Long.MAX_VALUE);
     if (found.isEmpty()) {
       return;
     }
-    if (raftState.contains("\"applied\"")) { // only Sampo writes the "applied" field
+    if (isOwn) {
       LOG.warn(
           "{} was written by Qdrant. Sampo has run in this folder before, and does not read"
               + " Qdrant's data: move Qdrant's files out of it",
@@ -45,14 +51,17 @@ final class QdrantStorageDetector {
             .formatted(storage, storage.relativize(found.get()), storage));
   }
 
-  private static Optional<Path> qdrantFile(Path storage, String raftState) {
+  private static Optional<Path> qdrantFile(Path storage, String raftState, long maxChecked) {
     if (raftState.contains("\"apply_progress_queue\"")) {
       return Optional.of(storage.resolve(RAFT_STATE));
     }
     var ofNode = Stream.of("collections_meta_wal", "aliases/data.json").map(storage::resolve);
     var ofCollections =
         children(storage.resolve("collections")).stream().flatMap(QdrantStorageDetector::markers);
-    return Stream.concat(ofNode, ofCollections).filter(LocalDisk.INSTANCE::exists).findFirst();
+    return Stream.concat(ofNode, ofCollections)
+        .limit(maxChecked)
+        .filter(LocalDisk.INSTANCE::exists)
+        .findFirst();
   }
 
   /**

@@ -77,7 +77,8 @@ public final class ReplicaSetTracker {
 
   /** Returns true if other peers have a replica of the shard, whether or not this peer has one. */
   public boolean hasOthers(ReplicaId id) {
-    return of(id).states().keySet().stream().anyMatch(peer -> !peer.equals(self));
+    var states = of(id).states();
+    return states.size() > (states.containsKey(self) ? 1 : 0);
   }
 
   /** Returns the index of the last metadata change that this peer has applied. */

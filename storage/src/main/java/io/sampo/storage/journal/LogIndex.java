@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -109,15 +110,20 @@ final class LogIndex implements AutoCloseable {
   }
 
   private void readPids() {
+    var saved = new HashMap<Integer, PersistenceIdSequenceNumbers>();
+    scan(
+        WalIndexCodec.STATE,
+        (key, value) -> {
+          int number = ByteBuffer.wrap(key).getInt(1);
+          saved.put(number, WalIndexCodec.state(number, value));
+        });
     scan(
         WalIndexCodec.NAME,
         (key, value) -> {
           int number = ByteBuffer.wrap(key).getInt(1);
-          byte[] saved = db.get(WalIndexCodec.pidKey(WalIndexCodec.STATE, number));
           var state =
-              saved == null
-                  ? new PersistenceIdSequenceNumbers(number)
-                  : WalIndexCodec.state(number, saved);
+              Objects.requireNonNullElseGet(
+                  saved.get(number), () -> new PersistenceIdSequenceNumbers(number));
           byNumber.put(number, state);
           pids.put(new String(value, StandardCharsets.UTF_8), state);
           lastNumber = Math.max(lastNumber, number);
@@ -188,6 +194,7 @@ final class LogIndex implements AutoCloseable {
             var count = new WalSpaceUsageScanner(Set.copyOf(segments), pending, space, byNumber);
             scan(WalIndexCodec.EVENT, count::read);
             for (var state : byNumber.values()) {
+              state.trimmedTo = state.keptFrom - 1; // the scan has removed the entries below it
               evictBelow(pending, state, count.retainedFrom(state), Integer.MAX_VALUE);
             }
             pending.finish(false);

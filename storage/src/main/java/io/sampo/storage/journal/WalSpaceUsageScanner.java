@@ -44,7 +44,7 @@ final class WalSpaceUsageScanner {
       }
       return;
     }
-    state.trimmedTo = state.keptFrom - 1;
+
     var location = WalIndexCodec.location(value);
     if (number > state.deletedTo) {
       space.addLive(location);

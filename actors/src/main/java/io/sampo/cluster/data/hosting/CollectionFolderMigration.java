@@ -42,11 +42,16 @@ public final class CollectionFolderMigration {
   private void migrate(CollectionEntry entry) {
     if (entry.name().equals(".") || entry.name().equals("..")) {
       migrateShards(entry);
-    } else if (!DISK.exists(folders.of(entry))) {
+    } else if (isRenamed(entry.name()) && !DISK.exists(folders.of(entry))) {
       earlierFolder(entry)
           .filter(folder -> !belongsToAnother(folder, entry))
           .ifPresent(folder -> move(folder, folders.of(entry)));
     }
+  }
+
+  /** Returns false for a name that is its own folder's in every release. */
+  private static boolean isRenamed(String name) {
+    return !PortableFileNames.portable(name).equals(name);
   }
 
   private Optional<Path> earlierFolder(CollectionEntry entry) {
@@ -106,11 +111,11 @@ public final class CollectionFolderMigration {
    */
   private void migrateUnknown(Path folder) {
     var name = PortableFileNames.name(folder);
+    if (state.collections().containsKey(name) || PortableFileNames.isHashed(name)) {
+      return;
+    }
     var target = folders.collections().resolve(PortableFileNames.portable(name));
-    if (!PortableFileNames.isHashed(name)
-        && !state.collections().containsKey(name)
-        && !DISK.exists(target)
-        && DISK.exists(folder.resolve(CollectionInfoFileWriter.CONFIG))) {
+    if (!DISK.exists(target) && DISK.exists(folder.resolve(CollectionInfoFileWriter.CONFIG))) {
       move(folder, target);
     }
   }

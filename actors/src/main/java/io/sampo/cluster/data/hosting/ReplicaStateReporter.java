@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Submits the transitions from {@link LocalReplicaTransitionPlanner} for this peer's replicas to
  * the coordinator, and retries until they are committed. It examines only the shards that have
- * changed or opened, or whose transition is still due. Thread-safe.
+ * changed or were set aside, or whose transition is still due. Thread-safe.
  */
 public final class ReplicaStateReporter {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStateReporter.class);
@@ -67,9 +67,11 @@ public final class ReplicaStateReporter {
     replicas.onOpened(this::recheck);
   }
 
-  /** Notes a replica that has opened or was set aside, because it may be damaged. */
+  /** Notes a replica that was set aside, because it may have to become Dead. */
   private synchronized void recheck(ReplicaId id) {
-    pending.add(id);
+    if (replicas.find(id).flatMap(ReplicaHandle::damage).isPresent()) {
+      pending.add(id);
+    }
   }
 
   /**
