@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.longlong.Roaring64NavigableMap;
 
@@ -76,8 +75,8 @@ final class RandomPointSampler {
    */
   private List<ScoredPoint> draw(long population) {
     // All shards get the same seed, but their keys must be independent.
-    var random =
-        new SplittableRandom(RandomSampleOrder.place(seed, segments.getFirst().view().id(0)));
+    long ownSeed = RandomSampleOrder.place(seed, segments.getFirst().view().id(0));
+    long used = 0;
     var drawn = new Roaring64NavigableMap();
     var points = new ArrayList<ScoredPoint>();
     double exponential = 0;
@@ -85,12 +84,13 @@ final class RandomPointSampler {
       if (draws % CHECK_EVERY == 0) {
         deadline.check();
       }
-      long index = random.nextLong(population);
-      while (drawn.contains(index)) {
-        index = random.nextLong(population);
-      }
+      long index;
+      do {
+        index = (long) (RandomSampleOrder.uniform(ownSeed, used++) * population);
+      } while (drawn.contains(index));
       drawn.addLong(index);
-      exponential += random.nextExponential() / (double) (population - draws);
+      exponential -=
+          Math.log1p(-RandomSampleOrder.uniform(ownSeed, used++)) / (double) (population - draws);
       var id = matchAt(index);
       if (id != null) {
         deadline.memory().grow(ResultHeapSizeEstimator.RANKED_HIT_BYTES);

@@ -1,6 +1,5 @@
 package io.sampo.storage.shard;
 
-import ch.qos.logback.classic.Level;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Profile;
 import io.sampo.storage.model.ProfileDetail;

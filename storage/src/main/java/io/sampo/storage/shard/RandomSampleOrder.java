@@ -23,9 +23,16 @@ public final class RandomSampleOrder {
    * A shard that has drawn its points sets their keys as scores, and other hits have the score 1.
    */
   public static double key(long seed, ScoredPoint hit) {
-    return hit.score() < 1
-        ? hit.score()
-        : ((place(seed, hit.id()) ^ Long.MIN_VALUE) >>> 11) * 0x1p-53;
+    return hit.score() < 1 ? hit.score() : fraction(place(seed, hit.id()));
+  }
+
+  /** Returns the number with this index in the seed's sequence of uniform numbers in [0, 1). */
+  public static double uniform(long seed, long index) {
+    return fraction(mixed(seed ^ mixed(index)));
+  }
+
+  private static double fraction(long place) {
+    return ((place ^ Long.MIN_VALUE) >>> 11) * 0x1p-53;
   }
 
   /** Mixes 64 bits with full avalanche (SplitMix64, variant 13 of Stafford's mixers). */
