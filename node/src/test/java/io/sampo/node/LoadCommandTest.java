@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.sampo.node.admin.ScriptedServer;
 import io.sampo.node.cli.CommandRun;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -415,6 +416,13 @@ class LoadCommandTest {
     write("e.jsonl", "old");
 
     run("export c @e.jsonl --yes --filter", "{\"must\": 1}").assertExit(1);
+    try (var failing = new ScriptedServer()) {
+      failing.results("GET /collections/c", "{'config': {'params': {}}}");
+      failing.results(
+          "POST /collections/c/points/scroll", "{'points': [{'id': 1}], 'next_page_offset': 2}");
+      failing.error("POST /collections/c/points/scroll", 404, "deleted meanwhile");
+      run("export c @e.jsonl --yes --url " + failing.url()).assertExit(1, "deleted meanwhile");
+    }
     run("export missing @e.jsonl --yes").assertExit(1, "missing");
     run("export c @e.csv").assertExit(2, "--format");
     run("export c @none/e.jsonl").assertExit(2, "no such file or folder");
