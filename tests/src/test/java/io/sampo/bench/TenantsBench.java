@@ -2,6 +2,7 @@ package io.sampo.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
 import java.io.IOException;
@@ -61,6 +62,14 @@ final class TenantsBench {
     var environment = new HashMap<>(SampoProcess.PRODUCTION);
     environment.put("SAMPO_JAVA_OPTS", "-Xmx512m");
     environment.put("QDRANT__STORAGE__RESIDENCY__IDLE_SEC", part.equals("reopen") ? "1" : "5");
+    if (part.equals("keys")) { // shard keys need cluster mode
+      int port = FreePortAllocator.next();
+      environment.put("QDRANT__CLUSTER__ENABLED", "true");
+      environment.put("QDRANT__CLUSTER__P2P__PORT", Integer.toString(port));
+      environment.put(
+          "QDRANT__CLUSTER__P2P__CONTROL_PORT", Integer.toString(FreePortAllocator.next()));
+      environment.put("QDRANT_URI", "http://127.0.0.1:" + port);
+    }
     try (var server = SampoProcess.start(folder, environment);
         var http = new RawHttpClient(server.url())) {
       var bench = new TenantsBench(server, http);
