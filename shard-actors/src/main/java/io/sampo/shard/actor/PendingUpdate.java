@@ -63,6 +63,16 @@ record PendingUpdate(
     };
   }
 
+  /** Returns the operation, or the largest that a condition may result in, if that is known. */
+  @Nullable UpdateOperation bound() {
+    return switch (draft) {
+      case ReplicaWriteRequest.Resolved(var update, _) -> update;
+      case ReplicaWriteRequest.Copied(_, var update, _) -> update;
+      case ReplicaWriteRequest.Local(var update) -> update;
+      case ReplicaWriteRequest.Conditional(_, var bound) -> bound;
+    };
+  }
+
   long heapBytes() {
     return OWN_HEAP_BYTES + bytes + size(draft, OperationSizeEstimator::objectBytes);
   }

@@ -3,13 +3,10 @@ package io.sampo.shard.actor;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.Reservation;
-import io.sampo.storage.shard.LocalShardReader;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes updates from the queue and forms the next batch for the WAL. A conditional update blocks
@@ -19,12 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class UpdateBatcher {
 
-  /**
-   * The result of evaluating an update's filter. On success, {@code to} is the equivalent operation
-   * on explicit point ids. On failure, {@code why} is the error.
-   */
-  record Resolution(
-      PendingUpdate update, ReplicaWriteRequest.@Nullable Resolved to, @Nullable Throwable why) {}
+  /** A group, and its updates after their conditions were evaluated, without those that failed. */
+  record Resolution(List<PendingUpdate> group, List<PendingUpdate> updates) {}
 
   private final LocalReplica replica;
   private final WalApplyWorker worker;
@@ -33,13 +26,13 @@ final class UpdateBatcher {
   private final Runnable wake;
   private final Consumer<Resolution> onResolution;
   private final UpdateChunkQueue chunks = new UpdateChunkQueue();
-  private @Nullable PendingUpdate resolving;
+  private List<PendingUpdate> resolving = List.of();
 
   /**
    * Creates a batcher.
    *
    * @param wake makes the actor poll again; called from any thread
-   * @param onResolution receives the concrete operation for an update by filter, on the worker's
+   * @param onResolution receives the concrete operations of conditional updates, on the worker's
    *     thread
    */
   UpdateBatcher(
@@ -57,12 +50,12 @@ final class UpdateBatcher {
   }
 
   void begin() {
-    resolving = null;
+    resolving = List.of();
   }
 
   /** Returns the next batch of updates to write to the WAL. The batch may be empty. */
   List<PendingUpdate> next() {
-    if (resolving != null || (!chunks.isEmpty() && !worker.hasRoom(wake))) {
+    if (!resolving.isEmpty() || (!chunks.isEmpty() && !worker.hasRoom(wake))) {
       return List.of();
     }
     var chunk = chunks.next();
@@ -70,16 +63,14 @@ final class UpdateBatcher {
       return withSpace(List.of(chunk));
     }
     var group = replica.queue().takeGroup();
-    if (!group.isEmpty()
-        && group.getFirst().draft() instanceof ReplicaWriteRequest.Conditional(var resolve)) {
-      var update = group.getFirst().startedAt(time.millis());
-      if (update.checkMayBegin()) {
-        resolve(update, resolve);
-      } else {
-        wakeIfPending();
-      }
+    if (!group.isEmpty() && group.getFirst().draft() instanceof ReplicaWriteRequest.Conditional) {
+      resolve(group);
       return List.of();
     }
+    return batch(group);
+  }
+
+  private List<PendingUpdate> batch(List<PendingUpdate> group) {
     return withSpace(group.size() == 1 ? List.of(firstChunk(group.getFirst())) : group);
   }
 
@@ -100,40 +91,53 @@ final class UpdateBatcher {
     return chunks.begin(started, UpdateQueue.MAX_GROUP_BYTES);
   }
 
-  private void resolve(
-      PendingUpdate update,
-      BiFunction<LocalShardReader, Reservation, ReplicaWriteRequest.Resolved> resolve) {
-    resolving = update;
+  private void resolve(List<PendingUpdate> group) {
+    long now = time.millis();
+    var started =
+        group.stream()
+            .map(update -> update.startedAt(now))
+            .filter(PendingUpdate::checkMayBegin)
+            .toList();
+    resolving = started;
+    if (started.isEmpty()) {
+      wakeIfPending();
+      return;
+    }
     worker.runAfterPending(
-        () -> {
-          try (var scratch = replica.backlog().openScratch()) {
-            var operation = worker.readOnCallingThread(view -> resolve.apply(view, scratch));
-            long bytes = update.resolvedTo(operation).heapBytes();
-            replica.backlog().hold(replica.id().collection(), bytes, update.applied());
-            onResolution.accept(new Resolution(update, operation, null));
-          } catch (RuntimeException e) {
-            onResolution.accept(new Resolution(update, null, e));
-          }
-        });
+        () ->
+            onResolution.accept(
+                new Resolution(
+                    started,
+                    started.stream().flatMap(update -> resolve(update).stream()).toList())));
+  }
+
+  /** Evaluates the update's condition, if it has one. Fails the update if that throws. */
+  private Optional<PendingUpdate> resolve(PendingUpdate update) {
+    if (!(update.draft() instanceof ReplicaWriteRequest.Conditional(var resolve, _))) {
+      return Optional.of(update);
+    }
+    try (var scratch = replica.backlog().openScratch()) {
+      var resolved =
+          update.resolvedTo(worker.readOnCallingThread(view -> resolve.apply(view, scratch)));
+      replica.backlog().hold(replica.id().collection(), resolved.heapBytes(), update.applied());
+      return Optional.of(resolved);
+    } catch (RuntimeException e) {
+      update.fail(e);
+      return Optional.empty();
+    }
   }
 
   /**
-   * Returns the updates to log after an update's filter was resolved to point ids. Normally this is
-   * the resolved update. If that update has failed, returns the next queued updates.
+   * Returns the updates to log after a resolution: its own, or the next ones if all have failed.
    */
   List<PendingUpdate> resolved(Resolution resolution) {
-    if (resolution.update().applied().isDone()) {
-      // The update was already failed when the actor restarted.
-      return next();
+    if (!resolution.group().equals(resolving)) {
+      return next(); // the group was failed when the actor restarted
     }
-    resolving = null;
-    if (resolution.to() == null) {
-      var why = resolution.why();
-      resolution.update().fail(why == null ? new IllegalStateException("not resolved") : why);
-      return next();
-    }
-    var update = resolution.update().resolvedTo(resolution.to());
-    return withSpace(List.of(firstChunk(update)));
+    resolving = List.of();
+    var updates =
+        resolution.updates().stream().filter(update -> !update.applied().isDone()).toList();
+    return updates.isEmpty() ? next() : batch(updates);
   }
 
   /**
@@ -155,14 +159,12 @@ final class UpdateBatcher {
   }
 
   /**
-   * Fails the update that is partly logged or whose filter is being resolved. Called when the actor
-   * stops or restarts.
+   * Fails the updates that are partly logged or being resolved. Called when the actor stops or
+   * restarts.
    */
   void abort(Rejection why) {
     chunks.fail(why);
-    if (resolving != null) {
-      resolving.fail(why);
-    }
+    resolving.forEach(update -> update.fail(why));
   }
 
   /** Notifies the replica's actor if more updates are queued. Called after each WAL batch. */

@@ -1,9 +1,7 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -54,31 +52,14 @@ final class UpdateQueue {
     return first;
   }
 
-  /**
-   * Removes the next batch of updates for one WAL write. An update by filter forms its own batch;
-   * other updates are combined up to the size limit.
-   */
+  /** Removes the next {@linkplain UpdateGroup group} of updates for one WAL write. */
   synchronized List<PendingUpdate> takeGroup() {
-    var group = new ArrayList<PendingUpdate>();
-    long groupBytes = 0;
-    while (!suspended
-        && !waiting.isEmpty()
-        && group.size() < MAX_GROUP_UPDATES
-        && (group.isEmpty() || groupBytes + waiting.getFirst().bytes() <= MAX_GROUP_BYTES)) {
-      boolean alone = waiting.getFirst().draft() instanceof ReplicaWriteRequest.Conditional;
-      if (alone && !group.isEmpty()) {
-        break;
-      }
-      var next = waiting.removeFirst();
-      group.add(next);
-      groupBytes += next.bytes();
-      if (alone) {
-        break;
-      }
+    var group = new UpdateGroup();
+    while (!suspended && !waiting.isEmpty() && group.add(waiting.getFirst())) {
+      bytes -= waiting.removeFirst().bytes();
     }
-    bytes -= groupBytes;
     signalled = !waiting.isEmpty();
-    return group;
+    return group.updates();
   }
 
   /**

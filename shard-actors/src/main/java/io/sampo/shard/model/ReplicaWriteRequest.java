@@ -6,6 +6,7 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.LocalShardReader;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** An update that is submitted to a replica and not yet logged. */
 public sealed interface ReplicaWriteRequest {
@@ -22,12 +23,20 @@ public sealed interface ReplicaWriteRequest {
 
   /**
    * A new update whose target points depend on the data, such as a delete by filter. It is resolved
-   * after all earlier updates are applied and before any later one is logged.
+   * after all earlier updates of its points are applied, and before any later one is logged.
    *
    * @param resolve computes the operation and reserves the heap for it
+   * @param bound the largest operation that may result, if {@code resolve} reads only that
+   *     operation's points. Such updates of different points share a group commit.
    */
-  record Conditional(BiFunction<LocalShardReader, Reservation, Resolved> resolve)
-      implements ReplicaWriteRequest {}
+  record Conditional(
+      BiFunction<LocalShardReader, Reservation, Resolved> resolve, @Nullable UpdateOperation bound)
+      implements ReplicaWriteRequest {
+    /** Creates an update that may read and change any point. */
+    public Conditional(BiFunction<LocalShardReader, Reservation, Resolved> resolve) {
+      this(resolve, null);
+    }
+  }
 
   /**
    * An update replicated from another peer, which has already assigned its timestamp. A replica

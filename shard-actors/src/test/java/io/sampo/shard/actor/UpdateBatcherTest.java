@@ -61,6 +61,62 @@ class UpdateBatcherTest {
   }
 
   @Test
+  void conditionsOnDifferentPointsShareAGroupCommit() {
+    offer(conditionOn(1));
+    offer(upsert(1));
+    offer(conditionOn(2));
+    offer(upsert(3));
+    offer(conditionOn(3));
+    offer(conditionOn(4));
+    offer(conditionOn(4));
+
+    assertThat(resolveNext()).containsExactly(upsert(1), upsert(1), upsert(2), upsert(3));
+    assertThat(resolveNext()).containsExactly(upsert(3), upsert(4));
+    assertThat(resolveNext()).containsExactly(upsert(4));
+  }
+
+  @Test
+  void updatesThatListNoPointsStayApartFromConditions() {
+    var reset = new ReplicaWriteRequest.Local(new UpdateOperation.Reset());
+    offer(conditionOn(1));
+    offer(new ReplicaWriteRequest.Conditional((_, _) -> upsert(2)));
+    offer(conditionOn(3));
+    offer(reset);
+    offer(conditionOn(4));
+
+    assertThat(resolveNext()).containsExactly(upsert(1));
+    assertThat(resolveNext()).containsExactly(upsert(2));
+    assertThat(resolveNext()).containsExactly(upsert(3));
+    assertThat(drain.next()).extracting(PendingUpdate::draft).containsExactly(reset);
+  }
+
+  @Test
+  void aFailedConditionLeavesTheRestOfItsGroup() {
+    offer(conditionOn(1));
+    var bad =
+        offer(
+            new ReplicaWriteRequest.Conditional(
+                (_, _) -> {
+                  throw new IllegalArgumentException("no");
+                },
+                operation(2)));
+    offer(conditionOn(3));
+
+    assertThat(resolveNext()).containsExactly(upsert(1), upsert(3));
+    assertThat(bad.logged().exceptionNow()).hasMessage("no");
+  }
+
+  private static ReplicaWriteRequest conditionOn(int id) {
+    return new ReplicaWriteRequest.Conditional((_, _) -> upsert(id), operation(id));
+  }
+
+  private List<ReplicaWriteRequest> resolveNext() {
+    assertThat(drain.next()).isEmpty();
+    fixture.work();
+    return drain.resolved(resolutions.removeFirst()).stream().map(PendingUpdate::draft).toList();
+  }
+
+  @Test
   void aFilterThatMatchesVeryManyPointsIsLoggedInChunksWithNothingBetween() {
     var whole =
         offer(

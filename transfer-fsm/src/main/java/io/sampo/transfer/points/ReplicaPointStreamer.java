@@ -2,6 +2,7 @@ package io.sampo.transfer.points;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.core.UpdatedPointIdExtractor;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.replication.PerKeyTaskQueue;

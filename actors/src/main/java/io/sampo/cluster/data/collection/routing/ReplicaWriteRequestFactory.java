@@ -40,8 +40,11 @@ final class ReplicaWriteRequestFactory {
 
   /** Returns true if the operation for a request depends on the stored points. */
   static boolean readsPoints(UpdateRequest request) {
-    return hasCondition(request)
-        || (request instanceof UpdateRequest.SetPayload set && set.key() != null)
+    return hasCondition(request) || editsNestedKeys(request);
+  }
+
+  private static boolean editsNestedKeys(UpdateRequest request) {
+    return (request instanceof UpdateRequest.SetPayload set && set.key() != null)
         || (request instanceof UpdateRequest.DeletePayload delete
             && NestedPayloadEditResolver.isNested(delete.keys()));
   }
@@ -81,7 +84,17 @@ final class ReplicaWriteRequestFactory {
           operation(request, UpdateSelections.ids(request).orElseThrow()));
     }
     return new ReplicaWriteRequest.Conditional(
-        (stored, memory) -> resolve(request, edited, stored, hideExpired.apply(stored), memory));
+        (stored, memory) -> resolve(request, edited, stored, hideExpired.apply(stored), memory),
+        bound(request));
+  }
+
+  /**
+   * Returns the operation on all points that a request lists, unless its content must be resolved.
+   */
+  private static @Nullable UpdateOperation bound(UpdateRequest request) {
+    return editsNestedKeys(request)
+        ? null
+        : UpdateSelections.ids(request).map(ids -> operation(request, ids)).orElse(null);
   }
 
   /** Like {@link #of}, for a request that is known only after all earlier updates are applied. */
@@ -92,7 +105,7 @@ final class ReplicaWriteRequestFactory {
     return new ReplicaWriteRequest.Conditional(
         (view, memory) -> {
           var draft = of(request.get(), findsMissing, hideExpired);
-          return draft instanceof ReplicaWriteRequest.Conditional(var resolve)
+          return draft instanceof ReplicaWriteRequest.Conditional(var resolve, _)
               ? resolve.apply(view, memory)
               : (ReplicaWriteRequest.Resolved) draft;
         });

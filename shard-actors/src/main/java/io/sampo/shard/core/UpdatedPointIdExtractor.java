@@ -1,4 +1,4 @@
-package io.sampo.transfer.points;
+package io.sampo.shard.core;
 
 import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.Point;
@@ -9,10 +9,10 @@ import io.sampo.storage.model.UpdateOperation;
 import java.util.List;
 
 /** Extracts the ids of the points that an update operation may have changed. */
-final class UpdatedPointIdExtractor {
+public final class UpdatedPointIdExtractor {
   private UpdatedPointIdExtractor() {}
 
-  static List<PointId> of(UpdateOperation update) {
+  public static List<PointId> of(UpdateOperation update) {
     return switch (update) {
       case UpdateOperation.Upsert(var points) -> points.stream().map(Point::id).toList();
       case UpdateOperation.DeletePoints(var ids) -> ids;
