@@ -23,7 +23,8 @@ import java.util.stream.IntStream;
 
 /**
  * Compares measured recall with that of exact searches, and the beam for a target with the
- * narrowest fixed beam that meets it. The server has its default settings.
+ * narrowest fixed beam that meets it. The cost of sampling is measured with default settings. The
+ * server then restarts with a whole core for samples, which only shortens the wait.
  */
 final class RecallBench {
   private static final String NAME = "recall";
@@ -34,9 +35,10 @@ final class RecallBench {
   private static final int MAX_QUERIES = 1_000;
   private static final int MAX_BEAM = 2_048;
   private static final int ROUNDS = 5;
-  private static final int ESTIMATE_SAMPLES = 150;
-  private static final int TUNING_SAMPLES = 300;
-  private static final Duration SEARCH_INTERVAL = Duration.ofMillis(50);
+  private static final int ESTIMATE_SAMPLES = 300;
+  private static final int TUNING_SAMPLES = 1_000;
+  private static final Duration COST_PERIOD = Duration.ofMinutes(1);
+  private static final Duration SEARCH_INTERVAL = Duration.ofMillis(10);
   private static final Duration MAX_WAIT = Duration.ofHours(1);
 
   private final SampoProcess server;
@@ -65,7 +67,13 @@ final class RecallBench {
         var http = new RawHttpClient(server.url())) {
       var bench = new RecallBench(server, http, data);
       bench.load(data);
-      bench.measure(bench.kinds(data));
+      var kinds = bench.kinds(data);
+      bench.measureCost(kinds);
+      server.stop();
+      server.environment(
+          Map.of("SAMPO__SERVICE__RECALL_CPU_PERCENT", "100", "QDRANT__STORAGE__WARM_UP", "false"));
+      server.start();
+      bench.measure(kinds);
     }
   }
 
@@ -135,23 +143,37 @@ final class RecallBench {
 
   private void searchUntil(List<Kind> kinds, Predicate<JsonNode> isComplete) throws IOException {
     long start = System.nanoTime();
-    long startCpu = cpuNanos("sampo-recall");
     for (var waited : kinds) {
       while (!isComplete.test(report(waited))) {
         if (System.nanoTime() - start > MAX_WAIT.toNanos()) {
           throw new IOException("too few samples: " + report(waited));
         }
-        for (int i = 0; i < 20; i++) {
-          var kind = kinds.get(random.nextInt(kinds.size()));
-          search(queries.get(random.nextInt(queries.size())), kind.filter(), "{}");
-          Waits.sleep(SEARCH_INTERVAL);
-        }
+        searchAtRandom(kinds);
       }
     }
+  }
+
+  private void searchAtRandom(List<Kind> kinds) throws IOException {
+    for (int i = 0; i < 20; i++) {
+      var kind = kinds.get(random.nextInt(kinds.size()));
+      search(queries.get(random.nextInt(queries.size())), kind.filter(), "{}");
+      Waits.sleep(SEARCH_INTERVAL);
+    }
+  }
+
+  private void measureCost(List<Kind> kinds) throws IOException {
+    long start = System.nanoTime();
+    while (System.nanoTime() - start < COST_PERIOD.toNanos()) {
+      searchAtRandom(kinds);
+    }
     double nanos = (double) (System.nanoTime() - start);
+    int samples = 0;
+    for (var kind : kinds) {
+      samples += report(kind).path("samples").asInt();
+    }
     System.out.printf(
-        "sampled for %.0f s with %.2f %% of a core%n",
-        nanos / 1e9, 100 * (cpuNanos("sampo-recall") - startCpu) / nanos);
+        "default settings: %.1f samples a second, %.2f %% of a core%n",
+        samples * 1e9 / nanos, 100 * cpuNanos("sampo-recall") / nanos);
   }
 
   private void compareWithFixedBeam(Kind kind) throws IOException {

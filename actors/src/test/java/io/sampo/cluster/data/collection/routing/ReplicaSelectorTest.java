@@ -213,7 +213,8 @@ class ReplicaSelectorTest {
     delays.put(A, DELAY);
 
     for (int i = 0; i < 60 && slowPeers().isEmpty(); i++) {
-      var _ = selector.order(List.of(A, B), _ -> Tier.OTHER_ZONE); readFrom(A, scroll(500, VectorSelector.ALL), MILLIS);
+      var _ = selector.order(List.of(A, B), _ -> Tier.OTHER_ZONE);
+      readFrom(A, scroll(500, VectorSelector.ALL), MILLIS);
       readFrom(B, scroll(10, VectorSelector.NONE), MILLIS);
     }
 
