@@ -1,7 +1,9 @@
 package io.sampo.storage.model;
 
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +15,8 @@ public interface ProfileStep {
   /** The step of work that no client requested, or that exceeds the size of a profile. */
   ProfileStep NONE = new ProfileStep() {};
 
-  /** From this duration, a shard's work is reported in detail at any level. */
-  long DETAIL_NANOS = 2_000_000;
+  /** From this duration, another peer returns its steps at any level. */
+  long DETAIL_NANOS = 10_000_000;
 
   /** How much is recorded. The order is part of the wire format. */
   enum Level {
@@ -67,6 +69,20 @@ public interface ProfileStep {
   /** Returns a stage that ends this step before it completes like {@code work}. */
   default <T> CompletionStage<T> endAfter(CompletionStage<T> work) {
     return isRecorded() ? work.whenComplete((_, failure) -> end(failure)) : work;
+  }
+
+  /** Like {@link #endAfter} and {@code thenApply}, but with one future, for the hot path. */
+  default <T, R> CompletionStage<R> endThen(CompletionStage<T> work, Function<T, R> next) {
+    return work.handle(
+        (result, failure) -> {
+          end(failure);
+          if (failure != null) {
+            throw failure instanceof CompletionException wrapped
+                ? wrapped
+                : new CompletionException(failure);
+          }
+          return next.apply(result);
+        });
   }
 
   /** Adds what another peer recorded while this finished step waited for it. */

@@ -1,5 +1,6 @@
 package io.sampo.storage.search;
 
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class ParallelTopKSearch {
   /** Minimum work per thread for parallelism to pay off. */
   private static final long MIN_NANOS_PER_THREAD = 300_000;
+
+  /** From this much work, a search reports its segments even if the client did not ask. */
+  private static final long MIN_REPORTED_NANOS = 2_000_000;
 
   private final Supplier<List<SegmentView>> segments;
   private final TopKQuery query;
@@ -149,8 +153,8 @@ final class ParallelTopKSearch {
       if (!step.isRecorded() || isReported.getAndSet(true)) {
         return;
       }
-      times.reportWork(step);
-      if (step.wantsDetails()) {
+      long workNanos = times.reportWork(step);
+      if (workNanos >= MIN_REPORTED_NANOS || step.level() != ProfileStep.Level.BASIC) {
         var report = new SegmentReport(views, query.deadline());
         times.reportSegments(report);
         report.describeGraphs(query.field());

@@ -51,13 +51,14 @@ final class SearchTimes {
     }
   }
 
-  /** Records the time that all threads have spent. */
-  void reportWork(ProfileStep replica) {
+  /** Records and returns the time that all threads have spent. */
+  long reportWork(ProfileStep replica) {
     long nanos = planNanos;
     for (long duration : durationNanos) {
       nanos += duration;
     }
     replica.set(ProfileDetail.PLAN_NANOS, planNanos).set(ProfileDetail.WORK_NANOS, nanos);
+    return nanos;
   }
 
   /** Reports each searcher. Its step spans its tasks, and its work includes the final phase. */

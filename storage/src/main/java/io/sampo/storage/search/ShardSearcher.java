@@ -93,9 +93,9 @@ public record ShardSearcher(
       case ShardReadRequest.SingleThreaded<A> direct ->
           CompletableFuture.supplyAsync(() -> run(direct, deadline), settings.search());
       case ShardReadRequest.Search search ->
-          step.endAfter(charged(deadline).search(search, deadline)).thenApply(request::respond);
+          step.endThen(charged(deadline).search(search, deadline), request::respond);
       case ShardReadRequest.ByExamples(var search) ->
-          step.endAfter(charged(deadline).search(search, deadline)).thenApply(request::respond);
+          step.endThen(charged(deadline).search(search, deadline), request::respond);
     };
   }
 

@@ -19,8 +19,11 @@ record SampledReader(RecallSampler sampler, ReplicaId replica, LocalShardReader 
     // The warm-up's searches are charged to no account, and are not those of a client.
     if (request instanceof ShardReadRequest.Search(var search, var payload, var vectors)
         && deadline.usage() != NoOpHardwareUsageCounter.INSTANCE) {
-      var tuned = new ShardReadRequest.Search(sampler.offer(replica, search), payload, vectors);
-      return view.read(tuned, deadline).thenApply(request::respond);
+      var tuned = sampler.offer(replica, search);
+      if (!tuned.params().equals(search.params())) {
+        return view.read(new ShardReadRequest.Search(tuned, payload, vectors), deadline)
+            .thenApply(request::respond);
+      }
     }
     return view.read(request, deadline);
   }

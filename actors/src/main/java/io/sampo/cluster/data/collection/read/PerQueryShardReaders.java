@@ -185,8 +185,13 @@ record PerQueryShardReaders(CollectionRoutes collection, ScatterGather all, Dead
                       selection.vectors());
               parts.add(
                   source
-                      .read(read, ScatterGather.share(deadline, places.size(), hits.size()))
-                      .thenAccept(points -> match(hits, places, points, found))
+                      .read(
+                          read,
+                          ScatterGather.share(deadline, places.size(), hits.size()),
+                          points -> {
+                            match(hits, places, points, found);
+                            return points;
+                          })
                       .toCompletableFuture());
             });
     return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));

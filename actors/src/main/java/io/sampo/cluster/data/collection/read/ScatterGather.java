@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends a read to several shards in parallel. Each local shard is read from a snapshot taken when
@@ -31,11 +32,12 @@ public record ScatterGather(List<Source> sources) {
 
   /** A shard to query, and the interface for reading it. */
   public record Source(ShardReadTarget shard, ShardReader view) {
-    /** Reads the shard as one step of the request's profile. */
-    <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+    /** Reads the shard as one step of the request's profile, and applies {@code next}. */
+    <A> CompletionStage<A> read(
+        ShardReadRequest<A> request, Deadline deadline, UnaryOperator<A> next) {
       var step = deadline.profile().begin("shard");
       step.set(ProfileDetail.SHARD, shard.shard().value()).put(ProfileDetail.READ, request.label());
-      return step.endAfter(view.read(request, deadline.within(step)));
+      return step.endThen(view.read(request, deadline.within(step)), next);
     }
   }
 
@@ -82,8 +84,10 @@ public record ScatterGather(List<Source> sources) {
           responses.put(
               i,
               source
-                  .read(source.shard().restrictToOwned(request.apply(source)), share)
-                  .thenApply(response -> named.apply(source.shard(), response))
+                  .read(
+                      source.shard().restrictToOwned(request.apply(source)),
+                      share,
+                      response -> named.apply(source.shard(), response))
                   .toCompletableFuture());
         }
       }
