@@ -228,7 +228,7 @@ class DiagnosticsClusterTest {
       }
     }
 
-    assertThat(ok("GET", "/profiler/slow_requests?request=query", "").path("requests"))
+    assertThat(ok("GET", "/profiler/slow_requests?request=query&limit=100", "").path("requests"))
         .filteredOn(entry -> entry.path("request_body").path("limit").asInt() == 7)
         .hasSize(2)
         .allSatisfy(
