@@ -49,19 +49,23 @@ public final class ClusterInspector {
     if (peerTelemetry.valueStream().allMatch(peer -> peer.at("/details/is_voter").asBoolean())) {
       return Set.of();
     }
+    return overview(client)
+        .path("peers")
+        .valueStream()
+        .filter(peer -> !peer.path("voter").asBoolean(true))
+        .map(peer -> peer.path("peer_id").asLong())
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the cluster overview, or a missing node if the server lacks that route. */
+  static JsonNode overview(RestClient client) throws AdminException, InterruptedException {
     try {
-      return client
-          .get("/cluster/overview")
-          .path("peers")
-          .valueStream()
-          .filter(peer -> !peer.path("voter").asBoolean(true))
-          .map(peer -> peer.path("peer_id").asLong())
-          .collect(Collectors.toSet());
+      return client.get("/cluster/overview");
     } catch (AdminException e) {
       if (e.kind() != Kind.BAD_RESPONSE) {
         throw e;
       }
-      return Set.of(); // an earlier release lacks the route, and all its peers vote
+      return MissingNode.getInstance();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.node.cli;
 
+import io.sampo.node.admin.ClosedReplicas;
 import io.sampo.node.admin.ClusterReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,9 +12,17 @@ import java.util.stream.Collectors;
 record ClusterStatusFormatter(ClusterReport report) {
   private static final String NONE = "-";
 
-  List<String> lines(boolean withReplicas) {
+  List<String> lines() {
+    return lines(List.of());
+  }
+
+  List<String> linesWithReplicas(ClosedReplicas closed) {
+    return lines(replicas(closed));
+  }
+
+  private List<String> lines(List<String> replicas) {
     var lines = new ArrayList<>(List.of(headline()));
-    List<String> replicas = withReplicas ? replicas() : List.of();
+
     for (var section : List.of(peers(), collections(), replicas, operations(), problems())) {
       if (!section.isEmpty()) {
         lines.add("");
@@ -65,7 +74,7 @@ record ClusterStatusFormatter(ClusterReport report) {
     return table.lines();
   }
 
-  private List<String> replicas() {
+  private List<String> replicas(ClosedReplicas closed) {
     var down =
         report.peers().stream().filter(peer -> !peer.up()).map(ClusterReport.Peer::id).toList();
     var table = new Table("COLLECTION", "SHARD", "KEY", "PEER", "STATE").alignRight("SHARD");
@@ -76,7 +85,9 @@ record ClusterStatusFormatter(ClusterReport report) {
             replica.shardId(),
             replica.shardKey().isMissingNode() ? NONE : replica.shardKey(),
             replica.peerId(),
-            replica.state() + (down.contains(replica.peerId()) ? " (peer down)" : ""));
+            replica.state()
+                + (down.contains(replica.peerId()) ? " (peer down)" : "")
+                + (closed.contains(collection.name(), replica) ? " (closed)" : ""));
       }
     }
     return table.lines();

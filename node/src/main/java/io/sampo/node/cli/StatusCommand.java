@@ -1,6 +1,7 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.ClosedReplicas;
 import io.sampo.node.admin.ClusterInspector;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,12 @@ final class StatusCommand extends ClientCommand {
   @Override
   CommandExitCode run(Session session) throws AdminException, InterruptedException {
     var report = ClusterInspector.inspect(session.client(), collections);
-    session.result(report, new ClusterStatusFormatter(report).lines(replicas));
+    var formatter = new ClusterStatusFormatter(report);
+    session.result(
+        report,
+        replicas
+            ? formatter.linesWithReplicas(ClosedReplicas.read(session.client()))
+            : formatter.lines());
     return switch (report.health()) {
       case HEALTHY -> CommandExitCode.OK;
       case DEGRADED -> CommandExitCode.DEGRADED;

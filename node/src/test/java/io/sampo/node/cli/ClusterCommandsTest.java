@@ -75,6 +75,20 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void statusMarksClosedReplicas() throws Exception {
+    cluster("123", "1:Active 3:Active");
+    server.results(
+        "GET /cluster/overview",
+        "{'collections': [{'name': 'c', 'shards': [{'shard_id': 0, 'replicas':"
+            + " [{'peer_id': 1, 'closed': false}, {'peer_id': 3, 'closed': true}]}]}]}");
+
+    assertThat(run("status --replicas").out().lines())
+        .contains(
+            "c               0  -    1     Active",
+            "c               0  -    3     Active (closed)");
+  }
+
+  @Test
   void statusDoesNotCountReplicasOfAPeerThatIsDown() throws Exception {
     cluster("12", "1:Active 3:Active");
 

@@ -29,6 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /**
  * Reconciles this peer's replicas with the committed metadata: opens missing replicas, sends each
@@ -372,7 +373,9 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     replica.enter(Stage.LEFT_OUT);
     var known = setup.registry().find(desired.id()).flatMap(ReplicaHandle::damage);
     if (!known.equals(Optional.of(why))) {
-      getContext().getLog().warn("Not opening replica {}: {}", desired.folder(), why);
+      // A restore supersedes the other replicas of its shards, which is no fault.
+      var level = setup.registry().isSuperseded(desired.id()) ? Level.INFO : Level.WARN;
+      getContext().getLog().atLevel(level).log("Not opening replica {}: {}", desired.folder(), why);
     }
     setup.registry().setAside(desired.id(), new DamagedReplicaPlaceholder(desired.state(), why));
   }

@@ -1,12 +1,10 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -16,15 +14,9 @@ import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
-import io.sampo.storage.segment.Manifest;
-import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.Segment;
-import io.sampo.storage.segment.SegmentFiles;
-import io.sampo.storage.segment.SegmentIndexFiles;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
-import io.sampo.storage.segment.VectorSchema;
 import io.sampo.storage.segment.WritableSegmentSet;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
@@ -192,98 +184,16 @@ public final class SegmentedShard implements ShardEngine {
    *     sealed one is too short or known to be damaged; index files are rebuilt instead
    */
   public static SegmentedShard open(Path folder, CollectionConfig config, EngineSettings settings) {
-    var disk = settings.disk();
-    disk.createFolder(folder);
-    var file = folder.resolve(Manifest.NAME);
-    if (disk.exists(file)) {
-      var manifest = ManifestCodec.decode(file, disk.read(file));
-      ShardFlusher.deleteOrphans(disk, folder, manifest);
-      var flush = new ShardFlusher(folder, settings, manifest);
-      var writer = openWithoutDamagedIndexes(folder, settings, flush, config);
-      var shard = new SegmentedShard(writer, flush, manifest.operation(), config, settings);
+    var files = ShardOpener.open(folder, config, settings);
+    var shard =
+        new SegmentedShard(
+            files.writer(), files.flush(), files.flush().durable().operation(), config, settings);
+    if (!files.isNew()) {
       shard.placeFiles(true);
       shard.retryIndexes();
       shard.configure(config);
-      return shard;
     }
-    if (hasRows(disk, folder)) {
-      throw new StorageException(new StorageFailure.Lost(file, "the file is missing"));
-    }
-    ShardFlusher.deleteOrphans(disk, folder, null);
-    var writer =
-        ShardWriter.create(
-            folder,
-            settings,
-            VectorSchema.of(VectorField.of(config.params())),
-            new VectorIndexPolicy(config));
-    var manifest = writer.manifest(0, new byte[0]);
-    var flush = new ShardFlusher(folder, settings, manifest);
-    flush.writeNow(manifest, writer.segments());
-    return new SegmentedShard(writer, flush, 0, config, settings);
-  }
-
-  private static ShardWriter openWithoutDamagedIndexes(
-      Path folder, EngineSettings settings, ShardFlusher flush, CollectionConfig config) {
-    var indexes = new DamagedIndexFiles(settings.disk(), folder);
-    var stored = flush.durable();
-    var intact = stored;
-    for (var file : indexes.listedIn(stored)) {
-      if (indexes.isMissing(file.path())) {
-        SegmentIndexFiles.logRebuild(new StorageFailure.Lost(file.path(), "the file is missing"));
-        intact = indexes.remove(intact, file.path());
-      }
-    }
-    ShardWriter writer = null;
-    while (writer == null) {
-      try {
-        writer = openWriter(folder, settings, intact, config);
-      } catch (StorageException e) {
-        intact = indexes.remove(intact, e);
-        SegmentIndexFiles.logRebuild(e.failure());
-      }
-    }
-    if (!intact.equals(stored)) {
-      // New index files may get the names of the deleted ones, so the old checksums must go first.
-      try {
-        flush.writeNow(
-            writer.manifest(stored.operation(), stored.replicaState()), writer.segments());
-      } catch (RuntimeException e) {
-        writer.close();
-        throw e;
-      }
-    }
-    return writer;
-  }
-
-  private static ShardWriter openWriter(
-      Path folder, EngineSettings settings, Manifest manifest, CollectionConfig config) {
-    var integrity = new ShardIntegrityChecker(settings.disk(), folder);
-    integrity.verifyMarked(manifest);
-    try {
-      return ShardWriter.open(folder, settings, manifest, new VectorIndexPolicy(config));
-    } catch (StorageException | RejectedException e) {
-      throw e;
-    } catch (RuntimeException e) {
-      // File headers are parsed before their checksums are verified, so corruption may be the cause
-      // of this error. Verify the files now to report which one is damaged.
-      integrity.verifyListed(manifest, _ -> true);
-      throw e;
-    }
-  }
-
-  /** Returns true if any segment directory has row data, even without a manifest. */
-  private static boolean hasRows(Disk disk, Path folder) {
-    for (var name : disk.list(folder)) {
-      var rows = folder.resolve(name).resolve(SegmentFiles.ROWS);
-      if (SegmentFiles.isSegment(name) && disk.exists(rows)) {
-        try (var file = disk.open(rows)) {
-          if (file.size() > 0) {
-            return true;
-          }
-        }
-      }
-    }
-    return false;
+    return shard;
   }
 
   /**
