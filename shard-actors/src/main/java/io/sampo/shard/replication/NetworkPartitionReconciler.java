@@ -5,6 +5,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
@@ -33,6 +34,7 @@ public final class NetworkPartitionReconciler {
   private final Executor executor;
   private final LongSupplier nanoTime;
   private final Scheduler scheduler;
+  private final PacedTaskQueue requests;
   private final long startNanos;
   private volatile QuorumState quorum = QuorumState.NOT_YET;
 
@@ -63,6 +65,7 @@ public final class NetworkPartitionReconciler {
     this.scheduler = scheduler;
     this.startNanos = nanoTime.getAsLong();
     this.executor = executor;
+    requests = new PacedTaskQueue(scheduler, executor);
   }
 
   /**
@@ -98,7 +101,11 @@ public final class NetworkPartitionReconciler {
   }
 
   private void requestCatchUp(ReplicaId id, PeerId to, int attempts) {
-    client
+    requests.submit(() -> send(id, to, attempts));
+  }
+
+  private CompletionStage<?> send(ReplicaId id, PeerId to, int attempts) {
+    return client
         .requestCatchUp(to, id, REQUEST_TIMEOUT)
         .whenComplete(
             (_, failure) -> {

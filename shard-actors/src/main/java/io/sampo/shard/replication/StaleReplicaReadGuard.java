@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -46,6 +47,7 @@ public final class StaleReplicaReadGuard {
   private final LongSupplier nanoTime;
   private final Scheduler scheduler;
   private final Executor executor;
+  private final PacedTaskQueue attempts;
 
   /** The time at which each replica that is catching up was last marked stale. */
   private final Map<ReplicaId, Long> staleSince = new ConcurrentHashMap<>();
@@ -58,6 +60,9 @@ public final class StaleReplicaReadGuard {
 
   /** True until this process first has current metadata. */
   private volatile boolean starting = true;
+
+  /** The metadata index at which {@link #sources} were last compared. */
+  private volatile long comparedIndex = -1;
 
   public StaleReplicaReadGuard(
       ReplicaRegistry replicas,
@@ -76,6 +81,7 @@ public final class StaleReplicaReadGuard {
     this.deactivation = deactivation;
     this.peers = peers;
     this.executor = executor;
+    attempts = new PacedTaskQueue(scheduler, executor);
   }
 
   /** Makes every replica that opens catch up with its peers before it serves reads. */
@@ -108,9 +114,11 @@ public final class StaleReplicaReadGuard {
    * be an old copy, and that replica then has writes that this one has lost.
    */
   private void onMetadataChange() {
-    if (!starting) {
+    long index = sets.index();
+    if (!starting || index == comparedIndex) {
       return;
     }
+    comparedIndex = index;
     replicas
         .all()
         .forEach(
@@ -195,13 +203,18 @@ public final class StaleReplicaReadGuard {
       sets.awaitCopy(id, LATER_PAUSE).whenCompleteAsync((_, _) -> attempt(id), executor);
       return;
     }
+    attempts.submit(() -> askAll(id));
+  }
+
+  private CompletionStage<?> askAll(ReplicaId id) {
+    var set = sets.of(id);
     int epoch = replicas.find(id).map(ReplicaHandle::leadershipEpoch).orElse(0);
     var asked =
         set.states().entrySet().stream()
             .filter(entry -> !entry.getKey().equals(set.self()))
             .map(entry -> ask(id, entry.getKey(), entry.getValue()))
             .toList();
-    CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
         .whenCompleteAsync(
             (_, _) -> conclude(id, epoch, asked.stream().map(CompletableFuture::join).toList()),
             executor);
