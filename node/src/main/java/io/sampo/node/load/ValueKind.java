@@ -69,11 +69,10 @@ enum ValueKind {
   /** Classifies a string of a format that has types. */
   static ValueKind ofString(String text) {
     var kind = ofCell(text, ',');
-    return switch (kind) {
-      case INTEGER, FLOAT, POINT -> QUOTED;
-      case CODE, ISO_DATE, LOCAL_DATE -> kind;
-      default -> TEXT;
-    };
+    if (kind == INTEGER || kind == FLOAT || kind == POINT) {
+      return QUOTED;
+    }
+    return kind == CODE || kind == ISO_DATE || kind == LOCAL_DATE ? kind : TEXT;
   }
 
   /** Classifies a cell of a CSV file that is not JSON. */
