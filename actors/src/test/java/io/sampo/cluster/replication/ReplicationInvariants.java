@@ -93,7 +93,7 @@ final class ReplicationInvariants {
       return;
     }
     for (var peer : complete(cluster.consensus().latest())) {
-      if (!write.isOn(cluster.peer(peer))) {
+      if (!hasConfirmed(cluster.peer(peer), write)) {
         throw new AssertionError(
             "ActiveIsComplete: %s is acknowledged, and the replica on peer %s lacks it"
                 .formatted(write, peer));
@@ -110,6 +110,14 @@ final class ReplicationInvariants {
             "AckedWritesSurvive: %s is without effect, because of %s".formatted(write, earlier));
       }
     }
+  }
+
+  /**
+   * Returns true if the peer has logged the write. Its volume may have been rolled back while the
+   * response was under way, and then the checks of reads require it to catch up first.
+   */
+  private static boolean hasConfirmed(SimulatedPeer peer, ClientWrite write) {
+    return peer.wasRolledBackSince(write.begunNanos) ? write.hasReached(peer) : write.isOn(peer);
   }
 
   private boolean isLinearizable() {

@@ -53,6 +53,12 @@ class ReplicationSimTest {
     assertThat(run(seed, Set.of()).acknowledged()).isPositive();
   }
 
+  /** In this seed, a volume is rolled back after it has logged a write, but before the response. */
+  @Test
+  void aRolledBackReplicaRegainsAWriteThatItHadConfirmed() {
+    assertThat(run(19359, Set.of()).acknowledged()).isPositive();
+  }
+
   private static SimulationCounts runSeeds(long first, long count) {
     var all = SimulationCounts.NONE;
     for (long seed = first; seed < first + count; seed++) {

@@ -37,6 +37,7 @@ final class SimulatedPeer {
 
   private long rememberedNanos;
   private long ids;
+  private long rolledBackNanos = Long.MIN_VALUE;
   private long fullUntilNanos;
   private long lastAloneNanos;
   private long lastMajorityNanos;
@@ -177,10 +178,15 @@ final class SimulatedPeer {
 
   void startFrom(Volume copy) {
     crash();
+    rolledBackNanos = cluster.time().nowNanos();
     forgottenIndex = logged.index();
     logged = copy.metadata();
     copy.replicas().run();
     start();
+  }
+
+  boolean wasRolledBackSince(long nanos) {
+    return rolledBackNanos >= nanos;
   }
 
   void fillDisk(long nanos) {
