@@ -2,6 +2,7 @@ package io.sampo.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.CallOptions;
@@ -87,9 +88,12 @@ final class MalformedRequests implements Closeable {
     grpc.keySet().removeIf(kind -> !kind.contains(only));
     for (var kind : rest.entrySet()) {
       stats.add(rest(kind.getKey(), kind.getValue(), each));
-      if (!state().equals(before)) {
-        faults.add(kind.getKey() + " has changed the collection that it must not touch");
-        before = state();
+      var after = state();
+      if (!after.equals(before)) {
+        faults.add(
+            "%s has changed the collection that it must not touch, from %s to %s"
+                .formatted(kind.getKey(), before, after));
+        before = after;
       }
     }
     for (var kind : grpc.entrySet()) {
@@ -125,6 +129,8 @@ final class MalformedRequests implements Closeable {
           JSON.readTree(http.send("GET", "/collections/" + KEPT + path, Optional.empty()).body())
               .path("result"));
     }
+    // The queue also counts periodic flushes. An update in it would change the next digest.
+    all.findParents("update_queue").forEach(info -> ((ObjectNode) info).remove("update_queue"));
     return all;
   }
 

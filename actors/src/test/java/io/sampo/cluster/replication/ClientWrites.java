@@ -267,7 +267,7 @@ final class ClientWrites {
       var earlier = List.copyOf(write.runs);
       write.runs.add(run);
       findStranded();
-      if (write.endedNanos != ClientWrite.NEVER && !hasStartedInTime(run)) {
+      if (write.endedNanos != ClientWrite.NEVER && !hasStartedInTime(receipts, run)) {
         throw new AssertionError(
             "NoLateStart: the %s had its response at %d ms"
                 .formatted(write, write.endedNanos / MILLI));
@@ -288,14 +288,15 @@ final class ClientWrites {
      * A write that reads points or receipts starts before it is stamped, and a pause may come
      * between. Its timestamp then shows when it started. It has seen no later write.
      */
-    private boolean hasStartedInTime(ClientWrite.Run run) {
+    private boolean hasStartedInTime(List<Receipt> receipts, ClientWrite.Run run) {
       var leader = cluster.peer(run.stamp().peer());
       long millis = ReplicaStateMachine.millis(run.stamp().hlt());
       long seenMillis =
           ReplicaStateMachine.millis(leader.disk().logged(run.shard()).orElseThrow().latestHlt());
       return (write.request.hasCondition()
               || write.request instanceof UpdateRequest.SetPayload
-              || write.options.idempotencyKey() != null)
+              || write.options.idempotencyKey() != null
+              || receipts.stream().anyMatch(receipt -> receipt.id().scope().size() > 1))
           && millis <= Math.max(endedMillis + 100, seenMillis);
     }
 

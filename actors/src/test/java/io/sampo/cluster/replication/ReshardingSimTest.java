@@ -62,6 +62,12 @@ class ReshardingSimTest {
     assertThat(run(10621, Set.of()).acknowledged()).isPositive();
   }
 
+  /** In this seed, a leader is paused while it reads receipts, and its retry responds first. */
+  @Test
+  void aPausedAttemptKeepsTheTimestampOfItsStart() {
+    assertThat(run(3709, Set.of()).acknowledged()).isPositive();
+  }
+
   private static void runSeeds(long first, long count) {
     var all = SimulationCounts.NONE;
     for (long seed = first; seed < first + count; seed++) {
