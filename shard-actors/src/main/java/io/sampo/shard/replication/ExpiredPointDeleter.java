@@ -178,13 +178,15 @@ public final class ExpiredPointDeleter {
   }
 
   /**
-   * Returns false if a renewal may be out of reach: on a replica that is down or out of sync, or in
-   * the shard that a point is moving from. Also returns false if no other peer checks this clock.
+   * Returns false if a renewal may be out of reach: on a replica that is down or out of sync, in
+   * the shard that a point is moving from, or in a collection whose operations this one receives.
+   * Also returns false if no other peer checks this clock.
    */
   private boolean mayDelete(ReplicaId id, Expiry expiry) {
     var set = sets.of(id);
     return set.settings().expiry().equals(Optional.of(expiry))
         && !sets.movesPoints(id)
+        && sets.retainedFrom(id).isEmpty()
         && set.states().entrySet().stream()
             .allMatch(
                 replica ->

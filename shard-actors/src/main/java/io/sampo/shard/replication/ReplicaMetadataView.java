@@ -6,6 +6,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -39,6 +40,14 @@ public interface ReplicaMetadataView {
    */
   default Optional<Filter> foreignFilter(ReplicaId id) {
     return Optional.empty();
+  }
+
+  /**
+   * Returns the hybrid logical time from which a collection that receives another one's operations
+   * must keep its tombstones. Returns empty for any other collection.
+   */
+  default OptionalLong retainedFrom(UUID collection) {
+    return OptionalLong.empty();
   }
 
   /** Returns the peers that have a replica of this collection awaiting recovery. */

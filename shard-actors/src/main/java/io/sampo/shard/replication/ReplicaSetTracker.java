@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -150,6 +151,11 @@ public final class ReplicaSetTracker {
   /** Returns the collection's payload indexes by path. */
   public Map<String, FieldSchema> indexes(ReplicaId id) {
     return committed.shard(id).map(CommittedShardMetadata::indexes).orElse(Map.of());
+  }
+
+  /** See {@link ReplicaMetadataView#retainedFrom}. */
+  OptionalLong retainedFrom(ReplicaId id) {
+    return committed.retainedFrom(id.collection());
   }
 
   /** Returns true if points of the shard's collection are migrating between shards. */

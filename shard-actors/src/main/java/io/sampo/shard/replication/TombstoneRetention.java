@@ -9,7 +9,8 @@ import java.time.Duration;
  * Decides when tombstones may be purged. None are purged while any replica is not Active or while
  * points migrate between shards. Otherwise they are kept long enough for in-flight writes to
  * arrive. Even a shard with one replica keeps them, because a recently removed replica may still
- * deliver older writes.
+ * deliver older writes. A standby and the target of a restore also keep them for the operations
+ * that they still receive.
  */
 public record TombstoneRetention(ReplicaSetTracker sets, ClusterMembershipView peers)
     implements TombstonePolicy {
@@ -21,6 +22,11 @@ public record TombstoneRetention(ReplicaSetTracker sets, ClusterMembershipView p
 
   @Override
   public long purgeBefore(ReplicaId replica, long nowMillis) {
+    return Math.min(
+        sets.retainedFrom(replica).orElse(Long.MAX_VALUE), ownWritesBefore(replica, nowMillis));
+  }
+
+  private long ownWritesBefore(ReplicaId replica, long nowMillis) {
     if (sets.movesPoints(replica)) {
       return Long.MIN_VALUE;
     }

@@ -24,6 +24,13 @@ public record Digest(long points, long[] buckets) {
     }
   }
 
+  /** Returns the digest of the points of both, which must have no id in common. */
+  public Digest plus(Digest other) {
+    var sums = buckets.clone();
+    Arrays.setAll(sums, bucket -> buckets[bucket] + other.buckets[bucket]);
+    return new Digest(points + other.points, sums);
+  }
+
   /** Returns the whole digest condensed to 16 hexadecimal digits. */
   public String summary() {
     long sum = points;

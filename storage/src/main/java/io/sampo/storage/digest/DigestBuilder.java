@@ -13,11 +13,14 @@ public final class DigestBuilder {
 
   /** Adds a point. Its vectors must be as stored, so already normalized for cosine. */
   public void add(PointId id, Payload payload, Map<String, VectorValue> vectors) {
-    long named = ContentHash.vectors(vectors);
-    var hash = hash(id);
-    var content = ContentHash.with(ContentHash.with(hash, ContentHash.payload(payload)), named);
-    buckets[bucket(hash)] += content;
+    buckets[bucketOf(id)] += hashOf(id, payload, vectors);
     points++;
+  }
+
+  /** Returns what a point adds to its bucket. */
+  public static long hashOf(PointId id, Payload payload, Map<String, VectorValue> vectors) {
+    return ContentHash.with(
+        ContentHash.with(hash(id), ContentHash.payload(payload)), ContentHash.vectors(vectors));
   }
 
   private static int bucket(long hash) {

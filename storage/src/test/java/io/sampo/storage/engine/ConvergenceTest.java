@@ -21,6 +21,7 @@ import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.operation.OperationCodec;
 import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.OptimizersConfig;
@@ -206,6 +207,7 @@ class ConvergenceTest {
   private static final class Replica implements AutoCloseable {
     private final Random random;
     private final EngineHarness rig;
+    private final CollectionConfig config;
     private final List<Stamped> journal = new ArrayList<>();
 
     Replica(Path folder, Random random) {
@@ -216,15 +218,12 @@ class ConvergenceTest {
       vectors.put(
           "m", new VectorParams(2, Distance.DOT, null, null, null, null, Datatype.TURBO4, true));
       var optimizers = new OptimizersConfig(0.1, 1L, 2L, null, null, null, null, null, null);
-      rig =
-          new EngineHarness(
-              folder,
-              EngineHarness.config(
-                  new VectorsConfig(false, vectors),
-                  Map.of("s", new SparseVectorParams(null, null)),
-                  optimizers),
-              new ScriptedDisk(),
-              1_000 + random.nextInt(6_000));
+      config =
+          EngineHarness.config(
+              new VectorsConfig(false, vectors),
+              Map.of("s", new SparseVectorParams(null, null)),
+              optimizers);
+      rig = new EngineHarness(folder, config, new ScriptedDisk(), 1_000 + random.nextInt(6_000));
     }
 
     void take(Stamped operation) {
@@ -425,6 +424,27 @@ class ConvergenceTest {
       assertThat(from.known()).isEqualTo(to.known());
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("-Dseed=" + seed, e);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void mergingConvertedOperationsEqualsApplyingThem(long seed) {
+    var random = new Random(seed);
+    var all = new Source(random).operations(1);
+    try (var source = new Replica(folder.resolve(seed + "-source"), random);
+        var copy = new Replica(folder.resolve(seed + "-copy"), random)) {
+      var converter = new OperationConverter(copy.config.params());
+      all.forEach(source::take);
+      for (var one : shuffled(all, random)) {
+        assertThat(converter.isComplete(one.update())).isTrue();
+        copy.take(
+            new Stamped(
+                ANY,
+                new UpdateOperation.MergePoints(converter.convert(one.stamp(), one.update()))));
+      }
+
+      assertThat(copy.known()).isEqualTo(source.known());
     }
   }
 

@@ -160,6 +160,8 @@ public final class CatalogCodec {
         new NamedType(CatalogCommand.AbortTransfer.class, "abort_transfer"),
         new NamedType(CatalogCommand.ReplaceTransfer.class, "replace_transfer"),
         new NamedType(CatalogCommand.Batch.class, "batch"),
+        new NamedType(CatalogCommand.ChangeStandby.class, "change_standby"),
+        new NamedType(CatalogCommand.MirrorConfig.class, "mirror_config"),
         new NamedType(CatalogCommand.StartResharding.class, "start_resharding"),
         new NamedType(CatalogCommand.AdvanceResharding.class, "advance_resharding"),
         new NamedType(CatalogCommand.EndResharding.class, "end_resharding"),

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.JsonPath;
@@ -340,6 +341,23 @@ public sealed interface CatalogCommand {
    * those replicas are dropped.
    */
   record RemovePeer(PeerId peer, boolean force) implements CatalogCommand {}
+
+  /**
+   * Commits the commands in order as one change, even for read-only collections. It is rejected if
+   * the standby's link has changed.
+   *
+   * @param link the expected link, or {@code null} for none
+   * @param following if set, a collection whose follower must have {@code term}
+   */
+  record ChangeStandby(
+      @Nullable StandbyLink link,
+      @Nullable UUID following,
+      long term,
+      List<CatalogCommand> commands)
+      implements CatalogCommand {}
+
+  /** Gives a collection its source's configuration, but keeps its shards and replication. */
+  record MirrorConfig(UUID collection, CollectionConfig source) implements CatalogCommand {}
 
   /** Sets a cluster metadata key, or removes it if the value is null. */
   record SetKey(String key, @Nullable String json) implements CatalogCommand {}

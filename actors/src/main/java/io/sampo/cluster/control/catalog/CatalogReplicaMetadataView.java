@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -142,5 +143,14 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
   @Override
   public CompletionStage<Void> await(BooleanSupplier condition, Duration limit) {
     return catalog.await(_ -> condition.getAsBoolean(), limit);
+  }
+
+  @Override
+  public OptionalLong retainedFrom(UUID collection) {
+    var state = catalog.state();
+    return state
+        .collection(collection)
+        .map(entry -> StandbyRules.retainedFrom(state, entry))
+        .orElse(OptionalLong.empty());
   }
 }

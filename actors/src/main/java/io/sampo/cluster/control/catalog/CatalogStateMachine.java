@@ -67,7 +67,9 @@ public final class CatalogStateMachine {
    */
   public static CatalogCommandDecision decide(
       CatalogState state, CatalogCommand command, long maxCollections) {
-    var decision = RestoreRules.guard(state, follow(state, command, maxCollections));
+    var decision =
+        RestoreRules.guard(
+            state, StandbyRules.guard(state, command, follow(state, command, maxCollections)));
     var illegal = ReplicaStateTransitionValidator.illegal(state, decision.events());
     if (illegal.isEmpty()) {
       return decision;
@@ -142,6 +144,9 @@ public final class CatalogStateMachine {
       case DropReplica drop -> ReplicaCommandRules.drop(state, drop);
       case CatalogCommand.Batch batch ->
           BatchRules.decide(state, batch, (now, one) -> follow(now, one, maxCollections));
+      case CatalogCommand.ChangeStandby change ->
+          StandbyRules.decide(state, change, (now, one) -> follow(now, one, maxCollections));
+      case CatalogCommand.MirrorConfig mirror -> StandbyRules.mirror(state, mirror);
       case RemovePeer(var peer, var force) -> removePeer(state, peer, force);
       case SetKey(var key, var json) when json != null ->
           CatalogCommandDecision.accept(true, new KeySet(next, key, json));

@@ -64,6 +64,9 @@ final class MetadataChangeLimits {
     if (command instanceof CatalogCommand.Batch) {
       return Optional.of("a batch of commands");
     }
+    if (command instanceof CatalogCommand.ChangeStandby) {
+      return Optional.of("the state of a standby");
+    }
     if (command instanceof CatalogCommand.StartFork) {
       return Optional.of("a fork");
     }
@@ -214,6 +217,8 @@ final class MetadataChangeLimits {
           CatalogCommand.AbortTransfer _,
           CatalogCommand.ReplaceTransfer _,
           CatalogCommand.Batch _,
+          CatalogCommand.ChangeStandby _,
+          CatalogCommand.MirrorConfig _,
           CatalogCommand.StartResharding _,
           CatalogCommand.AdvanceResharding _,
           CatalogCommand.EndResharding _,

@@ -3,7 +3,6 @@ package io.sampo.cluster.data.collection;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.change.CatalogBackedCollectionsApi;
@@ -17,6 +16,7 @@ import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.collection.write.StampedWriter;
 import io.sampo.cluster.data.collection.write.UpdateSemaphore;
 import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
 import io.sampo.cluster.data.strict.RateLimits;
@@ -49,11 +49,12 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public record CollectionAndPointApis(
     RoutingTable routes,
-    CollectionsApi collections,
+    CatalogBackedCollectionsApi collections,
     PointsApi points,
     PointsApi internalPoints,
     InternalWriteService updates,
     RestoredPointWriter restoration,
+    StampedWriter stamped,
     Supplier<List<PeerReadLatencyReport>> readLatencies) {
 
   /**
@@ -180,6 +181,7 @@ public record CollectionAndPointApis(
         points,
         updates,
         new RestoredPointWriter(collections, routes),
+        new StampedWriter(dependencies.catalog(), routes),
         routes::readLatencies);
   }
 }

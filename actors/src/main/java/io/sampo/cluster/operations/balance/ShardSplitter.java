@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.balance;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
@@ -72,6 +73,7 @@ public final class ShardSplitter {
 
   private static boolean isHealthy(CollectionEntry entry, BalancerClusterSnapshot cluster) {
     return entry.peersWithDeadReplicas().isEmpty()
+        && StandbyRules.role(cluster.catalog(), entry.uuid()).isEmpty()
         && cluster.catalog().hostingPeers().stream()
             .filter(entry::isOn)
             .allMatch(peer -> cluster.reachable().contains(new PeerId(peer)));

@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.cluster;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.BalanceMode;
@@ -188,6 +189,7 @@ public final class DistributedClusterApi implements ClusterApi {
   private static boolean isInternal(String key) {
     return key.equals(CatalogQuotaStore.KEY)
         || Balancer.isOwn(key)
+        || StandbyKey.isOwn(key)
         || StoredBackupSchedule.isOwn(key);
   }
 

@@ -122,6 +122,8 @@ record LocalWrite(
       case ShardWriteRequest.Moved(_, var points) ->
           lead.apply(
               new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(points)), terms);
+      case ShardWriteRequest.Mirrored mirrored ->
+          lead.apply(new ReplicaWriteRequest.Resolved(mirrored.decode()), terms);
       case ShardWriteRequest.Receipts(var encoded) ->
           lead.apply(noOp, terms.withTag(new WriteTag(0, ReceiptCodec.read(encoded))));
       case ShardWriteRequest.Barrier _ -> lead.apply(noOp, terms);

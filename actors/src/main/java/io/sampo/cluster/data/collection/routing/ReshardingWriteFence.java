@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.PersistentMap;
 import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -15,7 +16,8 @@ import java.util.UUID;
 
 /**
  * Fences writes during resharding, based on the local catalog. It rejects writes routed with an
- * outdated hash ring and writes to points whose ownership is being switched. Thread-safe.
+ * outdated hash ring and writes to points whose ownership is being switched. It also keeps all but
+ * the current follower from writing to a standby's collection. Thread-safe.
  */
 public final class ReshardingWriteFence {
   private final Catalog catalog;
@@ -34,8 +36,17 @@ public final class ReshardingWriteFence {
   }
 
   boolean admits(ReplicaId shard, ShardWriteRequest write) {
-    var divided = known(catalog.state()).get(shard.collection());
+    var state = catalog.state();
+    var divided = known(state).get(shard.collection());
     return switch (write) {
+      case ShardWriteRequest.Points _
+          when StandbyRules.role(state, shard.collection()).isPresent() ->
+          false;
+      case ShardWriteRequest.Mirrored(var term, var ring, _) ->
+          (divided == null ? ring == 0 : ring == divided.ring() && divided.division().isEmpty())
+              && (term == 0
+                  ? StandbyRules.role(state, shard.collection()).isEmpty()
+                  : term == StandbyRules.writerTerm(state, shard.collection()));
       case ShardWriteRequest.Points(var part, var ring, _) ->
           divided == null
               ? ring == null

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.collection.routing;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.RejectedException;
@@ -59,6 +60,15 @@ public final class RoutingTable {
       routes.remove(entry.name()); // the collection was deleted and evicted meanwhile
     }
     return built;
+  }
+
+  /** Fails if clients must not write to the collection. */
+  public void checkWritable(CollectionEntry entry) {
+    StandbyRules.readOnly(catalog.state(), entry)
+        .ifPresent(
+            why -> {
+              throw new RejectedException(why);
+            });
   }
 
   /** Returns a number that no other peer and no other run of this peer will return. */

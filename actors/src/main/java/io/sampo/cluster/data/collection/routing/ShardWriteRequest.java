@@ -2,8 +2,11 @@ package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.shard.model.WriteId;
 import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.operation.OperationCodec;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,22 @@ public sealed interface ShardWriteRequest {
    * the id of the resharding operation.
    */
   record Moved(long resharding, List<ReplicatedPoint> points) implements ShardWriteRequest {}
+
+  /**
+   * Points with the stamps of another collection, or a change of that collection's schema.
+   *
+   * @param term the term of the standby's follower that sends it; 0 for a writable collection
+   * @param ring the hash ring version by which the points were routed
+   */
+  record Mirrored(long term, long ring, byte[] encoded) implements ShardWriteRequest {
+    public static Mirrored of(long term, long ring, UpdateOperation operation) {
+      return new Mirrored(term, ring, OperationCodec.toBytes(operation, Stamp.BEGINNING, 0));
+    }
+
+    UpdateOperation decode() {
+      return OperationCodec.read(ByteBuffer.wrap(encoded)).operation();
+    }
+  }
 
   /** Receipts that resharding copies into this shard, encoded by {@code ReceiptCodec}. */
   record Receipts(byte[] encoded) implements ShardWriteRequest {}

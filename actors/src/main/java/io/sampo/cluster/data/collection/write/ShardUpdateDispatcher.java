@@ -57,6 +57,7 @@ public final class ShardUpdateDispatcher {
       List<ShardKeyHashRing> rings,
       UpdateRequest request,
       WriteOptions options) {
+    routes.checkWritable(target.entry());
     var limit = Objects.requireNonNullElse(options.timeout(), FENCE_TIMEOUT);
     long untilNanos =
         scheduler.nanoTime()
@@ -153,6 +154,7 @@ public final class ShardUpdateDispatcher {
               if (!now.entry().uuid().equals(before.entry().uuid())) {
                 throw new RejectedException(Rejection.NotFound.collection(before.entry().name()));
               }
+              routes.checkWritable(now.entry());
               if (now.entry().ring() == before.entry().ring()) {
                 return send(now, part, way);
               }

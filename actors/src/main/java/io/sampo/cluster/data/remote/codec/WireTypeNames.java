@@ -115,6 +115,7 @@ public final class WireTypeNames {
           Map.entry(ShardWriteRequest.Points.class, "Points"),
           Map.entry(ShardWriteRequest.Schema.class, "Schema"),
           Map.entry(ShardWriteRequest.Moved.class, "Moved"),
+          Map.entry(ShardWriteRequest.Mirrored.class, "Mirrored"),
           Map.entry(ShardWriteRequest.Receipts.class, "Receipts"),
           Map.entry(ShardWriteRequest.Barrier.class, "Barrier"),
           Map.entry(UpdateRequest.Upsert.class, "Upsert"),

@@ -1,0 +1,59 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.cluster.control.catalog.model.Checkpoint;
+import io.sampo.cluster.control.catalog.model.Promotion;
+import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.control.catalog.model.SwitchoverPoint;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.UUID;
+
+/** A typed key of the cluster metadata, in which a standby keeps its state. */
+public record StandbyKey<T>(String name, Class<T> type) {
+  private static final String PREFIX = "sampo/standby/";
+
+  public static final StandbyKey<StandbyLink> LINK =
+      new StandbyKey<>(PREFIX + "link", StandbyLink.class);
+  public static final StandbyKey<Promotion> PROMOTION =
+      new StandbyKey<>(PREFIX + "promotion", Promotion.class);
+
+  /** A role outlives its link, and then tells where a promoted collection came from. */
+  public static StandbyKey<StandbyRole> role(UUID collection) {
+    return new StandbyKey<>(PREFIX + "roles/" + collection, StandbyRole.class);
+  }
+
+  public static StandbyKey<Checkpoint> checkpoint(UUID collection) {
+    return new StandbyKey<>(PREFIX + "checkpoints/" + collection, Checkpoint.class);
+  }
+
+  public static StandbyKey<SwitchoverPoint> switchover(UUID collection) {
+    return new StandbyKey<>(PREFIX + "switchovers/" + collection, SwitchoverPoint.class);
+  }
+
+  public static boolean isOwn(String key) {
+    return key.startsWith(PREFIX);
+  }
+
+  /** Ignores an invalid value, which earlier releases let clients store as a metadata key. */
+  public Optional<T> get(CatalogState state) {
+    var json = state.keys().get(name);
+    try {
+      return json == null
+          ? Optional.empty()
+          : Optional.ofNullable(CatalogCodec.read(json.getBytes(StandardCharsets.UTF_8), type));
+    } catch (UncheckedIOException _) {
+      return Optional.empty();
+    }
+  }
+
+  public CatalogCommand set(T value) {
+    return new CatalogCommand.SetKey(
+        name, new String(CatalogCodec.write(value, type), StandardCharsets.UTF_8));
+  }
+
+  public CatalogCommand remove() {
+    return new CatalogCommand.SetKey(name, null);
+  }
+}

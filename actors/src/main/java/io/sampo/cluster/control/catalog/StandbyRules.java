@@ -1,0 +1,294 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.cluster.control.catalog.model.Checkpoint;
+import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.storage.hash.SipHash;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.CollectionSetting;
+import io.sampo.storage.schema.CollectionSettings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides a standby's own commands, and keeps all others from changing what it follows. */
+public final class StandbyRules {
+  private StandbyRules() {}
+
+  /** Returns the role of a collection that is read-only. */
+  public static Optional<StandbyRole> role(CatalogState state, UUID collection) {
+    return StandbyKey.LINK
+        .get(state)
+        .flatMap(
+            link ->
+                StandbyKey.role(collection)
+                    .get(state)
+                    .filter(role -> role.link().equals(link.id())));
+  }
+
+  /** Returns the term of the follower that may write to the collection, or 0 if there is none. */
+  public static long writerTerm(CatalogState state, UUID collection) {
+    return role(state, collection)
+        .filter(role -> role.state() == StandbyRole.State.FOLLOWING)
+        .flatMap(role -> StandbyKey.LINK.get(state).map(link -> term(link, role)))
+        .orElse(0L);
+  }
+
+  /** Returns a positive number that changes with the link's term and with the role. */
+  public static long term(StandbyLink link, StandbyRole role) {
+    return (SipHash.of(link.term(), role.since()) >>> 1) | 1;
+  }
+
+  /** Returns the error for a client's change, if the collection is read-only. */
+  public static Optional<Rejection> readOnly(CatalogState state, CollectionEntry entry) {
+    return role(state, entry.uuid())
+        .flatMap(_ -> StandbyKey.LINK.get(state))
+        .map(
+            link ->
+                new Rejection.Locked(
+                    link.isSwitching()
+                        ? "collection `%s` is read-only during a switchover with `%s`"
+                            .formatted(entry.name(), link.remote())
+                        : "collection `%s` is read-only, because this cluster is a standby of `%s`. Write to that cluster, or promote this one"
+                            .formatted(entry.name(), link.remote())));
+  }
+
+  /**
+   * Returns the time from which a collection must keep its tombstones and field stamps, or empty
+   * unless it receives another collection's operations.
+   */
+  static OptionalLong retainedFrom(CatalogState state, CollectionEntry entry) {
+    if (entry.runningRestore().isPresent()) {
+      return OptionalLong.of(Long.MIN_VALUE);
+    }
+    return role(state, entry.uuid()).isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(
+            StandbyKey.checkpoint(entry.uuid())
+                .get(state)
+                .map(Checkpoint::purgeBefore)
+                .orElse(Long.MIN_VALUE));
+  }
+
+  /** Decides the commands in order, or rejects them all. */
+  static CatalogCommandDecision decide(
+      CatalogState state,
+      CatalogCommand.ChangeStandby change,
+      BiFunction<CatalogState, CatalogCommand, CatalogCommandDecision> decideOne) {
+    var following = change.following();
+    if (!Objects.equals(change.link(), StandbyKey.LINK.get(state).orElse(null))
+        || (following != null && writerTerm(state, following) != change.term())) {
+      return CatalogCommandDecision.reject(
+          new Rejection.ShardUnavailable("the state of the standby has just changed; try again"));
+    }
+    var events = new ArrayList<CatalogEvent>();
+    var now = state;
+    for (var command : change.commands()) {
+      var decision = decideOne.apply(now, command);
+      if (decision.rejection().isPresent()) {
+        return CatalogCommandDecision.reject(decision.rejection().get());
+      }
+      for (var event : decision.events()) {
+        events.add(event);
+        now = CatalogStateMachine.evolve(now, event);
+      }
+    }
+    return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  static CatalogCommandDecision mirror(CatalogState state, CatalogCommand.MirrorConfig mirror) {
+    var entry = state.collection(mirror.collection()).orElse(null);
+    if (entry == null) {
+      return TransferRules.gone();
+    }
+    var config = mirrored(mirror.source(), entry.config());
+    return config.equals(entry.config())
+        ? CatalogCommandDecision.accept(false)
+        : CatalogCommandDecision.accept(
+            true, new CatalogEvent.CollectionReconfigured(state.index() + 1, entry.name(), config));
+  }
+
+  /** Returns the configuration for a new copy in a cluster of this many peers. */
+  public static CollectionConfig initialConfig(CollectionConfig source, int peers) {
+    var params = source.params();
+    int replicas = Math.min(params.replicationFactor(), peers);
+    return combine(
+        source,
+        withReplication(
+            params, params, replicas, Math.min(params.writeConsistencyFactor(), replicas)),
+        source.settings().minInSync() > replicas ? replicas : ownMinInSync(source));
+  }
+
+  /** Returns the source's configuration, except for what depends on the size of a cluster. */
+  public static CollectionConfig mirrored(CollectionConfig source, CollectionConfig own) {
+    var params = own.params();
+    return combine(
+        source,
+        withReplication(
+            source.params(), params, params.replicationFactor(), params.writeConsistencyFactor()),
+        ownMinInSync(own));
+  }
+
+  /** Returns 0 unless a client has set it. */
+  private static int ownMinInSync(CollectionConfig config) {
+    return config.settings().values().containsKey(CollectionSetting.MIN_IN_SYNC.key())
+        ? config.settings().minInSync()
+        : 0;
+  }
+
+  private static CollectionParams withReplication(
+      CollectionParams source, CollectionParams own, int replicas, int writeFactor) {
+    return new CollectionParams(
+        source.vectors(),
+        source.sparseVectors(),
+        own.shardNumber(),
+        source.shardingMethod(),
+        replicas,
+        writeFactor,
+        own.readFanOutFactor(),
+        own.readFanOutDelayMs(),
+        source.onDiskPayload(),
+        source.payloadMemory(),
+        source.idTracker(),
+        source.createdMicros());
+  }
+
+  private static CollectionConfig combine(
+      CollectionConfig source, CollectionParams params, int minInSync) {
+    var key = CollectionSetting.MIN_IN_SYNC.key();
+    var settings = new HashMap<>(source.settings().values());
+    var metadata = new LinkedHashMap<String, @Nullable Object>();
+    if (source.metadata() != null) {
+      metadata.putAll(source.metadata());
+    }
+    if (minInSync > 0) {
+      settings.put(key, minInSync);
+      metadata.put(key, (long) minInSync);
+    } else if (settings.remove(key) != null) {
+      metadata.remove(key);
+    }
+    return new CollectionConfig(
+        params,
+        source.hnsw(),
+        source.optimizers(),
+        source.wal(),
+        source.quantization(),
+        source.strictMode(),
+        metadata.isEmpty() && source.metadata() == null ? null : metadata,
+        source.rescoring(),
+        new CollectionSettings(settings));
+  }
+
+  /** Rejects a client's change of a read-only collection, and drops the keys of a deleted one. */
+  static CatalogCommandDecision guard(
+      CatalogState state, CatalogCommand command, CatalogCommandDecision decision) {
+    if (StandbyKey.LINK.get(state).isPresent()
+        && !(command instanceof CatalogCommand.ChangeStandby)) {
+      var rejection =
+          targets(state, command, decision)
+              .flatMap(entry -> readOnly(state, entry).stream())
+              .findFirst();
+      if (rejection.isPresent()) {
+        return CatalogCommandDecision.reject(rejection.get());
+      }
+    }
+    if (!(command instanceof CatalogCommand.DeleteCollection(var name)) || !decision.result()) {
+      return decision;
+    }
+    var id = CatalogStateMachine.entry(state, name).uuid();
+    var events = new ArrayList<>(decision.events());
+    for (var key :
+        List.of(StandbyKey.role(id), StandbyKey.checkpoint(id), StandbyKey.switchover(id))) {
+      if (state.keys().containsKey(key.name())) {
+        events.add(new CatalogEvent.KeyRemoved(TransferRules.next(state, events), key.name()));
+      }
+    }
+    return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  /** Returns the collections in which the command changes what only their source may change. */
+  private static Stream<CollectionEntry> targets(
+      CatalogState state, CatalogCommand command, CatalogCommandDecision decision) {
+    if (command instanceof CatalogCommand.ChangeAliases) {
+      return decision.events().stream().flatMap(event -> aliased(state, event));
+    }
+    if (command instanceof CatalogCommand.DeleteCollection(var name)) {
+      return Optional.ofNullable(state.collections().get(name)).stream()
+          .filter(
+              entry ->
+                  role(state, entry.uuid())
+                      .map(StandbyRole::state)
+                      .filter(
+                          now ->
+                              now == StandbyRole.State.FOLLOWING || now == StandbyRole.State.FENCED)
+                      .isPresent());
+    }
+    if (command instanceof CatalogCommand.UpdateCollection(var name, _)) {
+      return state.resolve(name).stream()
+          .filter(
+              entry ->
+                  decision.events().stream()
+                      .anyMatch(
+                          event ->
+                              event instanceof CatalogEvent.CollectionReconfigured(_, _, var config)
+                                  && !mirrored(entry.config(), config).equals(config)));
+    }
+    return named(command)
+        .flatMap(state::resolve)
+        .or(() -> identified(command).flatMap(state::collection))
+        .stream();
+  }
+
+  private static Stream<CollectionEntry> aliased(CatalogState state, CatalogEvent event) {
+    if (event instanceof CatalogEvent.AliasSet(_, var alias, var collection)) {
+      return Stream.concat(state.resolve(alias).stream(), state.resolve(collection).stream());
+    }
+    return event instanceof CatalogEvent.AliasRemoved(_, var alias)
+        ? state.resolve(alias).stream()
+        : Stream.empty();
+  }
+
+  private static Optional<String> named(CatalogCommand command) {
+    if (command instanceof CatalogCommand.CreateIndex create) {
+      return Optional.of(create.collection());
+    }
+    if (command instanceof CatalogCommand.DropIndex drop) {
+      return Optional.of(drop.collection());
+    }
+    if (command instanceof CatalogCommand.CreateVector create) {
+      return Optional.of(create.collection());
+    }
+    if (command instanceof CatalogCommand.DropVector drop) {
+      return Optional.of(drop.collection());
+    }
+    if (command instanceof CatalogCommand.CreateShardKey create) {
+      return Optional.of(create.collection());
+    }
+    return command instanceof CatalogCommand.DropShardKey drop
+        ? Optional.of(drop.collection())
+        : Optional.empty();
+  }
+
+  /** A resharding raises stamps, which could then beat a later write of the source. */
+  private static Optional<UUID> identified(CatalogCommand command) {
+    if (command instanceof CatalogCommand.StartResharding start) {
+      return Optional.of(start.collection());
+    }
+    if (command instanceof CatalogCommand.StartRestore start) {
+      return Optional.of(start.collection());
+    }
+    return command instanceof CatalogCommand.CopyPoints copy
+        ? Optional.of(copy.collection())
+        : Optional.empty();
+  }
+}

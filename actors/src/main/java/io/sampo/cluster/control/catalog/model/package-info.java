@@ -1,0 +1,8 @@
+/**
+ * What the catalog stores about following another cluster, as plain records. This package knows
+ * neither the catalog's keys nor the other cluster's address.
+ */
+@NullMarked
+package io.sampo.cluster.control.catalog.model;
+
+import org.jspecify.annotations.NullMarked;
