@@ -1,72 +1,136 @@
-"""Runs scenarios against this build and, in the same run, against a baseline."""
+"""Runs scenarios on this build and, in the same run, on its rivals. See docs/benchmarks.md."""
 
 import argparse
+import json
+import math
+import os
 import signal
 import sys
-import tempfile
+from collections.abc import Callable
+from dataclasses import asdict
+from functools import partial
 from pathlib import Path
 
 from node import HOME
 
+from . import results
+from .catalog import select
 from .data import Dataset
-from .scenarios import EF_VALUES, SCENARIOS
+from .rest import Json
+from .runner import measure
+from .scenario import PARTS, Options, Steps
+from .scenarios import SCENARIOS
 from .server import Server
-
-Results = dict[str, dict[str, float]]
-
-
-def measure(scenario: str, launcher: Path, data: Dataset) -> dict[str, float]:
-    figures = {}
-    with tempfile.TemporaryDirectory(prefix="footprint") as folder:
-        server = Server(launcher.resolve(), Path(folder))
-        try:
-            for name, value in SCENARIOS[scenario](server, data):
-                print(f"  {name} {value:.3f}", file=sys.stderr, flush=True)
-                figures[name] = value
-        finally:
-            server.stop(signal.SIGKILL)
-    return figures
+from .tables import markdown
 
 
-def print_table(scenario: str, results: Results) -> None:
-    print(f"{scenario:44}" + "".join(f"{server:>12}" for server in results))
-    own, *others = results.values()
-    for name, value in own.items():
-        line = f"{name:44}{value:12.3f}"
-        for other in others:
-            line += f"{other[name]:12.3f}" + (f"{value / other[name]:8.2f}x" if other[name] else "")
-        print(line, flush=True)
+def executable(text: str) -> Path:
+    if not (os.path.isfile(text) and os.access(text, os.X_OK)):
+        raise argparse.ArgumentTypeError(f"{text} is not an executable file")
+    return Path(text).resolve()
 
 
-def plot(results: Results, file: Path) -> None:
-    from matplotlib.figure import Figure
+def rival(text: str) -> tuple[str, Path]:
+    name, _, path = text.partition("=")
+    if not (name and path):
+        raise argparse.ArgumentTypeError(f"{text} is not NAME=EXECUTABLE")
+    return name, executable(path)
 
-    figure = Figure(figsize=(6.4, 3.6), layout="constrained")
-    axes = figure.add_subplot(xlabel="Recall@10", ylabel="Server CPU per search, ms")
-    for server, figures in results.items():
-        recalls = [figures[f"hnsw_ef {ef}: recall"] for ef in EF_VALUES]
-        costs = [figures[f"hnsw_ef {ef}: CPU ms"] for ef in EF_VALUES]
-        axes.plot(recalls, costs, marker="o", label=server)
-    axes.set_ylim(bottom=0)
-    axes.grid(alpha=0.3)
-    axes.legend()
-    figure.savefig(file, dpi=120)
+
+def baseline(text: str) -> tuple[str, Path]:
+    return "baseline", executable(text)
+
+
+def kind_words(text: str) -> tuple[str, ...]:
+    words = tuple(word.strip() for word in text.split(","))
+    for word in words:
+        if not word or not select((word,)):
+            raise argparse.ArgumentTypeError(f"no kind of request has '{word}' in its name")
+    return words
+
+
+def parts(text: str) -> tuple[str, ...]:
+    names = tuple(text.split(","))
+    if not set(names) <= set(PARTS):
+        raise argparse.ArgumentTypeError(f"the parts are {', '.join(PARTS)}")
+    return names
+
+
+def json_object(text: str) -> Json:
+    if not isinstance(value := json.loads(text), dict):
+        raise argparse.ArgumentTypeError(f"{text} is not a JSON object")
+    return value
+
+
+def positive(text: str) -> float:
+    if not 0 < (value := float(text)) < math.inf:
+        raise argparse.ArgumentTypeError(f"{text} is not a positive number")
+    return value
+
+
+def tenant_count(text: str) -> int:
+    if (count := int(text)) < 10:
+        raise argparse.ArgumentTypeError("there must be at least 10 tenants")
+    return count
+
+
+def make_parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(prog="./dev bench footprint", description=__doc__)
+    parser.set_defaults(rivals=[], **asdict(Options()))
+    add = parser.add_argument
+    add("scenarios", nargs="+", choices=SCENARIOS)
+    add("--data", type=Path, required=True, metavar="DIR")
+    add_rival = partial(add, action="append", dest="rivals")
+    add_rival("--rival", type=rival, metavar="NAME=EXECUTABLE", help="a server to compare with")
+    add_rival("--baseline", type=baseline, metavar="LAUNCHER", help="a rival named 'baseline'")
+    add("--name", default="this build", help="the name of this build in tables and plots")
+    add("--json", type=Path, metavar="FILE", help="adds the results, for ./dev bench report")
+    add("--only", type=kind_words, metavar="WORD,...", help="selects kinds of request by name")
+    add("--skip", type=parts, metavar="PART,...", help=f"any of {', '.join(PARTS)}")
+    add("--settings", type=json_object, metavar="JSON", help="more settings of the collection")
+    add("--tenants", type=tenant_count, metavar="N", help="the size of `keys` and `many`")
+    add("--time-scale", type=positive, metavar="FACTOR", help="scales rests and timed phases")
+    add(
+        "--time-limit", type=positive, default=60, metavar="MINUTES", help="per server and scenario"
+    )
+    return parser
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="./dev bench footprint", description=__doc__)
-    parser.add_argument("scenarios", nargs="+", choices=SCENARIOS)
-    parser.add_argument("--data", type=Path, required=True, help="see docs/benchmarks.md")
-    parser.add_argument("--baseline", type=Path, help="the launcher of another build, or Qdrant")
-    parser.add_argument("--plot", type=Path, help="where `life` draws cost against recall")
-    options = parser.parse_args()
-    data = Dataset.read(options.data)
-    launchers = {"this build": HOME / "bin/sampo", "baseline": options.baseline}
-    for scenario in options.scenarios:
-        results = {name: measure(scenario, path, data) for name, path in launchers.items() if path}
-        print_table(scenario, results)
-        if options.plot and scenario == "life":
-            plot(results, options.plot)
+    parser = make_parser()
+    arguments = parser.parse_args()
+    executables = dict([(arguments.name, HOME / "bin/sampo"), *arguments.rivals])
+    if len(executables) <= len(arguments.rivals):
+        parser.error("two servers have the same name")
+    defaults = asdict(Options())
+    chosen = {k: v for k, v in vars(arguments).items() if k in defaults and v != defaults[k]}
+    runs: list[results.Run] = []
+
+    def save() -> None:
+        if arguments.json:
+            results.write(runs, arguments.json)
+
+    try:
+        data, options = Dataset.read(arguments.data), Options(**chosen)
+        if arguments.json and arguments.json.exists():
+            runs += results.read(arguments.json)
+        save()
+    except (OSError, ValueError) as error:
+        parser.error(str(error))
+
+    def bind(name: str) -> Callable[[Server], Steps]:
+        return lambda server: SCENARIOS[name](server, data, options)
+
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # Stops the servers too.
+    failed = False
+    for name in arguments.scenarios:
+        points, dimensions = data.vectors.shape
+        run = results.Run(name, f"{points:,} points of {dimensions:,} dimensions", chosen)
+        runs.append(run)
+        measure(run, bind(name), executables, 60 * arguments.time_limit, save)
+        print(markdown(run), flush=True)
+        failed |= any(server.errors for server in run.servers.values())
+    sys.exit(failed)
 
 
 if __name__ == "__main__":

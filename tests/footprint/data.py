@@ -9,6 +9,8 @@ from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
+from qdrant_client import grpc as api
+from qdrant_client.conversions.conversion import payload_to_grpc
 
 Matrix = NDArray[Any]
 Payload = dict[str, Any]
@@ -16,6 +18,7 @@ Payload = dict[str, Any]
 HITS = 10
 QUERIES = 1_000
 BLOCK_ROWS = 50_000
+COPY_NOISE = 0.03  # In 384 dimensions, a copy has a cosine of 0.86 with its original.
 
 
 def normalized(rows: Matrix) -> Matrix:
@@ -24,26 +27,52 @@ def normalized(rows: Matrix) -> Matrix:
     return np.asarray(floats / np.maximum(lengths, 1e-9))
 
 
-@dataclass
+def rounded(vector: Matrix) -> list[float]:
+    """Returns a vector as REST requests carry it."""
+    return list(np.round(vector.astype(float), 5).tolist())
+
+
+@dataclass(eq=False)
 class Dataset:
     vectors: Matrix
     queries: Matrix
     payloads: list[Payload] | None = None
+    query_texts: list[str] | None = None
 
     @classmethod
     def read(cls, folder: Path) -> "Dataset":
-        payloads = None
+        payloads = texts = None
         if (file := folder / "payloads.jsonl.gz").exists():
             with gzip.open(file, "rt") as lines:
                 payloads = [json.loads(line) for line in lines]
+        if (file := folder / "queries.jsonl").exists():
+            texts = [json.loads(line)["text"] for line in file.read_text().splitlines()]
         return cls(
             np.load(folder / "vectors.f16.npy", mmap_mode="r"),
             normalized(np.load(folder / "queries.f16.npy")[:QUERIES]),
             payloads,
+            texts,
         )
 
     def head(self, points: int) -> "Dataset":
         return Dataset(self.vectors[:points], self.queries)
+
+    def wordnet_payloads(self) -> list[Payload]:
+        if not self.payloads:
+            raise ValueError("this scenario needs the WordNet data")
+        return self.payloads
+
+    def multiplied(self, factor: int) -> "Dataset":
+        """Appends copies of the vectors, each with noise of its own."""
+        if factor == 1:
+            return self
+        random = np.random.default_rng(5)
+        originals = normalized(self.vectors)
+        vectors = np.empty((factor, *originals.shape), np.float16)
+        vectors[0] = self.vectors
+        for copy in vectors[1:]:
+            copy[:] = originals + COPY_NOISE * random.standard_normal(copy.shape, np.float32)
+        return Dataset(vectors.reshape(-1, originals.shape[1]), self.queries)
 
     def widened(self, dimensions: int) -> "Dataset":
         """Rotates the vectors into more dimensions, and adds a little noise."""
@@ -55,6 +84,12 @@ class Dataset:
             return normalized(normalized(rows) @ basis.astype(np.float32) + noise)
 
         return Dataset(rotate(self.vectors), rotate(self.queries))
+
+    @cached_property
+    def encoded_payloads(self) -> list[bytes]:
+        """Each payload as a serialized gRPC point that has nothing else."""
+        points = (api.PointStruct(payload=payload_to_grpc(p)) for p in self.payloads or [])
+        return [point.SerializeToString() for point in points]
 
     @cached_property
     def thresholds(self) -> Matrix:

@@ -1,19 +1,17 @@
 """What a broad condition or `order_by` adds to the cost of a read with a narrow filter."""
 
-import json
 import random
 from collections.abc import Iterator
 from contextlib import closing
 from datetime import UTC, datetime
-from http.client import HTTPConnection
 from statistics import median
 from typing import Any
 
 from .data import Dataset
+from .rest import Connection, Json, Request
+from .scenario import Options, Steps
 from .server import Server
-from .workload import PATH, await_index
-
-Json = dict[str, Any]
+from .workload import PATH, REQUEST_TIMEOUT_SECONDS, await_index
 
 POINTS = 300_000
 BATCH = 5_000
@@ -129,16 +127,12 @@ def compare(server: Server, read: str, key: str) -> Iterator[tuple[str, float]]:
         began = server.cpu_seconds()
         for _ in range(REQUESTS_PER_ROUND):
             few = match(key, value=str(values.randrange(POINTS // NARROW[key])))
-            body = json.dumps({"filter": {"must": [*conditions, few]}} | query | parameters)
-            headers = {"Content-Type": "application/json"}
-            connection.request("POST", f"{PATH}/points/{read}", body.encode(), headers)
-            response = connection.getresponse()
-            text = response.read()
-            if response.status != 200:
-                raise RuntimeError(text)
+            body = {"filter": {"must": [*conditions, few]}} | query | parameters
+            request = Request.of("POST", f"{PATH}/points/{read}", body)
+            connection.send(request, REQUEST_TIMEOUT_SECONDS)
         return 1000 * (server.cpu_seconds() - began) / REQUESTS_PER_ROUND
 
-    with closing(HTTPConnection(server.url.removeprefix("http://"))) as connection:
+    with closing(Connection(server.rest_port)) as connection:
         rounds = [
             {name: cpu_ms(*variant) for name, variant in variants(read).items()}
             for _ in range(WARM_UP_ROUNDS + ROUNDS)
@@ -150,7 +144,7 @@ def compare(server: Server, read: str, key: str) -> Iterator[tuple[str, float]]:
         yield f"{label}, {name}: ratio", median(costs[name] / costs[alone] for costs in rounds)
 
 
-def narrow(server: Server, _: Dataset) -> Iterator[tuple[str, float]]:
+def narrow(server: Server, _data: Dataset, _options: Options) -> Steps:
     server.start()
     load(server)
     for key in NARROW:

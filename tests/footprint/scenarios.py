@@ -1,88 +1,61 @@
-"""Each scenario drives one server that has not started yet, and yields named figures."""
+"""The short scenarios of one node, and the names of all."""
 
-import signal
 import time
 import uuid
-from collections.abc import Callable, Iterator
-from contextlib import ExitStack
 from typing import Any
 
 import numpy as np
 from qdrant_client import grpc as api
 
-from node import free_port
-
+from .cluster import cluster, edits, failover, keys
 from .data import Dataset
+from .kinds import growth, kinds
+from .life import life, throughput, wide
 from .narrow import narrow
-from .server import Server, wait_until
+from .phases import REST_SECONDS, SETTLE_SECONDS, cost, idle, load, memory, rest
+from .scenario import Options, Scenario, Steps, Turn
+from .server import Server
+from .traffic import Traffic
 from .workload import (
     NAME,
     PATH,
     await_index,
     connect,
     create,
+    index_field,
     nearest,
     search,
     send_queries,
-    throughput,
     upload,
 )
 
-Figures = Iterator[tuple[str, float]]
-
-REST_SECONDS = 70
-EF_VALUES = (16, 32, 64, 128, 256)
 PAGE_KB = 4.096
+FIELDS_POINTS = 500_000
 
 
-def cost(server: Server, name: str, work: Callable[[], None]) -> Figures:
-    """Measures the work together with the indexing that it causes."""
-    cpu, written = server.cpu_seconds(), server.written_mb()
-    work()
-    await_index(server)
-    yield f"{name}: CPU s", server.cpu_seconds() - cpu
-    yield f"{name}: MB written", server.written_mb() - written
-
-
-def load(server: Server, data: Dataset, **settings: Any) -> Figures:
+def mixed(server: Server, data: Dataset, options: Options) -> Steps:
+    """Searches at a fixed rate, first alone and then while points are overwritten."""
     server.start()
-    create(server, data, **settings)
-    yield from cost(server, "load and index", lambda: upload(server, data))
+    yield from load(server, data, options)
+    yield Turn(options.scaled(SETTLE_SECONDS))
+    traffic = Traffic(data, len(data.vectors))
+    yield from traffic.run("no writes", [server], options.scaled(20), writes=False)
+    written = server.written_mb()
+    yield from traffic.run("writes", [server], options.scaled(120))
+    yield "writes: MB written", server.written_mb() - written
+    results = search(server, data.queries).results
+    yield from memory(server, "afterwards")
+    yield "afterwards: recall", Dataset(traffic.stored, data.queries).recall(results)
 
 
-def rest(server: Server) -> Figures:
-    time.sleep(REST_SECONDS)
-    yield "at rest: anonymous memory MB", server.anonymous_mb()
-    yield "at rest: disk MB", server.disk_mb()
-
-
-def life(server: Server, data: Dataset) -> Figures:
-    yield from load(server, data)
-    first = search(server, data.queries)
-    yield "first 1,000 searches: CPU ms", first.cpu_ms_each
-    search(server, data.queries, 4)
-    yield "after 5,000: CPU ms", search(server, data.queries).cpu_ms_each
-    search(server, data.queries, 24)
-    yield "after 30,000: CPU ms", search(server, data.queries, 3).cpu_ms_each
-    yield "16 REST clients: searches per second", throughput(server, data.queries)
-    search(server, data.queries, 5, params=api.SearchParams(hnsw_ef=EF_VALUES[0]))
-    for ef in EF_VALUES:
-        tuned = search(server, data.queries, 2, params=api.SearchParams(hnsw_ef=ef))
-        yield f"hnsw_ef {ef}: CPU ms", tuned.cpu_ms_each
-        yield f"hnsw_ef {ef}: recall", data.recall(tuned.results[: len(data.queries)])
-    yield "recall", data.recall(first.results)
-    yield from rest(server)
-    yield "restart: s until ready", server.restart()
-    yield "restart: s for the first 100 searches", search(server, data.queries[:100]).seconds
-
-
-def build(server: Server, data: Dataset) -> Figures:
+def build(server: Server, data: Dataset, options: Options) -> Steps:
     """Loads and indexes without the warm-up, whose cost does not depend on the data."""
     server.environment["QDRANT__STORAGE__WARM_UP"] = "false"
-    yield from load(server, data)
+    server.start()
+    yield from load(server, data, options)
 
 
-def ingest(server: Server, data: Dataset) -> Figures:
+def ingest(server: Server, data: Dataset, _options: Options) -> Steps:
     """Uploads without indexing, three times to warm up and twice to measure."""
     server.start()
     clock = []
@@ -94,79 +67,73 @@ def ingest(server: Server, data: Dataset) -> Figures:
     yield "warm upload of 100,000 vectors: CPU s", (clock[-1] - clock[-3]) / 2
 
 
-def inline(server: Server, data: Dataset) -> Figures:
-    yield from load(server, data, hnsw_config={"inline_storage": True})
-    yield "16 REST clients: searches per second", throughput(server, data.queries)
+def inline(server: Server, data: Dataset, options: Options) -> Steps:
+    server.start()
+    yield from load(server, data, options, hnsw_config={"inline_storage": True})
+    yield Turn()
+    yield from throughput(server, data, options)
     yield "recall", data.recall(search(server, data.queries).results)
 
 
-def wide(server: Server, data: Dataset) -> Figures:
-    widened = data.head(60_000).widened(1_536)
-    yield from load(server, widened)
-    yield "recall", widened.recall(search(server, widened.queries).results)
-    yield from rest(server)
-
-
-def cold_searches(server: Server, data: Dataset, params: Any, **settings: Any) -> Figures:
+def cold_searches(
+    server: Server, data: Dataset, options: Options, params: Any, **settings: Any
+) -> Steps:
     on_disk = {"on_disk": True}
-    yield from load(server, data, vectors=on_disk, hnsw_config=on_disk, **settings)
-    yield from rest(server)
+    server.start()
+    yield from load(server, data, options, vectors=on_disk, hnsw_config=on_disk, **settings)
+    yield from rest(server, options)
     # The reads of the scrub would be counted as those of the searches.
     server.environment["QDRANT__STORAGE__SCRUB_MB_PER_SEC"] = "0"
-    server.restart(cold_cache=True)
+    yield "cold cache: s until ready", server.restart(cold_cache=True)
     yield "cold cache: MB read until ready", server.read_mb()
-    time.sleep(30)
+    time.sleep(options.scaled(30))
     yield "cold cache: MB read 30 s later", server.read_mb()
-    kilobytes, results = [], []
-    for row in range(100):
+    kilobytes, results, latencies = [], [], []
+    for query in data.queries[:100]:
         before = server.read_mb()
-        results += search(server, data.queries[row : row + 1], params=params).results
+        cold = search(server, np.array([query]), params=params)
+        results += cold.results
+        latencies += cold.latencies_ms
         kilobytes.append(1000 * (server.read_mb() - before))
+    yield "cold search: p50 ms", float(np.median(latencies))
     yield "cold search: KB read, mean", float(np.mean(kilobytes))
     yield "cold search: pages read, mean", float(np.mean(kilobytes)) / PAGE_KB
     yield "cold search: pages read, most", max(kilobytes) / PAGE_KB
     yield "cold search: recall", Dataset(data.vectors, data.queries[:100]).recall(results)
     search(server, data.queries, 2, params=params)
     yield "after 2,000: CPU ms", search(server, data.queries, params=params).cpu_ms_each
+    yield from memory(server, "after searches")
 
 
-def ondisk(server: Server, data: Dataset) -> Figures:
+def ondisk(server: Server, data: Dataset, options: Options) -> Steps:
     rescoring = api.QuantizationSearchParams(rescore=True, oversampling=4)
     binary = {"binary": {"always_ram": True}}
     params = api.SearchParams(quantization=rescoring)
-    return cold_searches(server, data, params, quantization_config=binary)
+    return cold_searches(server, data, options, params, quantization_config=binary)
 
 
-def small_heap(server: Server, data: Dataset) -> Figures:
+def small_heap(server: Server, data: Dataset, options: Options) -> Steps:
     server.environment["SAMPO_JAVA_OPTS"] = "-Xmx512m"
-    return cold_searches(server, data, api.SearchParams(hnsw_ef=64))
+    return cold_searches(server, data, options, api.SearchParams(hnsw_ef=64))
 
 
-def many(server: Server, data: Dataset) -> Figures:
+def many(server: Server, data: Dataset, options: Options) -> Steps:
     server.start()
-    for number in range(500):
+    payloads = [{"n": row} for row in range(100)]
+    began = time.monotonic()
+    for number in range(options.tenants or 500):
+        rows = np.arange(100 * number, 100 * number + 100) % len(data.vectors)
         create(server, data, f"tenant{number}")
-        upload(server, data.head(100), f"tenant{number}")
+        upload(server, Dataset(data.vectors[rows], data.queries, payloads), f"tenant{number}")
+    yield "create and fill: s", time.monotonic() - began
     yield "start, create and fill: CPU s", server.cpu_seconds()
-    yield from rest(server)
-    cpu = server.cpu_seconds()
-    time.sleep(30)
-    yield "idle: % of a core", 100 * (server.cpu_seconds() - cpu) / 30
+    yield from rest(server, options)
+    yield from idle([server], options.scaled(30))
     yield "restart: s until ready", server.restart()
 
 
-def glosses(data: Dataset) -> list[str]:
-    if not data.payloads:
-        raise SystemExit("this scenario needs the WordNet data")
-    return [payload["gloss"] for payload in data.payloads]
-
-
-def index_field(server: Server, field: str, **schema: object) -> None:
-    server.call("PUT", f"{PATH}/index?wait=true", {"field_name": field, "field_schema": schema})
-
-
-def fields(server: Server, data: Dataset) -> Figures:
-    texts = glosses(data)
+def fields(server: Server, data: Dataset, options: Options) -> Steps:
+    texts = [payload["gloss"] for payload in data.wordnet_payloads()]
     payloads = [
         {
             "url": f"https://example.org/docs/{row * 7919 % 100_003}/page-{row}",
@@ -174,29 +141,32 @@ def fields(server: Server, data: Dataset) -> Figures:
             "at": 1_700_000_000 + 13 * row,
             "text": f"{texts[row % len(texts)]} {texts[31 * row % len(texts)]}",
         }
-        for row in range(500_000)
+        for row in range(FIELDS_POINTS)
     ]
-    small = Dataset(np.random.default_rng(2).normal(size=(500_000, 4)), data.queries, payloads)
+    vectors = np.random.default_rng(2).normal(size=(FIELDS_POINTS, 4))
+    small = Dataset(vectors, data.queries, payloads)
     server.start()
     create(server, small, hnsw_config={"m": 0}, optimizers_config={"indexing_threshold": 100})
     for field, kind in {"url": "keyword", "doc": "uuid", "at": "integer", "text": "text"}.items():
-        index_field(server, field, type=kind, on_disk=True)
+        index_field(server, field, {"type": kind, "on_disk": True})
     yield from cost(server, "load and index", lambda: upload(server, small))
-    time.sleep(REST_SECONDS)
-    server.restart()
+    yield Turn(options.scaled(REST_SECONDS))
+    yield "restart: s until ready", server.restart()
     yield "restart: CPU s", server.cpu_seconds()
     animals = {"must": [{"key": "text", "match": {"text": "animal"}}]}
     yield "matches", server.call("POST", f"{PATH}/points/count", {"filter": animals})["count"]
-    yield from rest(server)
+    yield from rest(server, options)
 
 
-def filters(server: Server, data: Dataset) -> Figures:
+def filters(server: Server, data: Dataset, _options: Options) -> Steps:
     """Warm searches with filters of several selectivities, and fused with BM25."""
-    documents = [api.Document(text=text, model="qdrant/bm25") for text in glosses(data)]
+    documents = [
+        api.Document(text=p["gloss"], model="qdrant/bm25") for p in data.wordnet_payloads()
+    ]
     server.start()
     create(server, data, sparse_vectors={"bm25": {"modifier": "idf"}})
-    index_field(server, "percent", type="integer")
-    index_field(server, "tenth", type="keyword")
+    index_field(server, "percent", "integer")
+    index_field(server, "tenth", "keyword")
     with connect(server) as channel:
         for first in range(0, len(documents), 256):
             request = api.UpsertPoints(collection_name=NAME, wait=True)
@@ -219,21 +189,21 @@ def filters(server: Server, data: Dataset) -> Figures:
         sparse = api.PrefetchQuery(query=words, using="bm25", limit=20)
         return {"prefetch": [dense, sparse], "query": api.Query(fusion=api.Fusion.RRF)}
 
-    kinds = {
+    variants = {
         "range, 50 % match": where(key="percent", range=api.Range(lt=50)),
         "keyword, 10 % match": where(key="tenth", match=api.Match(keyword="3")),
         "integer, 1 % match": where(key="percent", match=api.Match(integer=7)),
         "hybrid": [hybrid(row) for row in range(len(data.queries))],
     }
     rounds = [
-        {name: send_queries(server, queries, 1).cpu_ms_each for name, queries in kinds.items()}
+        {name: send_queries(server, queries, 1).cpu_ms_each for name, queries in variants.items()}
         for _ in range(12)
     ]
-    for name in kinds:
+    for name in variants:
         yield f"{name}: CPU ms", float(np.median([costs[name] for costs in rounds[-5:]]))
 
 
-def churn(server: Server, data: Dataset) -> Figures:
+def churn(server: Server, data: Dataset, options: Options) -> Steps:
     random = np.random.default_rng(3)
     first, *versions = (
         Dataset(data.vectors[random.permutation(len(data.vectors))[:40_000]], data.queries)
@@ -251,51 +221,18 @@ def churn(server: Server, data: Dataset) -> Figures:
             server.call("POST", f"{PATH}/points/payload?wait=true", change)
             await_index(server)
 
-    yield from load(server, first)
+    server.start()
+    yield from load(server, first, options)
     yield from cost(server, "overwrite five times", overwrite)
     yield "recall", versions[-1].recall(search(server, data.queries).results)
-    yield from rest(server)
+    yield from rest(server, options)
     yield from cost(server, "set all payloads three times", set_payloads)
 
 
-def failover(server: Server, data: Dataset) -> Figures:
-    """Searches a new cluster of three peers through a follower, and then kills the leader."""
-    peers = [Server(server.launcher, server.folder / str(number)) for number in range(3)]
-    with ExitStack() as running:
-        bootstrap: list[str] = []
-        for peer in peers:
-            port = str(free_port())
-            peer.environment["QDRANT__CLUSTER__ENABLED"] = "true"
-            peer.environment["QDRANT__CLUSTER__P2P__PORT"] = port
-            running.callback(peer.stop, signal.SIGKILL)
-            peer.start("--uri", f"http://127.0.0.1:{port}", *bootstrap)
-            bootstrap = bootstrap or ["--bootstrap", f"http://127.0.0.1:{port}"]
-
-        def raft(peer: Server) -> Any:
-            return peer.call("GET", "/cluster")["raft_info"]
-
-        wait_until(lambda: all(raft(peer)["is_voter"] for peer in peers), 0.2)
-        follower, _, leader = sorted(peers, key=lambda peer: raft(peer)["role"] == "Leader")
-        create(follower, data, shard_number=3, replication_factor=2)
-        upload(follower, data.head(6_000))
-        await_index(follower)
-
-        def search_ms() -> float:
-            return 1000 * search(follower, data.queries[:1]).seconds
-
-        yield "first search: ms", search_ms()
-        search(follower, data.queries[:20])
-        leader.stop(signal.SIGKILL)
-        end, slowest = time.monotonic() + 10, 0.0
-        while time.monotonic() < end:
-            slowest = max(slowest, search_ms())
-        yield "leader killed: slowest search ms", slowest
-
-
-SCENARIOS: dict[str, Callable[[Server, Dataset], Figures]] = {
+SCENARIOS: dict[str, Scenario] = {
     scenario.__name__: scenario
     for scenario in (
-        *(life, build, ingest, inline, wide, ondisk, small_heap),
-        *(many, fields, filters, narrow, churn, failover),
+        *(life, kinds, growth, mixed, build, ingest, inline, wide, ondisk, small_heap),
+        *(many, fields, filters, narrow, churn, cluster, failover, edits, keys),
     )
 }

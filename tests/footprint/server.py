@@ -1,71 +1,107 @@
 """A server process, and what Linux reports about it."""
 
+import json
 import os
 import signal
 import subprocess
 import time
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import closing, suppress
 from pathlib import Path
 from typing import Any
 
-import requests
-
 from node import free_port
+
+from .rest import HOST, Connection, Json, Request, RequestError
 
 MB = 1e6
 TIMEOUT_SECONDS = 3_600
+START_TIMEOUT_SECONDS = 600  # The first start of a source tree builds it.
+STOP_TIMEOUT_SECONDS = 120
 
 
-def wait_until(condition: Callable[[], bool], interval: float) -> None:
-    deadline = time.monotonic() + TIMEOUT_SECONDS
+def wait_until(
+    condition: Callable[[], bool], interval: float, timeout: float = TIMEOUT_SECONDS
+) -> float:
+    """Returns the seconds that it waited."""
+    began = time.monotonic()
     while not condition():
-        if time.monotonic() > deadline:
-            raise TimeoutError
+        if time.monotonic() - began > timeout:
+            raise TimeoutError(f"waited for {timeout} s")
         time.sleep(interval)
+    return time.monotonic() - began
 
 
 class Server:
-    def __init__(self, launcher: Path, folder: Path) -> None:
-        self.launcher = launcher
+    """Any executable that takes Qdrant's flags and variables, and whose process is the server."""
+
+    def __init__(self, executable: Path, folder: Path) -> None:
+        self.executable = executable
         self.folder = folder
+        self.rest_port: int = free_port()
         self.grpc_port: int = free_port()
-        rest_port = free_port()
-        self.url = f"http://127.0.0.1:{rest_port}"
+        self.url = f"http://{HOST}:{self.rest_port}"
+        self.arguments: list[str] = []
         self.environment = {
-            "QDRANT__SERVICE__HOST": "127.0.0.1",
-            "QDRANT__SERVICE__HTTP_PORT": str(rest_port),
+            "QDRANT__SERVICE__HOST": HOST,  # The port for peers listens there too.
+            "QDRANT__SERVICE__HTTP_PORT": str(self.rest_port),
             "QDRANT__SERVICE__GRPC_PORT": str(self.grpc_port),
+            "QDRANT__STORAGE__STORAGE_PATH": str(folder / "storage"),
             "QDRANT__TELEMETRY_DISABLED": "true",
         }
-        self.process: subprocess.Popen[bytes] | None = None
+        self.identity: Json = {}
+        self.aborted = False
+        self._process: subprocess.Popen[bytes] | None = None
+        self._peers: list[Server] = []
 
-    def start(self, *arguments: str) -> float:
+    def add_peer(self) -> "Server":
+        """Returns another server of the same executable, which is aborted with this one."""
+        peer = Server(self.executable, self.folder / f"peer{len(self._peers) + 1}")
+        self._peers.append(peer)
+        return peer
+
+    def start(self) -> float:
         """Starts the process, and returns the seconds until it is ready."""
+        self.launch()
+        return self.await_ready()
+
+    def launch(self) -> None:
         self.folder.mkdir(exist_ok=True)
-        began = time.monotonic()
         with open(self.folder / "log", "a") as log:
-            self.process = subprocess.Popen(
-                [self.launcher, *arguments],
+            self._process = subprocess.Popen(
+                [self.executable, *self.arguments],
                 cwd=self.folder,
                 env=os.environ | self.environment,
+                stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
             )
-        wait_until(self._is_ready, 0.03)
-        return time.monotonic() - began
+
+    def await_ready(self) -> float:
+        seconds = wait_until(self._is_ready, 0.03, START_TIMEOUT_SECONDS)
+        self.identity = self.identity or json.loads(self.send(Request("GET", "/")))
+        return seconds
 
     def _is_ready(self) -> bool:
-        if self.process is None or self.process.poll() is not None:
-            raise RuntimeError("the server exited:\n" + (self.folder / "log").read_text())
-        with suppress(requests.RequestException):
-            return requests.get(self.url + "/readyz", timeout=5).ok
+        if self.aborted or self._process is None or self._process.poll() is not None:
+            log = (self.folder / "log").read_text(errors="replace")
+            raise RuntimeError(f"the server exited, and its log ends with: {log[-600:]}")
+        with suppress(OSError, RequestError):
+            self.send(Request("GET", "/readyz"), timeout=5)
+            return True
         return False
 
     def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
-        if self.process is not None:
-            self.process.send_signal(how)
-            self.process.wait(TIMEOUT_SECONDS)
+        if self._process is not None:
+            self._process.send_signal(how)
+            self._process.wait(STOP_TIMEOUT_SECONDS)
+
+    def abort(self) -> None:
+        """Kills it and its peers, which fails every pending request. Any thread may call this."""
+        self.aborted = True
+        self.stop(signal.SIGKILL)
+        for peer in self._peers:
+            peer.abort()
 
     def restart(self, cold_cache: bool = False) -> float:
         self.stop()
@@ -76,19 +112,32 @@ class Server:
                     os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
         return self.start()
 
+    def send(self, request: Request, timeout: float = TIMEOUT_SECONDS) -> bytes:
+        with closing(Connection(self.rest_port)) as connection:
+            return connection.send(request, timeout)
+
     def call(self, method: str, path: str, body: object = None) -> Any:
-        response = requests.request(method, self.url + path, json=body, timeout=TIMEOUT_SECONDS)
-        if not response.ok:
-            raise RuntimeError(f"{method} {path}: {response.text}")
-        return response.json()["result"]
+        return json.loads(self.send(Request.of(method, path, body)))["result"]
 
     def cpu_seconds(self) -> float:
-        assert self.process is not None
+        assert self._process is not None
         # The id that clock_getcpuclockid(3) returns. /proc counts only in steps of 10 ms.
-        return time.clock_gettime(~self.process.pid << 3 | 2)
+        return time.clock_gettime(~self._process.pid << 3 | 2)
 
     def anonymous_mb(self) -> float:
         return self._field("status", "RssAnon") * 1024 / MB
+
+    def mapped_mb(self) -> float:
+        return self._field("status", "RssFile") * 1024 / MB
+
+    def threads(self) -> int:
+        return self._field("status", "Threads")
+
+    def open_files(self) -> int:
+        return len(os.listdir(self._proc("fd")))
+
+    def mappings(self) -> int:
+        return self._proc("maps").read_bytes().count(b"\n")
 
     def read_mb(self) -> float:
         return self._field("io", "read_bytes") / MB
@@ -97,14 +146,19 @@ class Server:
         return self._field("io", "write_bytes") / MB
 
     def disk_mb(self) -> float:
-        return sum(file.stat().st_blocks for file in self._files()) * 512 / MB
+        blocks = 0
+        for file in self._files():
+            with suppress(FileNotFoundError):  # A merge has just deleted it.
+                blocks += file.stat().st_blocks
+        return blocks * 512 / MB
 
     def _files(self) -> list[Path]:
-        return [path for path in (self.folder / "storage").rglob("*") if path.is_file()]
+        folders = os.walk(self.folder / "storage")
+        return [Path(folder, name) for folder, _, names in folders for name in names]
 
     def _field(self, file: str, name: str) -> int:
-        return int(self._proc(file).partition(f"\n{name}:")[2].split()[0])
+        return int(self._proc(file).read_text().partition(f"\n{name}:")[2].split()[0])
 
-    def _proc(self, file: str) -> str:
-        assert self.process is not None
-        return Path(f"/proc/{self.process.pid}/{file}").read_text()
+    def _proc(self, file: str) -> Path:
+        assert self._process is not None
+        return Path(f"/proc/{self._process.pid}/{file}")

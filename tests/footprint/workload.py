@@ -1,29 +1,28 @@
-"""Uploads and searches, over gRPC and REST."""
+"""Collections, and uploads and searches over gRPC."""
 
-import json
-import re
-import subprocess
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any
 
 import grpc
 from qdrant_client import grpc as api
-from qdrant_client.conversions.conversion import payload_to_grpc
 
 from .data import HITS, Dataset, Matrix, normalized
+from .rest import HOST, Json
 from .server import TIMEOUT_SECONDS, Server, wait_until
 
 NAME = "bench"
 PATH = f"/collections/{NAME}"
 BATCH = 256
-SETTLE_SECONDS = 3
+GREEN_SECONDS = 3
+REQUEST_TIMEOUT_SECONDS = 120
 
 
 def connect(server: Server) -> Any:
     options = [("grpc.use_local_subchannel_pool", 1)]
-    return grpc.insecure_channel(f"127.0.0.1:{server.grpc_port}", options)
+    return grpc.insecure_channel(f"{HOST}:{server.grpc_port}", options)
 
 
 def create(server: Server, data: Dataset, name: str = NAME, **settings: Any) -> None:
@@ -31,16 +30,37 @@ def create(server: Server, data: Dataset, name: str = NAME, **settings: Any) -> 
     server.call("PUT", f"/collections/{name}", {"vectors": vectors} | settings)
 
 
-def upload(server: Server, data: Dataset, name: str = NAME) -> None:
-    """Upserts all points in two streams, and waits for each batch to be applied."""
+def index_field(server: Server, field: str, schema: str | Json, name: str = NAME) -> None:
+    index = {"field_name": field, "field_schema": schema}
+    server.call("PUT", f"/collections/{name}/index?wait=true", index)
+
+
+def upload(
+    server: Server, data: Dataset, name: str = NAME, fill: Callable[[Any, int], None] | None = None
+) -> None:
+    """Upserts all points in two streams, and waits for each batch to be applied.
+
+    `fill` adds to the gRPC point of a row, and may add named vectors.
+    """
+    payloads = data.encoded_payloads
+    # A serialized vector ends with its little-endian floats. Parsing that is much cheaper than
+    # setting the numbers one by one.
+    dimensions = data.vectors.shape[1]
+    header = api.DenseVector(data=[0] * dimensions).SerializeToString()[: -4 * dimensions]
 
     def send(first: int) -> None:
         request = api.UpsertPoints(collection_name=name, wait=True)
-        for row, vector in enumerate(normalized(data.vectors[first : first + BATCH]), first):
-            payload = payload_to_grpc(data.payloads[row]) if data.payloads else None
-            point = request.points.add(payload=payload)
+        vectors = normalized(data.vectors[first : first + BATCH]).astype("<f4")
+        for row, vector in enumerate(vectors, first):
+            point = request.points.add()
             point.id.num = row
-            point.vectors.vector.dense.data.extend(vector.tolist())
+            if payloads:
+                point.MergeFromString(payloads[row])
+            if fill:
+                fill(point, row)
+            named = point.HasField("vectors")
+            default = point.vectors.vectors.vectors[""] if named else point.vectors.vector
+            default.dense.MergeFromString(header + vector.tobytes())
         points.Upsert(request, timeout=TIMEOUT_SECONDS)
 
     with connect(server) as channel, ThreadPoolExecutor(2) as pool:
@@ -48,15 +68,22 @@ def upload(server: Server, data: Dataset, name: str = NAME) -> None:
         list(pool.map(send, range(0, len(data.vectors), BATCH)))
 
 
-def await_index(server: Server) -> None:
+def is_green(server: Server, name: str = NAME) -> bool:
+    info = server.call("GET", f"/collections/{name}")
+    if info["status"] == "red":
+        raise RuntimeError(f"the collection is red: {info['optimizer_status']}")
+    return bool(info["status"] == "green")
+
+
+def await_index(server: Server, name: str = NAME) -> None:
     """Waits until the collection has been green for three seconds."""
     busy_at = time.monotonic()
 
     def is_settled() -> bool:
         nonlocal busy_at
-        if server.call("GET", PATH)["status"] != "green":
+        if not is_green(server, name):
             busy_at = time.monotonic()
-        return time.monotonic() - busy_at > SETTLE_SECONDS
+        return time.monotonic() - busy_at > GREEN_SECONDS
 
     wait_until(is_settled, 0.5)
 
@@ -64,7 +91,7 @@ def await_index(server: Server) -> None:
 @dataclass
 class Searches:
     results: list[list[int]]
-    seconds: float
+    latencies_ms: list[float]
     cpu_ms_each: float
 
 
@@ -79,38 +106,16 @@ def search(server: Server, queries: Matrix, rounds: int = 1, **options: Any) -> 
 def send_queries(server: Server, queries: list[dict[str, Any]], rounds: int) -> Searches:
     """Sends the queries one after the other over gRPC."""
     messages = [api.QueryPoints(collection_name=NAME, limit=HITS, **query) for query in queries]
+    requests = [message.SerializeToString() for message in messages] * rounds
+    responses, latencies_ms = [], []
     with connect(server) as channel:
-        points = api.PointsStub(channel)
-        cpu, began = server.cpu_seconds(), time.monotonic()
-        results = [
-            [hit.id.num for hit in points.Query(message, timeout=120).result]
-            for message in messages * rounds
-        ]
-    seconds = time.monotonic() - began
-    return Searches(results, seconds, 1000 * (server.cpu_seconds() - cpu) / len(results))
-
-
-def throughput(server: Server, queries: Matrix) -> float:
-    """Returns the searches per second of 16 REST clients, in the second of two runs of wrk."""
-    with open(server.folder / "bodies", "w") as bodies:
-        for query in queries[:500]:
-            vector = [round(value, 5) for value in query.tolist()]
-            print(json.dumps({"query": vector, "limit": HITS, "with_payload": True}), file=bodies)
-    (server.folder / "search.lua").write_text(
-        """
-        local all, sent = {}, 0
-        local headers = {["Content-Type"] = "application/json"}
-        function init()
-          for body in io.lines("bodies") do
-            table.insert(all, wrk.format("POST", nil, headers, body))
-          end
-        end
-        function request() sent = sent + 1; return all[1 + sent % #all] end
-        """
-    )
-    command = ["wrk", "-t1", "-c16", "-s", "search.lua", f"{server.url}{PATH}/points/query"]
-    for duration in ("-d20s", "-d10s"):
-        report = subprocess.check_output([*command, duration], cwd=server.folder, text=True)
-    if "Non-2xx" in report:
-        raise RuntimeError(report)
-    return float(re.findall(r"Requests/sec:\s*(\S+)", report)[0])
+        send = channel.unary_unary("/qdrant.Points/Query")
+        cpu = server.cpu_seconds()
+        for request in requests:
+            began = time.perf_counter()
+            responses.append(send(request, timeout=REQUEST_TIMEOUT_SECONDS))
+            latencies_ms.append(1000 * (time.perf_counter() - began))
+        cpu = server.cpu_seconds() - cpu
+    parsed = map(api.QueryResponse.FromString, responses)
+    results = [[hit.id.num for hit in response.result] for response in parsed]
+    return Searches(results, latencies_ms, 1000 * cpu / len(results))

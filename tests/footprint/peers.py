@@ -1,0 +1,80 @@
+"""Forms a cluster of three peers, and changes it."""
+
+import signal
+import time
+from typing import Any
+
+from node import free_port
+
+from .rest import HOST
+from .server import Server, wait_until
+from .workload import PATH
+
+RECOVERY_TIMEOUT_SECONDS = 120
+
+
+def form(first: Server, **environment: str) -> list[Server]:
+    """Starts the server and two more, and waits until all are voters with the same log."""
+    peers = [first, first.add_peer(), first.add_peer()]
+    bootstrap: list[str] = []
+    for peer in peers:
+        port = free_port()
+        peer.environment |= environment
+        peer.environment["QDRANT__CLUSTER__ENABLED"] = "true"
+        peer.environment["QDRANT__CLUSTER__P2P__PORT"] = str(port)
+        peer.arguments = ["--uri", f"http://{HOST}:{port}", *bootstrap]
+        peer.launch()
+        if peer is first:
+            first.await_ready()
+            bootstrap = ["--bootstrap", f"http://{HOST}:{port}"]
+    for peer in peers:
+        peer.await_ready()
+
+    def is_formed() -> bool:
+        views = [peer.call("GET", "/cluster") for peer in peers]
+        rafts = [view["raft_info"] for view in views]
+        return (
+            all(len(view["peers"]) == len(peers) for view in views)
+            and all(raft["leader"] and raft["is_voter"] for raft in rafts)
+            and len({raft["commit"] for raft in rafts}) == 1
+        )
+
+    wait_until(is_formed, 0.1, RECOVERY_TIMEOUT_SECONDS)
+    return peers
+
+
+def is_leader(peer: Server) -> bool:
+    return bool(peer.call("GET", "/cluster")["raft_info"]["role"] == "Leader")
+
+
+def layout(peer: Server) -> Any:
+    return peer.call("GET", f"{PATH}/cluster")
+
+
+def await_active(observer: Server) -> float:
+    def is_active() -> bool:
+        view = layout(observer)
+        states = {shard["state"] for shard in view["local_shards"] + view["remote_shards"]}
+        return states == {"Active"} and not view["shard_transfers"]
+
+    return wait_until(is_active, 0.25, RECOVERY_TIMEOUT_SECONDS)
+
+
+def move_shard(source: Server, target: Server) -> float:
+    """Moves a shard that the target lacks, and returns the seconds that this took."""
+    views = layout(source), layout(target)
+    here, there = ({shard["shard_id"] for shard in view["local_shards"]} for view in views)
+    move = {
+        "shard_id": min(here - there),
+        "from_peer_id": views[0]["peer_id"],
+        "to_peer_id": views[1]["peer_id"],
+    }
+    source.call("POST", f"{PATH}/cluster", {"move_shard": move})
+    return await_active(source)
+
+
+def crash(victim: Server, observer: Server, down_seconds: float) -> float:
+    """Kills a peer, and returns the seconds from its restart until all replicas are active."""
+    victim.stop(signal.SIGKILL)
+    time.sleep(down_seconds)
+    return victim.start() + await_active(observer)

@@ -1,0 +1,65 @@
+"""Measurements that several scenarios share."""
+
+import time
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+
+from .data import Dataset
+from .scenario import Options, Steps, Turn
+from .server import Server
+from .workload import GREEN_SECONDS, NAME, await_index, create, upload
+
+REST_SECONDS = 70
+SETTLE_SECONDS = 45  # Between loading and measuring.
+
+
+def cpu_seconds(servers: list[Server]) -> float:
+    return sum(server.cpu_seconds() for server in servers)
+
+
+def cost(server: Server, label: str, work: Callable[[], None], name: str = NAME) -> Steps:
+    """Measures the work together with the indexing that it causes."""
+    cpu, written, began = server.cpu_seconds(), server.written_mb(), time.monotonic()
+    work()
+    sent = time.monotonic()
+    await_index(server, name)
+    yield f"{label}: CPU s", server.cpu_seconds() - cpu
+    yield f"{label}: s until acknowledged", sent - began
+    yield f"{label}: s until green", time.monotonic() - GREEN_SECONDS - began
+    yield f"{label}: MB written", server.written_mb() - written
+
+
+def load(server: Server, data: Dataset, options: Options, **settings: Any) -> Steps:
+    _ = data.encoded_payloads  # Not on the clock of the first server.
+    create(server, data, **settings | options.settings)
+    yield from cost(server, "load and index", lambda: upload(server, data))
+
+
+def memory(server: Server, label: str) -> Steps:
+    yield f"{label}: anonymous memory MB", server.anonymous_mb()
+    yield f"{label}: mapped files MB", server.mapped_mb()
+
+
+def rest(server: Server, options: Options) -> Steps:
+    if options.includes("rest"):
+        yield Turn(options.scaled(REST_SECONDS))
+        yield from memory(server, "at rest")
+        yield "at rest: disk MB", server.disk_mb()
+
+
+def idle(servers: list[Server], seconds: float) -> Steps:
+    cpu = cpu_seconds(servers)
+    time.sleep(seconds)
+    yield "idle: % of a core", 100 * (cpu_seconds(servers) - cpu) / seconds
+    yield "idle: anonymous memory MB", sum(server.anonymous_mb() for server in servers)
+    yield "idle: threads", sum(server.threads() for server in servers)
+    yield "idle: open files", sum(server.open_files() for server in servers)
+    yield "idle: mappings", sum(server.mappings() for server in servers)
+
+
+def percentiles(label: str, latencies_ms: list[float]) -> Steps:
+    if latencies_ms:
+        for name, percent in (("p50", 50), ("p99", 99), ("max", 100)):
+            yield f"{label} {name} ms", float(np.percentile(latencies_ms, percent))
