@@ -11,6 +11,7 @@ from .cluster import cluster, edits, failover, keys
 from .data import Dataset
 from .kinds import growth, kinds
 from .life import life, throughput, wide
+from .multivectors import multivectors
 from .narrow import narrow
 from .phases import REST_SECONDS, SETTLE_SECONDS, cost, idle, load, memory, rest
 from .scenario import Options, Scenario, Steps, Turn
@@ -233,6 +234,7 @@ SCENARIOS: dict[str, Scenario] = {
     scenario.__name__: scenario
     for scenario in (
         *(life, kinds, growth, mixed, build, ingest, inline, wide, ondisk, small_heap),
-        *(many, fields, filters, narrow, churn, cluster, failover, edits, keys),
+        *(many, fields, filters, narrow, churn, multivectors),
+        *(cluster, failover, edits, keys),
     )
 }

@@ -21,22 +21,12 @@ public final class Benches {
   private static final Map<String, Bench> BENCHES =
       new TreeMap<>(
           Map.of(
-              "features",
-              FeaturesBench::run,
               "import",
               ImportBench::run,
-              "index",
-              IndexBench::run,
-              "quantization",
-              QuantizationBench::run,
               "recall",
               RecallBench::run,
-              "scale",
-              ScaleBench::run,
               "upload",
               UploadBench::run,
-              "search",
-              SearchBench::run,
               "selfdriving",
               ReshardingBench::run,
               "replacement",
@@ -71,13 +61,6 @@ public final class Benches {
           List.of(arguments).subList(1, arguments.length));
       System.exit(0);
     }
-    if (arguments.length > 2 && arguments[0].equals("cluster") && arguments[1].equals("--data")) {
-      ClusterBench.run(
-          DataSet.read(Path.of(arguments[2])),
-          Files.createTempDirectory("sampo-bench"),
-          List.of(arguments).subList(3, arguments.length));
-      System.exit(0);
-    }
     if (arguments.length > 2 && arguments[0].equals("transfer") && arguments[1].equals("--data")) {
       TransferBench.run(
           DataSet.read(Path.of(arguments[2])),
@@ -91,7 +74,7 @@ public final class Benches {
           "dev bench start, dev bench container, dev bench tenants PART,"
               + " dev bench consensus [--rounds N] [PART …],"
               + " dev bench fork [POINTS [PEERS]],"
-              + " dev bench cluster --data DIR [PART …], dev bench transfer --data DIR [PART …],"
+              + " dev bench transfer --data DIR [PART …],"
               + " or dev bench NAME --data DIR with "
               + BENCHES.keySet());
       System.exit(2);

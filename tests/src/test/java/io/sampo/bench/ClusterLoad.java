@@ -21,9 +21,6 @@ final class ClusterLoad implements AutoCloseable {
   private static final Duration BETWEEN_READS = Duration.ofMillis(20);
   private static final double[] NO_SCORES = {};
 
-  /** Maximum acceptable latency of a request. */
-  private static final Duration MAX_LATENCY = Duration.ofMillis(500);
-
   private final BenchCollection collection;
   private final DataSet data;
   private final List<Thread> threads = new ArrayList<>();
@@ -48,12 +45,6 @@ final class ClusterLoad implements AutoCloseable {
       long maxReads,
       long maxWrite,
       long maxRead) {
-    boolean isWell() {
-      return failedWrites == 0
-          && failedReads == 0
-          && Math.max(maxWrite, maxRead) <= MAX_LATENCY.toNanos();
-    }
-
     @Override
     public String toString() {
       return "%d of %d writes and %d of %d reads failed, 99 %% of writes within %.3f s and of reads within %.3f s, slowest write %.2f s, read %.2f s"

@@ -1,0 +1,86 @@
+package io.sampo.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.contract.SampoProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands behind the published figures. Needs Python with qdrant-client. */
+@Tag("long")
+class FootprintTest {
+  private static final int LIMIT_MINUTES = 10;
+
+  @TempDir private Path folder;
+
+  private record Result(int status, String output) {}
+
+  @Test
+  void savesEveryKindOfRequestAlthoughARivalFails() throws Exception {
+    var file = folder.resolve("results.json").toString();
+
+    var run =
+        bench(
+            "footprint",
+            "kinds",
+            "--data=tests/src/test/resources/wordnet",
+            "--rival=broken=/bin/false",
+            "--time-scale=0.001",
+            "--json=" + file);
+    var report = bench("report", file).output();
+
+    assertThat(run.status()).as(run.output()).isOne();
+    assertThat(report)
+        .as(run.output())
+        .contains("- broken failed: ")
+        .doesNotContain("this build failed");
+    // A row has the CPU time, nothing of the rival, and perhaps a recall, which a scan makes 1.
+    var kinds = report.substring(report.indexOf("| CPU ms per request")).lines().toList();
+    assertThat(kinds).filteredOn(row -> row.matches(".*\\d \\| - \\| - \\|.*")).hasSize(40);
+    assertThat(kinds).filteredOn(row -> row.endsWith("| 1.00 / - |")).hasSize(16);
+  }
+
+  @Test
+  void summarizesTheReadsThatBothServersServed() throws Exception {
+    var file =
+        Files.writeString(
+            folder.resolve("results.json"),
+            """
+            [{"scenario": "kinds", "data": "few points", "options": {}, "servers": {
+              "own": {"figures": {"top 10: CPU ms": 1.0, "facet: CPU ms": 4.0, "mmr: CPU ms": 9.0,
+                                  "delete 1: CPU ms": 3.0}},
+              "rival": {"figures": {"top 10: CPU ms": 8.0, "facet: CPU ms": 2.0,
+                                    "delete 1: CPU ms": 1.0}}}}]
+            """);
+
+    assertThat(bench("report", file.toString()).output())
+        .contains("| top 10 | 1.00 | 8.00 | 0.125 |")
+        .contains("| mmr | 9.00 | - | - |")
+        .contains("| rival | 0.500 | 1 of 2 | 2.00 (facet) | 3.00 (delete 1) |");
+  }
+
+  private Result bench(String... arguments) throws Exception {
+    var dev = SampoProcess.launcher().orElseThrow().resolveSibling("../dev").normalize();
+    var command = new ArrayList<>(List.of(dev.toString(), "bench"));
+    command.addAll(List.of(arguments));
+    var output = folder.resolve("output");
+    var builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+    builder.environment().put("SAMPO_BUILD", "never");
+    builder.environment().put("QDRANT__STORAGE__WARM_UP", "false");
+    var process = builder.start();
+    try {
+      assertThat(process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)).isTrue();
+      return new Result(process.exitValue(), Files.readString(output));
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+}
