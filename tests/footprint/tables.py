@@ -97,5 +97,5 @@ def markdown(run: Run) -> str:
         for error in server.errors
     ]
     tables = (each(run) for each in (server_table, figure_table, kind_table, summary_table))
-    blocks = [f"## `{run.scenario}`: {run.data}", options, *tables, "\n".join(errors)]
+    blocks = [f"## `{run.scenario}` (data set: {run.data})", options, *tables, "\n".join(errors)]
     return "\n\n".join(filter(None, blocks)) + "\n"
