@@ -180,6 +180,9 @@ storage:
     # WAL retained after a flush, from which lagging replicas catch up. The node retains up to
     # 64 MiB more, and less when the disk is full. A standalone node retains none.
     history_mb: 256
+    # The most WAL that the node retains for collections with `sampo_changes`, also if it is
+    # standalone. It never retains more than the disk has free.
+    changes_mb: 4096
     # Only reported in collection info.
     wal_capacity_mb: 32
     # Only reported in collection info.

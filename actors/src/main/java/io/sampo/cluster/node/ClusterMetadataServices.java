@@ -28,7 +28,9 @@ import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.control.metadata.RaftProposalForwarder;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.client.PatientFileClient;
+import io.sampo.cluster.data.remote.client.PeerFeedClient;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerReplicationClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
@@ -256,6 +258,11 @@ final class ClusterMetadataServices implements MetadataServices {
     return Optional.of(new RemoteFileDownloader(files, throttle));
   }
 
+  @Override
+  public FeedPeer feedOf(PeerId peer) {
+    return new PeerFeedClient(remote, peer);
+  }
+
   private List<PeerId> activePeers(ReplicaId shard) {
     return metadata.catalog().state().collection(shard.collection()).stream()
         .flatMap(
@@ -309,6 +316,7 @@ final class ClusterMetadataServices implements MetadataServices {
       ReplicationComponents replication,
       LocalReplicaFileStore files,
       InternalWriteService updates,
+      FeedPeer feed,
       IssueRegistry issues,
       PeerRequestHandlers.Threads executors) {
     new PeerRequestHandlers(
@@ -321,7 +329,7 @@ final class ClusterMetadataServices implements MetadataServices {
             new ReplicaDivergenceReporter(self, issues, settings.metrics()::foundDifference),
             settings.nanoTime(),
             settings.memory())
-        .start(replicas, replication, files, updates, executors);
+        .start(replicas, replication, files, updates, feed, executors);
     liveness.onStall(replication.caughtUp()::markAllStale);
     liveness.onBeat(replication.partitionHealing()::check);
     replicas.readableIf(

@@ -7,6 +7,11 @@ import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.data.feed.ChangeStream;
+import io.sampo.cluster.data.feed.ChangesApi;
+import io.sampo.cluster.data.feed.ClusterFeed;
+import io.sampo.cluster.data.feed.FeedPeer;
+import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.PayloadIndexReconciler;
 import io.sampo.cluster.data.hosting.RaftStateFileWriter;
@@ -100,6 +105,8 @@ public final class LocalNode {
   private final QuotaAndIssueServices upkeep;
   private final InferenceApi inference;
   private final CollectionAndPointApis apis;
+  private final ClusterFeed feed;
+  private final ChangesApi changes;
   private final ClusterApi cluster;
   private final CollectionTelemetryCollector telemetry;
   private final SnapshotService snapshots;
@@ -115,7 +122,10 @@ public final class LocalNode {
     upkeep = factory.upkeep();
     inference = factory.inference();
     apis = factory.collectionsAndPoints(upkeep, inference);
-    servePeers(moving);
+    var localFeed = factory.localFeed(system, apis);
+    feed = factory.feed(system, localFeed);
+    changes = new ChangeStream(context.catalog(), feed, context.executors().gathers());
+    servePeers(moving, localFeed);
     cluster = factory.cluster(loaded.thenCompose(_ -> warm));
     openings = new CollectionLoadTimes(context.settings().nanoTime());
     var counts = new SnapshotOperationCounters();
@@ -159,7 +169,7 @@ public final class LocalNode {
             });
   }
 
-  private void servePeers(ReshardingMergeThrottle moving) {
+  private void servePeers(ReshardingMergeThrottle moving, FeedPeer localFeed) {
     var executors = context.executors();
     context
         .plane()
@@ -168,6 +178,7 @@ public final class LocalNode {
             data.replication(),
             data.files(),
             apis.updates(),
+            localFeed,
             upkeep.issues(),
             new PeerRequestHandlers.Threads(
                 executors.reads(),
@@ -261,6 +272,14 @@ public final class LocalNode {
   /** Returns the points API for the node's own reads, which bypass strict mode and quotas. */
   public PointsApi internalPoints() {
     return apis.internalPoints();
+  }
+
+  public OperationFeed feed() {
+    return feed;
+  }
+
+  public ChangesApi changes() {
+    return changes;
   }
 
   public InferenceApi inference() {

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
@@ -61,6 +62,7 @@ interface MetadataServices {
       ReplicationComponents replication,
       LocalReplicaFileStore files,
       InternalWriteService updates,
+      FeedPeer feed,
       IssueRegistry issues,
       PeerRequestHandlers.Threads executors);
 
@@ -88,6 +90,11 @@ interface MetadataServices {
 
   /** Returns the work of the collection supervisors that this peer hosts. */
   SupervisedWork supervised();
+
+  /** Returns the client that reads the feed from another peer. */
+  default FeedPeer feedOf(PeerId peer) {
+    throw new IllegalStateException("there are no other peers");
+  }
 
   /** Returns access to the files of remote replicas, or empty on a standalone node. */
   Optional<RemoteFileDownloader> files();

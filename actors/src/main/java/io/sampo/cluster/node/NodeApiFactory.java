@@ -7,7 +7,12 @@ import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.feed.ClusterFeed;
+import io.sampo.cluster.data.feed.FeedPeers;
+import io.sampo.cluster.data.feed.HistoryRetention;
+import io.sampo.cluster.data.feed.LocalFeed;
 import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
+import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
@@ -38,10 +43,13 @@ import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Builds the APIs that REST and gRPC call, on top of a node's metadata and replicas. */
 final class NodeApiFactory {
@@ -120,6 +128,28 @@ final class NodeApiFactory {
             inference,
             new ShardCreationMemoryCheck(settings.memory()),
             settings.clock()));
+  }
+
+  LocalFeed localFeed(ActorSystem<?> system, CollectionAndPointApis apis) {
+    return new LocalFeed(
+        catalog,
+        data.registry(),
+        new WalOperationReader(system),
+        apis.updates()::awaitCommitted,
+        SystemClockScheduler.INSTANCE,
+        executors.gathers());
+  }
+
+  /** Creates the feed, and has the WAL retain what its readers need. */
+  ClusterFeed feed(ActorSystem<?> system, LocalFeed local) {
+    var retention = new HistoryRetention(catalog::state, settings.clock());
+    JournalExtension.get(system).hold(retention::sinceMillis);
+    return new ClusterFeed(
+        catalog,
+        new FeedPeers(self, plane.peers(), peer -> peer.equals(self) ? local : plane.feedOf(peer)),
+        retention,
+        () -> plane.peers().bounded(settings.clock().instant()),
+        executors.gathers());
   }
 
   ClusterApi cluster(CompletableFuture<Void> loaded) {

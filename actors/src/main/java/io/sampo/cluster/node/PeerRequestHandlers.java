@@ -3,6 +3,7 @@ package io.sampo.cluster.node;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
 import io.sampo.cluster.data.remote.server.ReplicaFileServer;
@@ -58,6 +59,7 @@ record PeerRequestHandlers(
       ReplicationComponents replication,
       LocalReplicaFileStore files,
       InternalWriteService updates,
+      FeedPeer localFeed,
       Threads executors) {
     var gathers = executors.gathers();
     var frozen = new ReplicaFileSnapshotStore(replicas, catalog, files.frozen(), nanoTime, gathers);
@@ -85,6 +87,7 @@ record PeerRequestHandlers(
             new ReshardingPointMigrator(catalog, feed, updates, nanoTime),
             executors.moves()),
         updates,
+        localFeed,
         executors.reads(),
         executors.management(),
         memory);

@@ -14,6 +14,7 @@ import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.operations.cluster.ClusterApi;
@@ -141,6 +142,7 @@ record StandaloneMetadataServices(
       ReplicationComponents replication,
       LocalReplicaFileStore files,
       InternalWriteService updates,
+      FeedPeer feed,
       IssueRegistry issues,
       PeerRequestHandlers.Threads executors) {}
 

@@ -56,7 +56,8 @@ public record GoldenFile<T>(
    * the release.
    */
   private static String released(String shown) {
-    return shown.replaceAll("(?: null| 0| false| \\(0 \\(\\)\\)| \\(\\)| \\(\\(\\)\\))+\\)", ")");
+    return shown.replaceAll(
+        "(?: null| 0| false| \\(0 \\(\\)(?: null)?\\)| \\(\\)| \\(\\(\\)\\))+\\)", ")");
   }
 
   /** Returns the lines of a golden file, or an empty list if it does not exist. */

@@ -62,6 +62,7 @@ public final class GrpcStatusMapper {
               Rejection.TooLarge _,
               Rejection.InsufficientStorage _ ->
               Status.RESOURCE_EXHAUSTED;
+          case Rejection.Gone _ -> Status.OUT_OF_RANGE;
           case Rejection.Internal _ -> Status.INTERNAL;
           case Rejection.ShardUnavailable _ -> Status.UNAVAILABLE;
         };

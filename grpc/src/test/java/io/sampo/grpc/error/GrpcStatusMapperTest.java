@@ -34,6 +34,7 @@ class GrpcStatusMapperTest {
             Map.entry(new Rejection.Overloaded("x"), Status.Code.RESOURCE_EXHAUSTED),
             Map.entry(new Rejection.TooLarge("x"), Status.Code.RESOURCE_EXHAUSTED),
             Map.entry(new Rejection.Internal("x"), Status.Code.INTERNAL),
+            Map.entry(new Rejection.Gone("x"), Status.Code.OUT_OF_RANGE),
             Map.entry(new Rejection.ConditionNotMet("x"), Status.Code.FAILED_PRECONDITION),
             Map.entry(new Rejection.Precondition("x"), Status.Code.FAILED_PRECONDITION),
             Map.entry(new Rejection.ShardUnavailable("x"), Status.Code.UNAVAILABLE),

@@ -86,6 +86,7 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
           case Rejection.Standalone _ -> 405;
           case Rejection.Timeout _ -> 408;
           case Rejection.AlreadyExists _, Rejection.ConditionNotMet _ -> 409;
+          case Rejection.Gone _ -> 410;
           case Rejection.TooLarge _ -> 413;
           case Rejection.RateLimited _, Rejection.Overloaded _ -> 429;
           case Rejection.Internal _, Rejection.Precondition _ -> 500;

@@ -98,6 +98,7 @@ final class ConfigKeyRegistry {
         new ConfigValueType.IntegerRange(0, Integer.MAX_VALUE),
         0L,
         EFFECTIVE);
+    add("storage.wal.changes_mb", new ConfigValueType.IntegerRange(0, 1 << 24), 4096L, EFFECTIVE);
     add("storage.wal.history_mb", new ConfigValueType.IntegerRange(0, 1 << 20), 256L, EFFECTIVE);
     add(
         "storage.node_type",

@@ -183,6 +183,7 @@ public final class ConfigLoader {
         from.text("storage.snapshots_config.snapshots_storage").equals("links"),
         Fsync.valueOf(from.text("storage.wal.fsync").toUpperCase(Locale.ROOT)),
         from.whole("storage.wal.history_mb") << 20,
+        from.whole("storage.wal.changes_mb") << 20,
         from.whole("storage.scrub_mb_per_sec") << 20,
         Duration.ofSeconds(from.whole("storage.residency.idle_sec")),
         (int) from.whole("storage.residency.max_open_replicas"),

@@ -176,6 +176,7 @@ public final class PekkoConfig {
     // Flushed WAL is retained only for other replicas to catch up, so a standalone node needs none.
     own.put(
         "sampo.journal.history-bytes", settings.cluster().enabled() ? storage.historyBytes() : 0L);
+    own.put("sampo.journal.changes-bytes", storage.changesBytes());
     own.put("sampo.journal.fsync", storage.fsync().name().toLowerCase(Locale.ROOT));
     return own;
   }

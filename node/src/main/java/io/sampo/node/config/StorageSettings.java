@@ -16,6 +16,7 @@ import java.util.OptionalInt;
  * @param snapshotsBucket the S3 bucket for finished snapshots, if they are not stored locally
  * @param linksSnapshots whether snapshots are directories of hard links instead of archives
  * @param historyBytes WAL retained after flushes for lagging replicas; 0 for none
+ * @param changesBytes the limit on WAL retained for readers of changes
  * @param scrubBytesPerSecond rate at which sealed files are verified; 0 turns that off
  * @param replicaIdleTime the time without requests after which a replica closes; zero for never
  * @param maxOpenReplicas 0 means as many as the heap and the limits of the process allow
@@ -38,6 +39,7 @@ public record StorageSettings(
     boolean linksSnapshots,
     Fsync fsync,
     long historyBytes,
+    long changesBytes,
     long scrubBytesPerSecond,
     Duration replicaIdleTime,
     int maxOpenReplicas,

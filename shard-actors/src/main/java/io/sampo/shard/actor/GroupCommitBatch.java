@@ -72,7 +72,7 @@ final class GroupCommitBatch {
       long millis = ReplicaStateMachine.millis(append.stamp().hlt());
       var first = last.receipts().find(id).orElse(null);
       if (first == null) {
-        tag = new WriteTag(tag.epoch(), List.of(new Receipt(id, effect, millis)));
+        tag = new WriteTag(tag.epoch(), List.of(new Receipt(id, effect, millis)), tag.origin());
       } else if (first.id().request().hasSameUpdate(id.request())) {
         // The no-op takes the write's place, so that the response waits for the other replicas.
         operation = ReplicaWriteRequest.NO_OP;

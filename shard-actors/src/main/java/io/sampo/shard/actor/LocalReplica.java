@@ -102,6 +102,7 @@ final class LocalReplica implements ReplicaHandle {
   record Dependencies(
       Consumer<ReplicaId> onOpened,
       Consumer<ReplicaId> onLacking,
+      Consumer<ReplicaId> onLogged,
       Runnable onUsed,
       Predicate<ReplicaId> readable,
       Function<ReplicaId, Optional<ExpiryCutoff>> expiry,
@@ -273,6 +274,7 @@ final class LocalReplica implements ReplicaHandle {
   /** Publishes the replica's state after events were appended to the WAL. */
   void logged(ReplicaFsmState state) {
     logged = state;
+    dependencies.onLogged().accept(id);
   }
 
   /** Holds back updates while the replica's files are replaced and its actor restarts. */
@@ -514,6 +516,11 @@ final class LocalReplica implements ReplicaHandle {
   @Override
   public VersionVector versionVector() {
     return logged.versionVector();
+  }
+
+  @Override
+  public VersionToWalOffsetIndex checkpoints() {
+    return logged.coverage();
   }
 
   @Override

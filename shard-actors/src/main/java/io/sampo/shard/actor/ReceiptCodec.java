@@ -1,5 +1,6 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.RingSlice;
@@ -20,6 +21,9 @@ public final class ReceiptCodec {
   /** An upper estimate of a receipt's size, unless its hash ring has many gaps. */
   public static final int RECEIPT_BYTES = 128;
 
+  /** The top byte of a tag's count of receipts holds the code of its origin, or 0. */
+  private static final int ORIGIN_SHIFT = 24;
+
   private static final byte ABSENT = 0;
   private static final byte NUMBER = 1;
   private static final byte UUID_ID = 2;
@@ -37,15 +41,27 @@ public final class ReceiptCodec {
   }
 
   public static void putTag(ByteBuffer out, WriteTag tag) {
-    putAll(out.putLong(tag.epoch()), tag.receipts());
+    var origin = tag.origin();
+    out.putLong(tag.epoch())
+        .putInt(tag.receipts().size() | (origin == null ? 0 : origin.code() << ORIGIN_SHIFT));
+    putEach(out, tag.receipts());
   }
 
   public static WriteTag readTag(ByteBuffer in) {
-    return new WriteTag(in.getLong(), readAll(in));
+    long epoch = in.getLong();
+    int head = in.getInt();
+    int origin = head >>> ORIGIN_SHIFT;
+    return new WriteTag(
+        epoch,
+        readEach(in, head - (origin << ORIGIN_SHIFT)),
+        origin == 0 ? null : Origin.ofCode(origin));
   }
 
   private static void putAll(ByteBuffer out, List<Receipt> receipts) {
-    out.putInt(receipts.size());
+    putEach(out.putInt(receipts.size()), receipts);
+  }
+
+  private static void putEach(ByteBuffer out, List<Receipt> receipts) {
     for (var receipt : receipts) {
       putId(out, receipt.id());
       putNumber(out, receipt.effect().changed());
@@ -56,8 +72,12 @@ public final class ReceiptCodec {
   }
 
   static List<Receipt> readAll(ByteBuffer in) {
+    return readEach(in, in.getInt());
+  }
+
+  private static List<Receipt> readEach(ByteBuffer in, int count) {
     var receipts = new ArrayList<Receipt>();
-    for (int left = in.getInt(); left > 0; left--) {
+    for (int left = count; left > 0; left--) {
       receipts.add(
           new Receipt(
               readId(in),

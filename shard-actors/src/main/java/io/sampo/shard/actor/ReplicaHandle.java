@@ -6,6 +6,7 @@ import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.RequestId;
+import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTerms;
@@ -173,6 +174,11 @@ public interface ReplicaHandle {
    * empty until the WAL has been replayed.
    */
   VersionVector versionVector();
+
+  /** Returns the checkpoints of the WAL. A closed replica has none in memory. */
+  default VersionToWalOffsetIndex checkpoints() {
+    return VersionToWalOffsetIndex.NONE;
+  }
 
   /** Returns the position after all events logged so far. */
   default CompletionStage<ReplicaPosition> position() {

@@ -52,6 +52,7 @@ public final class ReplicaRegistry {
   private final Reservation overhead;
   private final LongAdder closings = new LongAdder();
   private volatile ReplicaHost host = ReplicaHost.NONE;
+  private volatile Consumer<ReplicaId> loggedListener = _ -> {};
   private volatile Predicate<ReplicaId> readable = _ -> true;
   private volatile BiFunction<ReplicaId, LocalShardReader, LocalShardReader> clientViews =
       (_, view) -> view;
@@ -74,6 +75,7 @@ public final class ReplicaRegistry {
         new LocalReplica.Dependencies(
             this::opened,
             this::reportMissedWrite,
+            this::logged,
             activity::increment,
             this::isReadable,
             this::expiryOf,
@@ -178,6 +180,11 @@ public final class ReplicaRegistry {
     readable = condition;
   }
 
+  /** Sets the listener that is called on a replica's thread after each write to its WAL. */
+  public void onLogged(Consumer<ReplicaId> listener) {
+    loggedListener = listener;
+  }
+
   /** Sets the source of each replica's current expiry cutoff. By default no point expires. */
   public void expireBy(Function<ReplicaId, Optional<ExpiryCutoff>> cutoffs) {
     expiry = cutoffs;
@@ -198,6 +205,10 @@ public final class ReplicaRegistry {
 
   boolean isReadable(ReplicaId id) {
     return readable.test(id);
+  }
+
+  private void logged(ReplicaId id) {
+    loggedListener.accept(id);
   }
 
   private void reportMissedWrite(ReplicaId id) {

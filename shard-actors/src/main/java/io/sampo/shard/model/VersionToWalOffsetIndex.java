@@ -2,6 +2,7 @@ package io.sampo.shard.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An index from version vectors to positions in a replica's WAL, used to find where another
@@ -95,5 +96,16 @@ public record VersionToWalOffsetIndex(List<Checkpoint> marks, VersionVector merg
       }
     }
     return from;
+  }
+
+  /**
+   * Returns operations that include all those which this WAL may lack, or empty if no checkpoint is
+   * retained.
+   */
+  public Optional<VersionVector> floor(long firstKept) {
+    return marks.stream()
+        .filter(mark -> mark.operation() >= firstKept - 1)
+        .findFirst()
+        .map(mark -> mark.versionVector().with(merged));
   }
 }

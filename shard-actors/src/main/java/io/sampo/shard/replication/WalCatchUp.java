@@ -197,7 +197,8 @@ public final class WalCatchUp {
                 .filter(
                     receipt ->
                         receipt.id().request().hasKey() || receipt.effect().changed() != null)
-                .toList())
+                .toList(),
+            tag.origin())
         : tag;
   }
 

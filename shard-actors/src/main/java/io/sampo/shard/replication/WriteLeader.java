@@ -168,7 +168,7 @@ public final class WriteLeader {
     var terms =
         new WriteTerms(
             given.mayBegin(),
-            new WriteTag(epoch, given.tag().receipts()),
+            new WriteTag(epoch, given.tag().receipts(), given.tag().origin()),
             given.id(),
             notBeforeMillis(id, write));
     if (epoch > 0) {

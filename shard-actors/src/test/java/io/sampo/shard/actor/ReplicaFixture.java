@@ -52,6 +52,7 @@ final class ReplicaFixture {
           new LocalReplica.Dependencies(
               _ -> {},
               lacking::add,
+              _ -> {},
               () -> {},
               _ -> true,
               _ -> Optional.empty(),

@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -106,6 +107,15 @@ final class DiskWalSegmentStore implements WalSegmentStore {
   @Override
   public long size(int segment) throws IOException {
     return Files.size(path(segment));
+  }
+
+  @Override
+  public long modifiedMillis(int segment) throws IOException {
+    try {
+      return Files.getLastModifiedTime(path(segment)).toMillis();
+    } catch (NoSuchFileException _) {
+      return 0;
+    }
   }
 
   @Override

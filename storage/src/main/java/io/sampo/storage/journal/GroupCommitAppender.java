@@ -16,8 +16,11 @@ final class GroupCommitAppender {
   private final JournalSettings settings;
   private final WalWriter log;
   private final WalIndexHolder indexes;
+  private final HistoryHolds holds;
 
-  GroupCommitAppender(JournalSettings settings, WalWriter log, WalIndexHolder indexes) {
+  GroupCommitAppender(
+      JournalSettings settings, WalWriter log, WalIndexHolder indexes, HistoryHolds holds) {
+    this.holds = holds;
     this.settings = settings;
     this.log = log;
     this.indexes = indexes;
@@ -81,7 +84,8 @@ final class GroupCommitAppender {
     long highest = highest(pid, group);
     long upTo = Math.min(request.upTo(), highest);
     var before = deletion(pid, group);
-    boolean keeps = settings.historyBytes() > 0 && request.upTo() != DELETE_ALL;
+    boolean keeps =
+        (settings.historyBytes() > 0 && request.upTo() != DELETE_ALL) || holds.covers(pid);
     long keptFrom = keeps ? before.keptFrom() : upTo + 1;
     if (upTo > before.upTo() || (upTo == before.upTo() && keptFrom > before.keptFrom())) {
       try {

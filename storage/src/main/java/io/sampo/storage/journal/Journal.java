@@ -32,12 +32,14 @@ final class Journal implements AutoCloseable {
       JournalListener listener,
       LongSupplier nanoTime,
       WalWriter log,
-      WalIndexHolder indexes) {
+      WalIndexHolder indexes,
+      HistoryHolds holds) {
     this.files = files;
     this.log = log;
     this.indexes = indexes;
     this.queue = new ArrayBlockingQueue<>(settings.queueLength());
-    var loop = new WalGroupCommitLoop(queue, files, settings, listener, nanoTime, log, indexes);
+    var loop =
+        new WalGroupCommitLoop(queue, files, settings, listener, nanoTime, log, indexes, holds);
     this.thread =
         Thread.ofPlatform()
             .name("replica-log-commit")
@@ -55,9 +57,18 @@ final class Journal implements AutoCloseable {
 
   /** Locks and recovers the WAL in the configured directory. Blocking. */
   static Journal open(JournalSettings settings, JournalListener listener, LongSupplier nanoTime) {
+    return open(settings, listener, nanoTime, HistoryHolds.NONE);
+  }
+
+  /** Opens a WAL that also retains history for readers of changes. */
+  static Journal open(
+      JournalSettings settings,
+      JournalListener listener,
+      LongSupplier nanoTime,
+      HistoryHolds holds) {
     var files = DiskWalSegmentStore.open(settings.folder());
     try {
-      return open(files, settings, listener, nanoTime);
+      return open(files, settings, listener, nanoTime, holds);
     } catch (RuntimeException e) {
       try {
         files.close();
@@ -79,6 +90,15 @@ final class Journal implements AutoCloseable {
       JournalSettings settings,
       JournalListener listener,
       LongSupplier nanoTime) {
+    return open(files, settings, listener, nanoTime, HistoryHolds.NONE);
+  }
+
+  static Journal open(
+      WalSegmentStore files,
+      JournalSettings settings,
+      JournalListener listener,
+      LongSupplier nanoTime,
+      HistoryHolds holds) {
     try {
       var recovered = new WalRecovery(files, settings).recover();
       var indexes = new WalIndexHolder(files, settings, recovered.index());
@@ -88,7 +108,7 @@ final class Journal implements AutoCloseable {
             new WalWriter(
                 files, settings, listener, nanoTime, recovered.closedSegments(), end.indexed());
         recovered.index().apply(List.of(), end, true);
-        var journal = new Journal(files, settings, listener, nanoTime, log, indexes);
+        var journal = new Journal(files, settings, listener, nanoTime, log, indexes, holds);
         listener.historyRetained(recovered.index().space().historyBytes());
         journal.thread.start();
         return journal;
@@ -120,7 +140,7 @@ final class Journal implements AutoCloseable {
   /**
    * Truncates one replica's WAL events up to a sequence number, without resetting its numbering.
    * The events stay readable for catch-up while space allows, unless {@code upTo} is {@link
-   * Long#MAX_VALUE}.
+   * Long#MAX_VALUE} and nothing holds them.
    */
   CompletableFuture<Void> deleteTo(String persistenceId, long upTo) {
     var response = new CompletableFuture<Void>();

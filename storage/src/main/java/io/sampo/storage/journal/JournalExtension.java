@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -30,6 +31,7 @@ public final class JournalExtension implements Extension {
   private final JournalListeners listeners = new JournalListeners();
   private final CompletableFuture<Journal> started = new CompletableFuture<>();
   private final ExtendedActorSystem system;
+  private volatile ToLongFunction<String> holds = HistoryHolds.NONE.sinceMillis();
 
   private JournalExtension(ExtendedActorSystem system) {
     this.system = system;
@@ -43,6 +45,25 @@ public final class JournalExtension implements Extension {
   /** Adds a listener for the WAL's future commits, fsyncs and retained size. */
   public void listen(JournalListener listener) {
     listeners.add(listener);
+  }
+
+  /**
+   * Retains deleted events for readers of changes, within {@code changes-bytes}.
+   *
+   * @param sinceMillis returns the time from which a persistence id's events are needed, or {@link
+   *     Long#MAX_VALUE} if none is. It must not block.
+   */
+  public void hold(ToLongFunction<String> sinceMillis) {
+    holds = sinceMillis;
+  }
+
+  long neededSinceMillis(String persistenceId) {
+    return holds.applyAsLong(persistenceId);
+  }
+
+  /** Returns false until the WAL is recovered. A node without replicas does not open it. */
+  public boolean isStarted() {
+    return started.isDone();
   }
 
   JournalListener listeners() {

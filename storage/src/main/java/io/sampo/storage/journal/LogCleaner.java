@@ -33,6 +33,7 @@ final class LogCleaner {
   private final WalSegmentStore files;
   private final JournalSettings settings;
   private final WalWriter log;
+  private final HistoryHolds holds;
 
   /** WAL segments that cleanup skips because they cannot be read or deleted. */
   private final Set<Integer> skipped = new HashSet<>();
@@ -47,7 +48,8 @@ final class LogCleaner {
   private @Nullable Copying copying;
   private int dropping;
 
-  LogCleaner(WalSegmentStore files, JournalSettings settings, WalWriter log) {
+  LogCleaner(WalSegmentStore files, JournalSettings settings, WalWriter log, HistoryHolds holds) {
+    this.holds = holds;
     this.files = files;
     this.settings = settings;
     this.log = log;
@@ -151,9 +153,9 @@ final class LogCleaner {
   /**
    * Returns the oldest WAL segment that is kept for replica catch-up if it may be evicted,
    * otherwise 0. It may be evicted once the newer segments alone meet the retention size or reach
-   * the disk space cap.
+   * the disk space cap, unless it is held.
    */
-  int segmentToEvict(LogIndex index) {
+  int segmentToEvict(LogIndex index) throws IOException {
     var space = index.space();
     int oldest = space.oldestHistory();
     if (oldest == 0) {
@@ -167,7 +169,25 @@ final class LogCleaner {
     boolean enough =
         rest >= settings.historyBytes()
             || held >= MAX_HISTORY_SPACE_FACTOR * settings.historyBytes();
-    return enough ? oldest : 0;
+    return enough && !isNeeded(oldest, held + held(oldest, space), index) ? oldest : 0;
+  }
+
+  /**
+   * Returns true if readers of changes need a segment and there is room for it. Their history never
+   * takes more space than remains free, so that it cannot keep merges or writes from running.
+   */
+  private boolean isNeeded(int segment, long historyBytes, LogIndex index) throws IOException {
+    if (historyBytes >= holds.maxBytes()) {
+      return false;
+    }
+    long writtenMillis = files.modifiedMillis(segment);
+    for (var state : index.states().entrySet()) {
+      if (index.space().hasHistory(segment, state.getValue().number)
+          && holds.sinceMillis().applyAsLong(state.getKey()) <= writtenMillis) {
+        return historyBytes < files.usableBytes();
+      }
+    }
+    return false;
   }
 
   /**

@@ -57,7 +57,11 @@ public final class ReplicaJournal extends AsyncWriteJournal {
         Executors.newFixedThreadPool(
             settings.replayThreads(),
             Thread.ofPlatform().name("replica-log-replay-", 0).daemon(true).factory());
-    this.started = start(settings, log);
+    this.started =
+        start(
+            settings,
+            new HistoryHolds(config.getBytes("changes-bytes"), log::neededSinceMillis),
+            log);
   }
 
   private static JournalSettings settings(Config config, JournalExtension log) {
@@ -69,9 +73,9 @@ public final class ReplicaJournal extends AsyncWriteJournal {
     }
   }
 
-  private static Started start(JournalSettings settings, JournalExtension log) {
+  private static Started start(JournalSettings settings, HistoryHolds holds, JournalExtension log) {
     try {
-      var journal = Journal.open(settings, log.listeners(), System::nanoTime);
+      var journal = Journal.open(settings, log.listeners(), System::nanoTime, holds);
       log.succeeded(journal);
       return new Started.Open(journal);
     } catch (StorageException e) {

@@ -53,7 +53,8 @@ final class WalGroupCommitLoop implements Runnable {
       JournalListener listener,
       LongSupplier nanoTime,
       WalWriter log,
-      WalIndexHolder indexes) {
+      WalIndexHolder indexes,
+      HistoryHolds holds) {
     this.queue = queue;
     this.files = files;
     this.settings = settings;
@@ -61,8 +62,8 @@ final class WalGroupCommitLoop implements Runnable {
     this.nanoTime = nanoTime;
     this.log = log;
     this.indexes = indexes;
-    this.reclaimer = new LogCleaner(files, settings, log);
-    this.appender = new GroupCommitAppender(settings, log, indexes);
+    this.reclaimer = new LogCleaner(files, settings, log, holds);
+    this.appender = new GroupCommitAppender(settings, log, indexes, holds);
     this.lastForceNanos = nanoTime.getAsLong();
     this.nextDiskCheckNanos = lastForceNanos;
     this.syncedSegment = log.activeSegment();

@@ -39,6 +39,9 @@ interface WalSegmentStore extends AutoCloseable {
   /** Returns the size of a segment in bytes. */
   long size(int segment) throws IOException;
 
+  /** Returns the time of the last write to a segment, in epoch milliseconds; 0 if it is missing. */
+  long modifiedMillis(int segment) throws IOException;
+
   void delete(int segment) throws IOException;
 
   /** Makes creations and deletions durable. */

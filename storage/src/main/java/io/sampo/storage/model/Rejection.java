@@ -26,6 +26,7 @@ public sealed interface Rejection {
           Standalone _,
           Precondition _,
           ConditionNotMet _,
+          Gone _,
           InsufficientStorage _,
           TooLarge _,
           NotImplemented _ ->
@@ -173,6 +174,14 @@ public sealed interface Rejection {
     @Override
     public String text() {
       return "Condition not met: " + what;
+    }
+  }
+
+  /** Changes that follow a cursor can no longer be read. */
+  record Gone(String what) implements Rejection {
+    @Override
+    public String text() {
+      return "Gone: " + what;
     }
   }
 

@@ -55,4 +55,9 @@ public record Stamp(PeerId peer, int clock, long tick, long hlt) {
   public boolean marksMove() {
     return peer.equals(MOVE_MARKER_PEER);
   }
+
+  /** Returns true if this timestamp is the {@link #successor} of another, as an expiry's is. */
+  public boolean marksExpiry() {
+    return peer.value() == 0 && isLocal() && hlt != BEGINNING.hlt;
+  }
 }

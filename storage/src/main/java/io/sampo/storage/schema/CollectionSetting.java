@@ -95,6 +95,19 @@ public record CollectionSetting<T>(
               peer gives them the narrowest beam that has met it. With `0`, the beam is `ef_construct`.
               """));
 
+  public static final CollectionSetting<Map<String, Object>> CHANGES =
+      declare(
+          new CollectionSetting<>(
+              "sampo_changes",
+              SettingType.seconds("retain_sec"),
+              Map.of(),
+              List.of(),
+              RELEASE_0_3,
+              """
+              Enables the [change stream](../guides/changes.md). Peers retain the collection's
+              operations for `retain_sec` seconds, if they have the space. With `{}`, it is off.
+              """));
+
   private static <T> CollectionSetting<T> declare(CollectionSetting<T> setting) {
     DECLARED.add(setting);
     return setting;

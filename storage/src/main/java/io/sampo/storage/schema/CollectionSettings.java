@@ -1,5 +1,6 @@
 package io.sampo.storage.schema;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -58,6 +59,13 @@ public record CollectionSettings(Map<String, Object> values) {
   /** Returns when points expire, or empty if they never do. */
   public Optional<Expiry> expiry() {
     return Expiry.parse(get(CollectionSetting.EXPIRY));
+  }
+
+  /** Returns how long the change stream retains operations, or empty if it is off. */
+  public Optional<Duration> changeRetention() {
+    return get(CollectionSetting.CHANGES).get("retain_sec") instanceof Long seconds
+        ? Optional.of(Duration.ofSeconds(seconds))
+        : Optional.empty();
   }
 
   /** Applies the {@code metadata} of a request, in which {@code null} restores a default. */

@@ -1,6 +1,7 @@
 package io.sampo.storage.schema;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -34,6 +35,18 @@ public record SettingType<T>(String description, Function<Object, Optional<T>> p
                 ? Optional.of(Math.abs(number.doubleValue()))
                     .filter(it -> it == 0 || (number.doubleValue() >= min && it <= max))
                 : Optional.empty());
+  }
+
+  /** Returns the type of an object that is empty, or has a positive number of seconds at a key. */
+  static SettingType<Map<String, Object>> seconds(String key) {
+    return new SettingType<>(
+        "`{}`, or an object with only `" + key + "` (an integer from 1 to 2^31 - 1)",
+        value ->
+            value instanceof Map<?, ?> json
+                    && json.size() == 1
+                    && json.get(key) instanceof Number given
+                ? integerFrom(1).parser().apply(given).map(time -> Map.of(key, time.longValue()))
+                : Optional.of(Map.<String, Object>of()).filter(value::equals));
   }
 
   static SettingType<String> oneOf(String... words) {

@@ -79,6 +79,11 @@ final class FaultyFiles implements WalSegmentStore {
   }
 
   @Override
+  public long modifiedMillis(int segment) throws IOException {
+    return disk.modifiedMillis(segment);
+  }
+
+  @Override
   public void delete(int segment) throws IOException {
     disk.delete(segment);
   }

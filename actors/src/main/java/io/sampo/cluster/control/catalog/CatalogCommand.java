@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.AliasAction;
@@ -13,8 +14,10 @@ import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.transfer.model.TransferMethod;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -229,8 +232,24 @@ public sealed interface CatalogCommand {
   record AdvanceResharding(UUID collection, long number, long since, ReshardingStage to)
       implements CatalogCommand {}
 
-  /** Removes the resharding with id {@code number} from the catalog after its final stage. */
-  record EndResharding(UUID collection, long number) implements CatalogCommand {}
+  /**
+   * Removes the resharding with id {@code number} from the catalog after its final stage.
+   *
+   * @param versions by removed shard, as in {@link RetiredShard}; empty without a change stream
+   */
+  record EndResharding(
+      UUID collection,
+      long number,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> versions)
+      implements CatalogCommand {
+    public EndResharding {
+      versions = versions == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(versions));
+    }
+
+    public EndResharding(UUID collection, long number) {
+      this(collection, number, Map.of());
+    }
+  }
 
   /** Aborts the resharding with id {@code number}. An id of 0 selects the running resharding. */
   record AbortResharding(UUID collection, long number, String why) implements CatalogCommand {}

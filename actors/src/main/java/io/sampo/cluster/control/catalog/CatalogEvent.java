@@ -1,11 +1,14 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
+import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** A committed change to the catalog. {@code index} numbers events consecutively from 1. */
@@ -99,7 +102,15 @@ public sealed interface CatalogEvent {
       implements CatalogEvent {}
 
   /** Resharding ended. The shards dropped by a scale-down or an aborted scale-up were removed. */
-  record ReshardingEnded(long index, String collection) implements CatalogEvent {}
+  record ReshardingEnded(
+      long index,
+      String collection,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> versions)
+      implements CatalogEvent {
+    public ReshardingEnded {
+      versions = versions == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(versions));
+    }
+  }
 
   /**
    * A collection was created with the shards, shard keys and payload indexes of {@code source}. Its

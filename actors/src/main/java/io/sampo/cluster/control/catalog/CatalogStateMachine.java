@@ -319,9 +319,7 @@ public final class CatalogStateMachine {
           state.with(
               entry(state, name).withEpochs(shard, epochs -> epochs.withLeader(peer, index)));
       case CatalogEvent.IncarnationRaised(var index, var name, var shard, var inherited) ->
-          state.with(
-              entry(state, name)
-                  .withEpochs(shard, epochs -> epochs.withIncarnation(index, inherited)));
+          state.with(IncarnationRules.raised(entry(state, name), shard, index, inherited));
       case TransferStarted(_, var name, var transfer) ->
           state.with(TransferRules.started(entry(state, name), transfer));
       case TransferFinished(_, var name, var number) ->
@@ -338,8 +336,8 @@ public final class CatalogStateMachine {
           state.with(ReshardingRules.started(entry(state, name), resharding, added));
       case CatalogEvent.ReshardingAdvanced(var index, var name, var stage) ->
           state.with(ReshardingRules.advanced(entry(state, name), stage, index));
-      case CatalogEvent.ReshardingEnded(_, var name) ->
-          state.with(ReshardingRules.ended(entry(state, name)));
+      case CatalogEvent.ReshardingEnded(var index, var name, var versions) ->
+          state.with(ReshardingRules.ended(entry(state, name), index, versions));
       case CatalogEvent.RestoreChanged(_, var name, var restore) ->
           state.with(ForkRules.activatedBy(restore, entry(state, name)).withRestore(restore));
       case CatalogEvent.CollectionForked forked ->

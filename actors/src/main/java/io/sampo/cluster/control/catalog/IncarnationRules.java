@@ -84,6 +84,13 @@ public final class IncarnationRules {
     return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
+  static CollectionEntry raised(
+      CollectionEntry entry, int shard, long index, Map<Long, Long> inherited) {
+    var resharding = entry.resharding();
+    boolean isAdded = resharding != null && resharding.up() && resharding.changes(shard);
+    return entry.withEpochs(shard, epochs -> epochs.withIncarnation(index, inherited, isAdded));
+  }
+
   /** Returns true if a replica in this state has every acknowledged write. */
   public static boolean isInSync(ReplicaState state) {
     return state.mayLeadWrites() || state == ReplicaState.INITIALIZING;

@@ -66,7 +66,7 @@ final class ReplicaStateTransitionValidator {
       case CatalogEvent.ReshardingStarted(_, var name, _, _) -> Optional.of(name);
       case CatalogEvent.MultiShardReshardingStarted(_, var name, _, _) -> Optional.of(name);
       case CatalogEvent.ReshardingAdvanced(_, var name, _) -> Optional.of(name);
-      case CatalogEvent.ReshardingEnded(_, var name) -> Optional.of(name);
+      case CatalogEvent.ReshardingEnded(_, var name, _) -> Optional.of(name);
       case CatalogEvent.CollectionCreated _,
           CatalogEvent.CollectionReconfigured _,
           CatalogEvent.CollectionDeleted _,

@@ -215,7 +215,7 @@ public final class ReshardingRules {
         .map(
             entry ->
                 CatalogCommandDecision.accept(
-                    true, new ReshardingEnded(state.index() + 1, entry.name())))
+                    true, new ReshardingEnded(state.index() + 1, entry.name(), end.versions())))
         .orElseGet(() -> CatalogCommandDecision.accept(false));
   }
 
@@ -244,7 +244,7 @@ public final class ReshardingRules {
     return CatalogCommandDecision.accept(
         true,
         running.up()
-            ? new ReshardingEnded(next, entry.name())
+            ? new ReshardingEnded(next, entry.name(), Map.of())
             : new ReshardingAdvanced(next, entry.name(), ReshardingStage.ABORTING));
   }
 
@@ -270,11 +270,28 @@ public final class ReshardingRules {
         now, stage == ReshardingStage.WRITE_HASH_RING_COMMITTED ? now.number() : entry.ring());
   }
 
-  static CollectionEntry ended(CollectionEntry entry) {
+  static CollectionEntry ended(CollectionEntry entry, long index, Map<Integer, String> versions) {
     var last = known(entry);
     var now = entry.withResharding(null, entry.ring());
-    return last.up() == last.stage().readsUseNewRing()
-        ? now
-        : now.withoutShards(last.shards(), last.key());
+    if (last.up() == last.stage().readsUseNewRing()) {
+      return now;
+    }
+    var left = now.withoutShards(last.shards(), last.key());
+    if (entry.config().settings().changeRetention().isEmpty()) {
+      return left;
+    }
+    var retired = new ArrayList<RetiredShard>();
+    for (var shard : last.shards()) {
+      var epochs = entry.epochsOf(shard);
+      retired.add(
+          new RetiredShard(
+              shard.value(),
+              epochs.incarnation(),
+              epochs.replaced(),
+              index,
+              last.up() ? "" : versions.get(shard.value())));
+    }
+    return left.withEpochs(
+        shards(left, last.key()).getFirst().value(), epochs -> epochs.withRetired(retired));
   }
 }

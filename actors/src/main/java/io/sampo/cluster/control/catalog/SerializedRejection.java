@@ -33,6 +33,7 @@ record SerializedRejection(String kind, String what, String more, long millis) {
       case Rejection.Internal(var what) -> text("internal", what);
       case Rejection.Precondition(var what) -> text("precondition", what);
       case Rejection.ConditionNotMet(var what) -> text("condition_not_met", what);
+      case Rejection.Gone(var what) -> text("gone", what);
       case Rejection.ShardUnavailable(var what) -> text("shard_unavailable", what);
       case Rejection.InsufficientStorage(var what) -> text("insufficient_storage", what);
       case Rejection.NotImplemented(var what) -> text("not_implemented", what);
@@ -61,6 +62,7 @@ record SerializedRejection(String kind, String what, String more, long millis) {
       case "too_large" -> new Rejection.TooLarge(what);
       case "precondition" -> new Rejection.Precondition(what);
       case "condition_not_met" -> new Rejection.ConditionNotMet(what);
+      case "gone" -> new Rejection.Gone(what);
       case "shard_unavailable" -> new Rejection.ShardUnavailable(what);
       case "insufficient_storage" -> new Rejection.InsufficientStorage(what);
       case "not_implemented" -> new Rejection.NotImplemented(what);

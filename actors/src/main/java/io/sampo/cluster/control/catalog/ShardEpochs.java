@@ -1,10 +1,13 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.storage.model.PeerId;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The fencing tokens of a shard. Each is the catalog index of the event that raised it, or 0.
@@ -16,19 +19,28 @@ import java.util.TreeMap;
  * @param leader the peer that claimed {@code epoch}
  * @param inherited the peers whose replicas were carried over into this incarnation, each with the
  *     earliest incarnation in which its files may have been created
+ * @param replaced true if an incarnation has replaced earlier content of this shard
+ * @param retired in the first shard of a hash ring, which is never removed: the ring's last removed
+ *     shards, oldest first
  */
 public record ShardEpochs(
-    long incarnation, long epoch, long leader, SortedMap<Long, Long> inherited) {
+    long incarnation,
+    long epoch,
+    long leader,
+    SortedMap<Long, Long> inherited,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replaced,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RetiredShard> retired) {
   public static final ShardEpochs NONE = new ShardEpochs(0, 0, 0);
 
   public ShardEpochs {
     inherited =
         Collections.unmodifiableSortedMap(
             inherited == null ? new TreeMap<>() : new TreeMap<>(inherited));
+    retired = retired == null ? List.of() : List.copyOf(retired);
   }
 
   public ShardEpochs(long incarnation, long epoch, long leader) {
-    this(incarnation, epoch, leader, new TreeMap<>());
+    this(incarnation, epoch, leader, new TreeMap<>(), false, List.of());
   }
 
   /** Returns the earliest incarnation whose files on this peer still hold the shard's data. */
@@ -37,10 +49,19 @@ public record ShardEpochs(
   }
 
   ShardEpochs withLeader(long peer, long claimed) {
-    return new ShardEpochs(incarnation, claimed, peer, inherited);
+    return new ShardEpochs(incarnation, claimed, peer, inherited, replaced, retired);
   }
 
-  ShardEpochs withIncarnation(long raised, Map<Long, Long> carriedOver) {
-    return new ShardEpochs(raised, epoch, leader, new TreeMap<>(carriedOver));
+  ShardEpochs withIncarnation(long raised, Map<Long, Long> carriedOver, boolean isAdded) {
+    return new ShardEpochs(
+        raised, epoch, leader, new TreeMap<>(carriedOver), incarnation > 0 || !isAdded, retired);
+  }
+
+  ShardEpochs withRetired(List<RetiredShard> more) {
+    var all =
+        Stream.concat(retired.stream(), more.stream())
+            .skip(Math.max(0, retired.size() + more.size() - RetiredShard.MAX_REMEMBERED))
+            .toList();
+    return new ShardEpochs(incarnation, epoch, leader, inherited, replaced, all);
   }
 }

@@ -20,12 +20,12 @@ public final class WalOperationReader implements RetainedWalReader {
 
   @Override
   public long firstRetained(String persistenceId) {
-    return log.firstRetained(persistenceId);
+    return log.isStarted() ? log.firstRetained(persistenceId) : 1;
   }
 
   @Override
   public long lastLogged(String persistenceId) {
-    return log.lastLogged(persistenceId);
+    return log.isStarted() ? log.lastLogged(persistenceId) : 0;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.resharding;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.StepResult;
@@ -43,6 +44,9 @@ public interface ReshardingClusterClient {
 
   /** Returns a future that completes like {@code work}, or fails once {@code limit} has passed. */
   CompletionStage<Void> within(Duration limit, CompletionStage<Void> work);
+
+  /** Returns the version vector of a peer's replica. */
+  CompletionStage<VersionVector> versions(PeerId peer, ReplicaId replica);
 
   boolean isAlive(PeerId peer);
 }

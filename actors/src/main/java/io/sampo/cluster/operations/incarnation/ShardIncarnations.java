@@ -43,10 +43,13 @@ public record ShardIncarnations(
    * Starts an incarnation before a restore changes the shard, so that no replica that misses the
    * restore can undo it. Blocks.
    *
-   * @return the incarnation, or 0 if this is the only peer or some peer does not support them
+   * @return the incarnation, or 0 if none is needed or some peer does not support them
    */
   public long beginRestore(ReplicaId id) {
-    if (peers.known().size() == 1 || !commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
+    // The readers of a change stream learn of the restore by its incarnation.
+    boolean isUnobserved =
+        peers.known().size() == 1 && entry(id).config().settings().changeRetention().isEmpty();
+    if (isUnobserved || !commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
       return 0;
     }
     requireUsableReplica(entry(id), id.shard());

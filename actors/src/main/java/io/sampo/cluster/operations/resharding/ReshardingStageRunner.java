@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -14,6 +15,7 @@ import io.sampo.transfer.actor.ReshardingStreamRecordsActor;
 import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -41,6 +43,9 @@ final class ReshardingStageRunner {
    * than the time after which blocked writes fail.
    */
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(4);
+
+  /** Keeps the last command small. Without the versions, readers of changes see a gap. */
+  private static final int MAX_VERSION_CHARS = 512 << 10;
 
   private final CollectionEntry entry;
   private final ReshardingHashRings rings;
@@ -276,7 +281,36 @@ final class ReshardingStageRunner {
   }
 
   private CompletionStage<Void> end() {
-    return port.commit(new CatalogCommand.EndResharding(entry.uuid(), rings.change().number()));
+    return lastVersions()
+        .thenCompose(
+            versions ->
+                port.commit(
+                    new CatalogCommand.EndResharding(
+                        entry.uuid(), rings.change().number(), versions)));
+  }
+
+  /** Returns what the shards that are being removed have logged, if readers of changes need it. */
+  private CompletionStage<Map<Integer, String>> lastVersions() {
+    var change = rings.change();
+    if (change.up()
+        || change.rollsBack()
+        || entry.config().settings().changeRetention().isEmpty()) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    var versions = new ConcurrentHashMap<Integer, String>();
+    return byPeer(
+            change.shards(),
+            shard ->
+                port.versions(source(shard), entry.replica(shard))
+                    .thenApply(VersionVectorCodec::write)
+                    .thenAccept(
+                        bytes ->
+                            versions.put(shard.value(), Base64.getEncoder().encodeToString(bytes))))
+        .thenApply(
+            _ ->
+                versions.values().stream().mapToLong(String::length).sum() <= MAX_VERSION_CHARS
+                    ? versions
+                    : Map.of());
   }
 
   private CompletionStage<Void> become(

@@ -19,6 +19,7 @@ import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.actor.TransferActor;
@@ -46,6 +47,11 @@ class ReshardingStageRunnerTest {
   private final class Peers implements ReshardingClusterClient {
     private final List<String> asked = new ArrayList<>();
     private final Set<PeerId> away = new HashSet<>();
+
+    @Override
+    public CompletionStage<VersionVector> versions(PeerId peer, ReplicaId replica) {
+      return note(peer, "versions").thenApply(_ -> VersionVector.NONE);
+    }
 
     private CompletionStage<Void> note(String what) {
       asked.add(what);

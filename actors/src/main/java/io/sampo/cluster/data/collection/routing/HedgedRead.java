@@ -165,6 +165,7 @@ public final class HedgedRead<T> {
           Rejection.NotFound _,
           Rejection.AlreadyExists _,
           Rejection.ConditionNotMet _,
+          Rejection.Gone _,
           Rejection.Forbidden _,
           Rejection.Locked _,
           Rejection.Standalone _,

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.shard.actor.ReceiptCodec;
 import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaWriteRequest;
@@ -119,9 +120,13 @@ record LocalWrite(
       }
       case ShardWriteRequest.Schema(var operation) ->
           lead.apply(new ReplicaWriteRequest.Resolved(operation), terms);
-      case ShardWriteRequest.Moved(_, var points) ->
+      case ShardWriteRequest.Moved(var resharding, var points) ->
           lead.apply(
-              new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(points)), terms);
+              new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(points)),
+              set.settings().changeRetention().isPresent()
+                      && dependencies.gate().isCopying(id, resharding)
+                  ? terms.withTag(WriteTag.of(Origin.MIGRATION))
+                  : terms);
       case ShardWriteRequest.Mirrored mirrored ->
           lead.apply(new ReplicaWriteRequest.Resolved(mirrored.decode()), terms);
       case ShardWriteRequest.Receipts(var encoded) ->

@@ -27,6 +27,7 @@ final class PartialUpdateError {
       case Rejection.TooLarge _ -> new Rejection.TooLarge(text);
       case Rejection.Precondition _ -> new Rejection.Precondition(text);
       case Rejection.ConditionNotMet _ -> new Rejection.ConditionNotMet(text);
+      case Rejection.Gone _ -> new Rejection.Gone(text);
       case Rejection.Timeout timeout -> timeout;
       case Rejection.NotImplemented notImplemented -> notImplemented;
       case Rejection.Standalone _, Rejection.Internal _ -> new Rejection.Internal(text);

@@ -93,6 +93,18 @@ public final class ReshardingWriteFence {
             .isPresent();
   }
 
+  /**
+   * Returns true until this resharding has switched reads to the new shards. What migrates later
+   * may be a write that reads have not seen yet.
+   */
+  boolean isCopying(ReplicaId shard, long resharding) {
+    return Optional.ofNullable(known(catalog.state()).get(shard.collection()))
+        .flatMap(RingState::division)
+        .map(ReshardingHashRings::change)
+        .filter(change -> change.number() == resharding && !change.stage().readsUseNewRing())
+        .isPresent();
+  }
+
   private Map<UUID, RingState> known(CatalogState state) {
     var now = known;
     if (now.state().index() != state.index()) {

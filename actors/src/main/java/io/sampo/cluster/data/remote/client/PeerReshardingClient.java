@@ -13,8 +13,10 @@ import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
@@ -171,6 +173,12 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
   @Override
   public CompletionStage<Void> clean(PeerId peer, ReplicaId shard) {
     return peers.askUntilDone(peer, shard, new TransferRequest.Clean(), "Resharding", STEP_TIMEOUT);
+  }
+
+  @Override
+  public CompletionStage<VersionVector> versions(PeerId peer, ReplicaId replica) {
+    return ask(peer, replica, new ReplicationRequest.GetVersions())
+        .thenApply(ReplicaClient.ReplicaVersion::versionVector);
   }
 
   private <R> CompletionStage<R> ask(PeerId peer, ReplicaId replica, ShardRequest<R> request) {

@@ -34,6 +34,9 @@ public final class MessageHeapEstimator {
     if (response instanceof ShardResponse.Metered(var inner, _)) {
       return toEncode(inner);
     }
+    if (response instanceof ShardResponse.VersionedRecords(var points, _)) {
+      return toEncode(new ShardResponse.Records(points));
+    }
     long bytes = 0;
     if (response instanceof ShardResponse.Hits(var hits)) {
       for (var hit : hits) {

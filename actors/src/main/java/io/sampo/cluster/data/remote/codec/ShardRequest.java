@@ -8,7 +8,8 @@ import java.util.concurrent.CompletionStage;
  *
  * @param <R> the result that the caller gets
  */
-public sealed interface ShardRequest<R> permits ReadRequest, ReplicationRequest, TransferRequest {
+public sealed interface ShardRequest<R>
+    permits FeedRequest, ReadRequest, ReplicationRequest, TransferRequest {
   /** Returns the mapping between the result and the response on the wire. */
   ShardResponseMapper<R> responseType();
 

@@ -11,6 +11,7 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.util.List;
@@ -90,4 +91,13 @@ public sealed interface ShardResponse {
 
   /** A replica's encoded receipts. */
   record Receipts(byte[] encoded) implements ShardResponse {}
+
+  /** What a peer's replicas have logged, as in {@code FeedPeer.Heads}. */
+  record Heads(List<Head> heads, long index) implements ShardResponse {
+    /** One replica, with encoded version vectors. */
+    public record Head(ShardId shard, boolean inSync, byte[] versions, byte[] floor) {}
+  }
+
+  /** Points, and the encoded version vector of their replica after the read. */
+  record VersionedRecords(List<PointRecord> points, byte[] versions) implements ShardResponse {}
 }

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.remote.codec;
 
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Amount;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Digested;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Downloaded;
@@ -85,6 +86,20 @@ public final class ShardResponseMapper<R> {
   static final ShardResponseMapper<Optional<FileTransferProgress>> PROGRESS =
       of(Downloaded.class, ShardResponseMapper::downloaded, ShardResponseMapper::progress);
 
+  static final ShardResponseMapper<FeedPeer.Heads> HEADS =
+      of(
+          ShardResponse.Heads.class,
+          ShardResponseMapper::encodeHeads,
+          ShardResponseMapper::decodeHeads);
+
+  static final ShardResponseMapper<FeedPeer.Points> VERSIONED_RECORDS =
+      of(
+          ShardResponse.VersionedRecords.class,
+          read ->
+              new ShardResponse.VersionedRecords(
+                  read.points(), VersionVectorCodec.write(read.versions())),
+          wire -> new FeedPeer.Points(wire.points(), VersionVectorCodec.read(wire.versions())));
+
   private final Function<R, ? extends ShardResponse> encoder;
   private final Function<ShardResponse, R> decoder;
 
@@ -126,6 +141,34 @@ public final class ShardResponseMapper<R> {
       throw new PointsMovedException();
     }
     return decoder.apply(response);
+  }
+
+  private static ShardResponse.Heads encodeHeads(FeedPeer.Heads heads) {
+    return new ShardResponse.Heads(
+        heads.heads().stream()
+            .map(
+                head ->
+                    new ShardResponse.Heads.Head(
+                        head.shard(),
+                        head.inSync(),
+                        VersionVectorCodec.write(head.versions()),
+                        VersionVectorCodec.write(head.floor())))
+            .toList(),
+        heads.index());
+  }
+
+  private static FeedPeer.Heads decodeHeads(ShardResponse.Heads wire) {
+    return new FeedPeer.Heads(
+        wire.heads().stream()
+            .map(
+                head ->
+                    new FeedPeer.Head(
+                        head.shard(),
+                        head.inSync(),
+                        VersionVectorCodec.read(head.versions()),
+                        VersionVectorCodec.read(head.floor())))
+            .toList(),
+        wire.index());
   }
 
   private static Downloaded downloaded(Optional<FileTransferProgress> progress) {

@@ -57,6 +57,11 @@ public final class WireTypeNames {
           Map.entry(ReplicationRequest.GetVersions.class, "Hold"),
           Map.entry(ReplicationRequest.Fence.class, "Fence"),
           Map.entry(ReplicationRequest.GetReceipts.class, "GetReceipts"),
+          Map.entry(FeedRequest.GetHeads.class, "GetHeads"),
+          Map.entry(FeedRequest.AwaitChange.class, "AwaitChange"),
+          Map.entry(FeedRequest.AwaitCommitted.class, "AwaitCommitted"),
+          Map.entry(FeedRequest.SearchHistory.class, "SearchHistory"),
+          Map.entry(FeedRequest.ReadPoints.class, "ReadPoints"),
           Map.entry(PayloadSelector.All.class, "All"),
           Map.entry(PayloadSelector.None.class, "None"),
           Map.entry(PayloadSelector.Include.class, "Include"),
@@ -162,6 +167,8 @@ public final class WireTypeNames {
           Map.entry(ShardResponse.Flag.class, "Reached"),
           Map.entry(ShardResponse.Versions.class, "Held"),
           Map.entry(ShardResponse.Receipts.class, "Receipts"),
+          Map.entry(ShardResponse.Heads.class, "Heads"),
+          Map.entry(ShardResponse.VersionedRecords.class, "VersionedRecords"),
           Map.entry(ShardResponse.Manifest.class, "Frozen"),
           Map.entry(ShardResponse.Downloaded.class, "Come"));
 

@@ -3,6 +3,8 @@ package io.sampo.cluster.data.remote.server;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.feed.FeedPeer;
+import io.sampo.cluster.data.remote.codec.FeedRequest;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ProfileCodec;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
@@ -50,6 +52,7 @@ public final class ShardServer {
   private final ReadHandler readHandler;
   private final ReplicationHandler replicationHandler;
   private final TransferHandler transferHandler;
+  private final FeedHandler feedHandler;
   private final Executor migrations;
   private final Executor reads;
   private final Executor management;
@@ -82,6 +85,7 @@ public final class ShardServer {
       ReplicationComponents replication,
       TransferServices moves,
       InternalWriteService updates,
+      FeedPeer feed,
       Executor reads,
       Executor management,
       MemoryBudget budget) {
@@ -91,6 +95,7 @@ public final class ShardServer {
             served,
             new ReplicationHandler(served, catalog, replication, updates),
             moves,
+            feed,
             reads,
             management,
             budget);
@@ -101,6 +106,7 @@ public final class ShardServer {
       LocalReplicaLookup replicas,
       ReplicationHandler replicationHandler,
       TransferServices moves,
+      FeedPeer feed,
       Executor reads,
       Executor management,
       MemoryBudget budget) {
@@ -110,6 +116,7 @@ public final class ShardServer {
     this.migrations = moves.executor();
     this.budget = budget;
     this.self = replicationHandler.replication().sets().self();
+    this.feedHandler = new FeedHandler(feed, self);
     this.reads = reads;
     this.management = management;
   }
@@ -185,6 +192,7 @@ public final class ShardServer {
       }
       case ReplicationRequest<?> request ->
           replicationHandler.handle(envelope.replica(), request, envelope.timeout(), step);
+      case FeedRequest<?> request -> feedHandler.handle(envelope.replica(), request, memory);
       case TransferRequest<?> request -> transferHandler.handle(envelope.replica(), request);
     };
   }

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.collection.routing.Handover;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.remote.codec.FeedRequest;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
@@ -97,6 +98,7 @@ public final class SimulatedShardServer {
           r.respond(mover.migrate(id, r.resharding()).thenApply(ShardResponseMapper::step));
       case TransferRequest.Clean r ->
           r.respond(mover.clean(id).thenApply(ShardResponseMapper::step));
+      case FeedRequest<?> r -> throw new UnsupportedOperationException("not simulated: " + r);
       case TransferRequest<?> r -> throw new UnsupportedOperationException("not simulated: " + r);
     };
   }

@@ -1,0 +1,107 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.data.collection.routing.ShardKeyHashRing;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.VectorSelector;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads points from the shards that own them now, and never returns an older state of a point than
+ * the reader has received. For one round; blocks.
+ */
+final class CurrentPoints {
+  private final FeedPeers peers;
+  private final FeedRound round;
+  private final CollectionEntry entry;
+  private final Optional<ReshardingHashRings> resharding;
+  private final Reservation memory;
+  private final Map<ShardLog, VersionVector> seen;
+
+  CurrentPoints(
+      FeedPeers peers, FeedRound round, Map<ShardLog, VersionVector> seen, Reservation memory) {
+    this.peers = peers;
+    this.round = round;
+    this.entry = round.plan().entry();
+    this.resharding = ReshardingHashRings.of(entry);
+    this.memory = memory;
+    this.seen = new HashMap<>(seen);
+  }
+
+  /** Returns the operations that the points read so far may reflect. */
+  Map<ShardLog, VersionVector> seen() {
+    return seen;
+  }
+
+  /** Returns the shards that serve the reads of a shard key. */
+  List<ShardId> readers(@Nullable ShardKey key) {
+    return resharding
+        .filter(rings -> Objects.equals(rings.change().key(), key))
+        .map(ReshardingHashRings::readers)
+        .orElseGet(() -> ReshardingRules.shards(entry, key));
+  }
+
+  /** Returns those of the points that exist. */
+  Map<PointId, PointRecord> read(
+      @Nullable ShardKey key, Collection<PointId> ids, ChangesApi.Request request) {
+    var ring = ShardKeyHashRing.of(key, readers(key));
+    var found = new HashMap<PointId, PointRecord>();
+    for (var owned : ids.stream().collect(Collectors.groupingBy(ring::owner)).entrySet()) {
+      var log = FeedPlan.logOf(entry, owned.getKey());
+      var read =
+          read(
+              log,
+              new FeedPeer.Selection(
+                  owned.getValue(), null, 0, request.payload(), request.vectors()));
+      seen.merge(log, read.versions(), VersionVector::with);
+      read.points().forEach(point -> found.put(point.id(), key == null ? point : point.of(key)));
+    }
+    return found;
+  }
+
+  /** Returns the first ids that a shard stores, from {@code from} on. It may not own them all. */
+  List<PointId> list(ShardId shard, @Nullable PointId from, int limit) {
+    var selection =
+        new FeedPeer.Selection(List.of(), from, limit, PayloadSelector.NONE, VectorSelector.NONE);
+    return read(FeedPlan.logOf(entry, shard), selection).points().stream()
+        .map(PointRecord::id)
+        .toList();
+  }
+
+  private FeedPeer.Points read(ShardLog log, FeedPeer.Selection selection) {
+    // The reader may have seen a write that only an isolated replica of a point's old shard has.
+    resharding
+        .filter(
+            rings ->
+                rings.change().stage().readsUseNewRing()
+                    && rings.targetShards().contains(log.shard()))
+        .ifPresent(
+            rings -> rings.sourceShards().forEach(shard -> source(FeedPlan.logOf(entry, shard))));
+    var source = source(log);
+    var query =
+        new FeedPeer.PointQuery(
+            log.incarnation(), FeedPlan.readRing(entry), source.head().versions(), selection);
+    return FeedPeers.join(
+        peers.of(source.peer()).points(entry.replica(log.shard()), query, memory));
+  }
+
+  private FeedPeers.Source source(ShardLog log) {
+    return Optional.ofNullable(round.sources().byLog().get(log))
+        .orElseThrow(() -> LocalFeed.unavailable(round.describeUnavailable(log)));
+  }
+}

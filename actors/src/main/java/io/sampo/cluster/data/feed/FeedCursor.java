@@ -1,0 +1,65 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ShardKey;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations of a collection that a reader has. It is valid on every peer.
+ *
+ * @param index the catalog index at which {@code positions} had all logs with unread operations
+ * @param keys the shard keys that it follows, or {@code null} for the whole collection
+ */
+public record FeedCursor(
+    UUID collection,
+    long index,
+    @Nullable Set<ShardKey> keys,
+    SortedMap<ShardLog, VersionVector> positions) {
+  private static final byte FORMAT = 1;
+
+  public FeedCursor {
+    keys = keys == null ? null : Collections.unmodifiableSet(new LinkedHashSet<>(keys));
+    positions = Collections.unmodifiableSortedMap(new TreeMap<>(positions));
+  }
+
+  public FeedCursor with(ShardLog log, VersionVector known) {
+    return with(Map.of(log, known));
+  }
+
+  FeedCursor with(Map<ShardLog, VersionVector> advanced) {
+    var changed = new TreeMap<>(positions);
+    changed.putAll(advanced);
+    return new FeedCursor(collection, index, keys, changed);
+  }
+
+  VersionVector known(ShardLog log) {
+    return positions.getOrDefault(log, VersionVector.NONE);
+  }
+
+  /** Returns true if this cursor has all operations of another. It omits logs that have ended. */
+  public boolean covers(FeedCursor other) {
+    return other.positions.entrySet().stream()
+        .allMatch(
+            position ->
+                (index >= other.index && !positions.containsKey(position.getKey()))
+                    || known(position.getKey()).covers(position.getValue()));
+  }
+
+  /** Returns the cursor as URL-safe text. */
+  public String encode() {
+    return CursorCodec.encode(FORMAT, out -> CursorCodec.write(this, out));
+  }
+
+  /** Parses the result of {@link #encode}, or throws a {@link RejectedException}. */
+  public static FeedCursor decode(String text) {
+    return CursorCodec.decode(FORMAT, text, CursorCodec::readCursor);
+  }
+}

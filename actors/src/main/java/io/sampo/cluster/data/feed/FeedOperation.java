@@ -1,0 +1,47 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.shard.core.HlcPhysicalClock;
+import io.sampo.shard.core.ReplicaStateMachine;
+import io.sampo.shard.model.Origin;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateOperation;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * An operation as its shard has logged it.
+ *
+ * @param time the wall-clock time of its stamp, which is the same on all replicas
+ */
+public record FeedOperation(Stamp stamp, UpdateOperation update, Origin origin, Instant time) {
+  static FeedOperation of(OperationLogged logged, Instant now) {
+    long hlt = logged.stamp().hlt();
+    long millis =
+        ReplicaStateMachine.millis(hlt) - HlcPhysicalClock.shiftMillis(hlt, now.toEpochMilli());
+    return new FeedOperation(
+        logged.stamp(), logged.update(), originOf(logged), Instant.ofEpochMilli(millis));
+  }
+
+  private static Origin originOf(OperationLogged logged) {
+    var tagged = logged.tag().origin();
+    if (tagged != null) {
+      return tagged;
+    }
+    if (!(logged.update() instanceof UpdateOperation.MergePoints(var points))) {
+      return Origin.CLIENT;
+    }
+    if (areDeletedBy(points, Stamp::marksExpiry)) {
+      return Origin.EXPIRY;
+    }
+    return areDeletedBy(points, Stamp::marksMove) ? Origin.MIGRATION : Origin.REPAIR;
+  }
+
+  private static boolean areDeletedBy(List<ReplicatedPoint> points, Predicate<Stamp> kind) {
+    return points.stream()
+        .map(ReplicatedPoint::stamps)
+        .allMatch(stamps -> !stamps.alive() && kind.test(stamps.existence()));
+  }
+}

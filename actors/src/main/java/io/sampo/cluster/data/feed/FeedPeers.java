@@ -1,0 +1,175 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Finds out what the replicas of a collection have logged, with one request per peer. Blocks.
+ *
+ * @param clients returns the access to a peer, which may be this one
+ */
+public record FeedPeers(
+    PeerId self, ClusterMembershipView membership, Function<PeerId, FeedPeer> clients) {
+  /** A replica from which to read. */
+  record Source(PeerId peer, FeedPeer.Head head) {}
+
+  /**
+   * The replicas from which to read.
+   *
+   * @param behind the shards whose replicas have responded, but lack required operations
+   * @param index the highest catalog index of the peers that have responded
+   */
+  record Sources(Map<ShardLog, Source> byLog, Set<ShardLog> behind, long index) {}
+
+  FeedPeer of(PeerId peer) {
+    return clients.apply(peer);
+  }
+
+  /** Chooses one in-sync replica of each log that has the required operations, if there is one. */
+  Sources choose(FeedPlan plan, Function<ShardLog, VersionVector> required) {
+    var chosen = new TreeMap<ShardLog, Source>();
+    var behind = new TreeSet<ShardLog>();
+    long index = plan.cursor().index();
+    var left = plan.live();
+    for (int rank = 0; !left.isEmpty(); rank++) {
+      var byPeer = new HashMap<PeerId, Map<ShardId, ShardLog>>();
+      for (var log : left) {
+        candidates(plan.entry(), log.shard())
+            .skip(rank)
+            .findFirst()
+            .ifPresent(
+                peer -> byPeer.computeIfAbsent(peer, _ -> new HashMap<>()).put(log.shard(), log));
+      }
+      for (var response : ask(plan, byPeer).entrySet()) {
+        index = Math.max(index, response.getValue().index());
+        for (var head : response.getValue().heads()) {
+          var log = FeedPlan.logOf(plan.entry(), head.shard());
+          if (head.inSync() && head.versions().covers(required.apply(log))) {
+            chosen.put(log, new Source(response.getKey(), head));
+          } else if (head.inSync()) {
+            behind.add(log);
+          }
+        }
+      }
+      left =
+          byPeer.values().stream()
+              .flatMap(logs -> logs.values().stream())
+              .filter(log -> !chosen.containsKey(log))
+              .toList();
+    }
+    behind.removeAll(chosen.keySet());
+    return new Sources(chosen, behind, index);
+  }
+
+  /** Returns the operations of all in-sync replicas that respond, for each log that has one. */
+  Map<ShardLog, VersionVector> union(FeedPlan plan) {
+    var byPeer = new HashMap<PeerId, Map<ShardId, ShardLog>>();
+    for (var log : plan.live()) {
+      candidates(plan.entry(), log.shard())
+          .forEach(
+              peer -> byPeer.computeIfAbsent(peer, _ -> new HashMap<>()).put(log.shard(), log));
+    }
+    var union = new HashMap<ShardLog, VersionVector>();
+    ask(plan, byPeer).values().stream()
+        .flatMap(response -> response.heads().stream())
+        .filter(FeedPeer.Head::inSync)
+        .forEach(
+            head ->
+                union.merge(
+                    FeedPlan.logOf(plan.entry(), head.shard()),
+                    head.versions(),
+                    VersionVector::with));
+    return union;
+  }
+
+  /**
+   * Returns true if every peer responds, and their replicas together lack some of these operations.
+   * It asks twice, because a dropped replica may hand them over between two responses.
+   */
+  boolean areLost(FeedPlan plan, ShardLog log, VersionVector operations) {
+    var byPeer = new HashMap<PeerId, Map<ShardId, ShardLog>>();
+    membership.known().forEach(peer -> byPeer.put(peer, Map.of(log.shard(), log)));
+    for (int round = 0; round < 2; round++) {
+      if (!byPeer.keySet().stream().allMatch(membership::isAlive)) {
+        return false;
+      }
+      var responses = ask(plan, byPeer);
+      var union = VersionVector.NONE;
+      for (var peer : byPeer.keySet()) {
+        var response = responses.get(peer);
+        if (response == null
+            || response.index() > plan.cursor().index()
+            || (response.heads().isEmpty()
+                && plan.entry().stateAt(peer, log.shard()).isPresent())) {
+          return false;
+        }
+        union =
+            response.heads().stream()
+                .map(FeedPeer.Head::versions)
+                .reduce(union, VersionVector::with);
+      }
+      if (union.covers(operations)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the live peers with an in-sync replica, this one first. */
+  private Stream<PeerId> candidates(CollectionEntry entry, ShardId shard) {
+    return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
+        .filter(replica -> replica.getValue().mayLeadWrites())
+        .map(replica -> new PeerId(replica.getKey()))
+        .filter(membership::isAlive)
+        .sorted(Comparator.comparing(peer -> !peer.equals(self)));
+  }
+
+  /** Asks the peers concurrently, and omits those that fail. */
+  private Map<PeerId, FeedPeer.Heads> ask(
+      FeedPlan plan, Map<PeerId, Map<ShardId, ShardLog>> byPeer) {
+    var responses = new ConcurrentHashMap<PeerId, FeedPeer.Heads>();
+    byPeer.entrySet().stream()
+        .map(
+            logs ->
+                of(logs.getKey())
+                    .heads(
+                        plan.entry().uuid(),
+                        plan.cursor().index(),
+                        List.copyOf(logs.getValue().keySet()))
+                    .thenAccept(heads -> responses.put(logs.getKey(), heads))
+                    .handle((_, _) -> true))
+        .toList()
+        .forEach(FeedPeers::join);
+    return responses;
+  }
+
+  /** Waits for a request that has a timeout, and throws its error. */
+  static <T> T join(CompletionStage<T> request) {
+    try {
+      return request.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      var cause = FutureExceptionUnwrapper.cause(e);
+      if (cause instanceof TimeoutException) {
+        throw LocalFeed.unavailable("a replica or the metadata did not respond in time");
+      }
+      throw cause instanceof RuntimeException unchecked ? unchecked : e;
+    }
+  }
+}

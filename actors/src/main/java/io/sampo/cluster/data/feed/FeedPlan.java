@@ -1,0 +1,213 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.catalog.RetiredShard;
+import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cursor that has been brought up to a version of the catalog, as a pure function.
+ *
+ * @param cursor has a position in each log that the reader has to read
+ * @param ends the last version vector of each of those logs whose shard was removed
+ * @param deletedKeys the shard keys whose logs have been dropped from the cursor
+ * @param gap why the reader cannot continue, or {@code null}
+ */
+record FeedPlan(
+    CollectionEntry entry,
+    FeedCursor cursor,
+    Map<ShardLog, VersionVector> ends,
+    List<ShardKey> deletedKeys,
+    @Nullable Gap gap) {
+  /** Adds the logs that have begun since the cursor's index, and drops those that are finished. */
+  static FeedPlan of(FeedCursor cursor, CollectionEntry entry, long index) {
+    var positions = new TreeMap<ShardLog, VersionVector>();
+    var ends = new HashMap<ShardLog, VersionVector>();
+    var unmatched = new TreeMap<>(cursor.positions());
+    var gaps = new ArrayList<Gap>();
+    for (var log : current(entry, cursor.keys())) {
+      var known = unmatched.remove(log);
+      if (known == null && entry.epochsOf(log.shard()).replaced()) {
+        gaps.add(replaced(log));
+      }
+      positions.put(log, Objects.requireNonNullElse(known, VersionVector.NONE));
+    }
+    for (var retired : retired(entry, cursor.keys()).entrySet()) {
+      var log = retired.getKey();
+      var shard = retired.getValue();
+      var known = unmatched.remove(log);
+      if (known == null && shard.index() <= cursor.index()) {
+        continue;
+      }
+      var end = lastVersions(shard).orElse(null);
+      var position = Objects.requireNonNullElse(known, VersionVector.NONE);
+      if (end == null || (known == null && shard.replaced())) {
+        gaps.add(removed(log));
+      } else if (!position.covers(end)) {
+        positions.put(log, position);
+        ends.put(log, end);
+      }
+    }
+    for (var first : firstLogs(entry, cursor.keys())) {
+      var retired = entry.epochsOf(first.shard()).retired();
+      if (retired.size() == RetiredShard.MAX_REMEMBERED
+          && retired.getFirst().index() > cursor.index()) {
+        gaps.add(new Gap(first, "more shards were removed than the catalog remembers"));
+      }
+    }
+    var deleted = new LinkedHashSet<ShardKey>();
+    for (var log : unmatched.keySet()) {
+      var key = log.key();
+      // The shards of a key that was created again have higher ids.
+      if (key != null
+          && entry.key(key).filter(now -> now.firstShard() <= log.shard().value()).isEmpty()) {
+        deleted.add(key);
+      } else {
+        gaps.add(missing(entry, log));
+      }
+    }
+    return new FeedPlan(
+        entry,
+        new FeedCursor(cursor.collection(), index, cursor.keys(), positions),
+        ends,
+        List.copyOf(deleted),
+        gaps.isEmpty() ? null : gaps.getFirst());
+  }
+
+  /** Returns the plan for reading only one log. */
+  static FeedPlan of(ShardLog log, VersionVector known, CollectionEntry entry, long index) {
+    var keys = log.key() == null ? null : Set.of(log.key());
+    var end = Optional.ofNullable(retired(entry, keys).get(log)).flatMap(FeedPlan::lastVersions);
+    return new FeedPlan(
+        entry,
+        new FeedCursor(entry.uuid(), index, keys, new TreeMap<>(Map.of(log, known))),
+        end.map(last -> Map.of(log, last)).orElse(Map.of()),
+        List.of(),
+        end.isPresent() || (entry.hasShard(log.shard()) && log.equals(logOf(entry, log.shard())))
+            ? null
+            : missing(entry, log));
+  }
+
+  /** Returns the plan of a reader that has no operation of the current shards. */
+  static FeedPlan start(CollectionEntry entry, long index, @Nullable Set<ShardKey> keys) {
+    var positions = new TreeMap<ShardLog, VersionVector>();
+    current(entry, keys).forEach(log -> positions.put(log, VersionVector.NONE));
+    return new FeedPlan(
+        entry, new FeedCursor(entry.uuid(), index, keys, positions), Map.of(), List.of(), null);
+  }
+
+  private static Gap missing(CollectionEntry entry, ShardLog log) {
+    return entry.hasShard(log.shard()) ? replaced(log) : removed(log);
+  }
+
+  private static Gap replaced(ShardLog log) {
+    return new Gap(
+        log,
+        "the content of shard %s was replaced, by a restore or from a stale replica"
+            .formatted(log.shard()));
+  }
+
+  private static Gap removed(ShardLog log) {
+    return new Gap(log, "shard %s was removed with its operations".formatted(log.shard()));
+  }
+
+  private static Optional<VersionVector> lastVersions(RetiredShard shard) {
+    return Optional.ofNullable(shard.versions())
+        .map(
+            text ->
+                text.isEmpty()
+                    ? VersionVector.NONE
+                    : VersionVectorCodec.read(Base64.getDecoder().decode(text)));
+  }
+
+  static ShardLog logOf(CollectionEntry entry, ShardId shard) {
+    return new ShardLog(
+        shard, entry.epochsOf(shard).incarnation(), entry.keyOf(shard).orElse(null));
+  }
+
+  static List<ShardLog> current(CollectionEntry entry, @Nullable Set<ShardKey> keys) {
+    var shards =
+        keys == null
+            ? entry.shardIds().stream()
+            : keys.stream().flatMap(key -> ReshardingRules.shards(entry, key).stream());
+    return shards.map(shard -> logOf(entry, shard)).toList();
+  }
+
+  /** Returns the log of the first shard of each hash ring, in ascending order. */
+  static List<ShardLog> firstLogs(CollectionEntry entry, @Nullable Set<ShardKey> keys) {
+    if (!entry.isKeyed()) {
+      return keys == null ? List.of(logOf(entry, entry.shardIds().getFirst())) : List.of();
+    }
+    var selected =
+        keys == null
+            ? entry.keys().stream()
+            : keys.stream().flatMap(key -> entry.key(key).stream());
+    return selected.map(key -> logOf(entry, new ShardId(key.firstShard()))).sorted().toList();
+  }
+
+  static SortedMap<ShardLog, RetiredShard> retired(
+      CollectionEntry entry, @Nullable Set<ShardKey> keys) {
+    var retired = new TreeMap<ShardLog, RetiredShard>();
+    for (var first : firstLogs(entry, keys)) {
+      for (var shard : entry.epochsOf(first.shard()).retired()) {
+        retired.put(
+            new ShardLog(new ShardId(shard.shard()), shard.incarnation(), first.key()), shard);
+      }
+    }
+    return retired;
+  }
+
+  /** Returns the resharding that has produced the hash ring for reads, or 0. */
+  static long readRing(CollectionEntry entry) {
+    var change = entry.resharding();
+    return change != null && change.stage().readsUseNewRing() ? change.number() : entry.ring();
+  }
+
+  /** Returns the logs to read from replicas. That omits new shards which are still being filled. */
+  List<ShardLog> live() {
+    return cursor.positions().keySet().stream().filter(this::isLive).toList();
+  }
+
+  private boolean isLive(ShardLog log) {
+    return cursor.positions().containsKey(log)
+        && !ends.containsKey(log)
+        && (cursor.known(log).size() > 0
+            || entry.shards().getOrDefault(log.shard().value(), Map.of()).values().stream()
+                .anyMatch(ReplicaState::mayLeadWrites));
+  }
+
+  /** Returns the first live log with at least this shard id that begins a hash ring. */
+  Optional<ShardLog> nextRing(int shard) {
+    return cursor.positions().tailMap(new ShardLog(new ShardId(shard), 0, null)).keySet().stream()
+        .filter(
+            log ->
+                isLive(log)
+                    && ReshardingRules.shards(entry, log.key()).getFirst().equals(log.shard()))
+        .findFirst();
+  }
+
+  /** Returns true if the other plan reads the same logs, with the same owners of points. */
+  boolean matches(FeedPlan other) {
+    return other.gap == null
+        && cursor.positions().keySet().equals(other.cursor.positions().keySet())
+        && ends.keySet().equals(other.ends.keySet())
+        && live().equals(other.live())
+        && readRing(entry) == readRing(other.entry);
+  }
+}

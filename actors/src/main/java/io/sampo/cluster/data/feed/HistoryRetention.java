@@ -1,0 +1,49 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.shard.model.ReplicaId;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Tells this peer's WAL which flushed operations the readers of the feed need. Thread-safe. */
+public final class HistoryRetention {
+  private final Supplier<CatalogState> catalog;
+  private final InstantSource clock;
+  private final List<Function<ReplicaId, Optional<Instant>>> holds = new CopyOnWriteArrayList<>();
+
+  public HistoryRetention(Supplier<CatalogState> catalog, InstantSource clock) {
+    this.catalog = catalog;
+    this.clock = clock;
+  }
+
+  void hold(Function<ReplicaId, Optional<Instant>> since) {
+    holds.add(since);
+  }
+
+  /** Returns the time from which a replica's events are needed, or {@link Long#MAX_VALUE}. */
+  public long sinceMillis(String persistenceId) {
+    return ReplicaId.ofPersistenceId(persistenceId).stream()
+        .flatMap(
+            id ->
+                Stream.concat(
+                    bySetting(id).stream(),
+                    holds.stream().flatMap(hold -> hold.apply(id).stream())))
+        .mapToLong(Instant::toEpochMilli)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private Optional<Instant> bySetting(ReplicaId id) {
+    return catalog
+        .get()
+        .collection(id.collection())
+        .flatMap(entry -> entry.config().settings().changeRetention())
+        .map(clock.instant()::minus);
+  }
+}

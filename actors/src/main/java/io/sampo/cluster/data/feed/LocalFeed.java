@@ -1,0 +1,231 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.actor.HistorySearch;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionToWalOffsetIndex;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.port.RetainedWalReader;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Serves the feed from this peer's replicas and WAL. */
+public final class LocalFeed implements FeedPeer {
+  private final Catalog catalog;
+  private final ReplicaRegistry replicas;
+  private final HistorySearch search;
+  private final Function<ReplicaId, CompletionStage<Void>> committed;
+  private final Scheduler scheduler;
+  private final Executor executor;
+
+  /** The waiting readers by collection. The sets are immutable. */
+  private final Map<UUID, Set<Waiter>> waiters = new ConcurrentHashMap<>();
+
+  /** Compared by identity. */
+  private static final class Waiter {
+    final CompletableFuture<Void> woken = new CompletableFuture<>();
+    final Optional<CollectionEntry> entry;
+    final Map<ShardId, VersionVector> heads;
+
+    Waiter(Optional<CollectionEntry> entry, Map<ShardId, VersionVector> heads) {
+      this.entry = entry;
+      this.heads = heads;
+    }
+  }
+
+  /**
+   * Creates the service.
+   *
+   * @param committed implements {@link #awaitCommitted}
+   * @param executor runs tasks that block
+   */
+  public LocalFeed(
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      RetainedWalReader history,
+      Function<ReplicaId, CompletionStage<Void>> committed,
+      Scheduler scheduler,
+      Executor executor) {
+    this.catalog = catalog;
+    this.replicas = replicas;
+    this.search = new HistorySearch(history);
+    this.committed = committed;
+    this.scheduler = scheduler;
+    this.executor = executor;
+    replicas.onLogged(this::logged);
+    catalog.listenToCollections(this::changed);
+  }
+
+  @Override
+  public CompletionStage<Heads> heads(UUID collection, long index, List<ShardId> shards) {
+    return catalog
+        .await(index, CATALOG_TIMEOUT)
+        .exceptionally(
+            _ -> {
+              throw unavailable("a peer lacks current metadata");
+            })
+        .thenApply(
+            _ -> {
+              var heads =
+                  shards.stream()
+                      .flatMap(shard -> head(new ReplicaId(collection, shard)).stream())
+                      .toList();
+              return new Heads(heads, catalog.state().index());
+            });
+  }
+
+  private Optional<Head> head(ReplicaId id) {
+    return replicas
+        .find(id)
+        .filter(ReplicaHandle::isOpen)
+        .map(
+            replica -> {
+              var checkpoints = replica.checkpoints();
+              var versions = replica.versionVector();
+              return new Head(
+                  id.shard(), replica.leads(), versions, search.floor(id, checkpoints, versions));
+            });
+  }
+
+  @Override
+  public CompletionStage<Void> awaitChange(
+      UUID collection, long index, Map<ShardId, VersionVector> heads) {
+    var waiter = new Waiter(catalog.state().collection(collection), heads);
+    waiters.merge(
+        collection,
+        Set.of(waiter),
+        (all, _) -> Stream.concat(all.stream(), Stream.of(waiter)).collect(Collectors.toSet()));
+    if (catalog.state().index() > index
+        || heads.keySet().stream()
+            .anyMatch(shard -> isAhead(new ReplicaId(collection, shard), waiter))) {
+      waiter.woken.complete(null);
+    }
+    return scheduler
+        .within(MAX_WAIT, waiter.woken)
+        .handleAsync((_, _) -> remove(collection, waiter), executor)
+        .thenAccept(_ -> {});
+  }
+
+  private boolean remove(UUID collection, Waiter waiter) {
+    return waiters.computeIfPresent(
+            collection,
+            (_, all) ->
+                all.size() == 1
+                    ? null
+                    : all.stream()
+                        .filter(other -> !other.equals(waiter))
+                        .collect(Collectors.toSet()))
+        != null;
+  }
+
+  private boolean isAhead(ReplicaId id, Waiter waiter) {
+    var head = waiter.heads.get(id.shard());
+    return head != null
+        && replicas.find(id).filter(replica -> !head.covers(replica.versionVector())).isPresent();
+  }
+
+  private void logged(ReplicaId id) {
+    var waiting = waiters.get(id.collection());
+    if (waiting != null) {
+      waiting.stream()
+          .filter(waiter -> isAhead(id, waiter))
+          .forEach(waiter -> waiter.woken.complete(null));
+    }
+  }
+
+  private void changed(CatalogState state) {
+    waiters.forEach(
+        (collection, waiting) ->
+            waiting.stream()
+                .filter(waiter -> !waiter.entry.equals(state.collection(collection)))
+                .forEach(waiter -> waiter.woken.complete(null)));
+  }
+
+  @Override
+  public CompletionStage<Void> awaitCommitted(ReplicaId id) {
+    return CompletableFuture.completedFuture(id).thenCompose(committed);
+  }
+
+  @Override
+  public CompletionStage<List<OperationLogged>> history(ReplicaId id, HistorySearch.Query query) {
+    var deadline = Deadline.in("Changes", READ_TIMEOUT);
+    var checkpoints =
+        replicas.find(id).map(ReplicaHandle::checkpoints).orElse(VersionToWalOffsetIndex.NONE);
+    return CompletableFuture.supplyAsync(
+        () -> search.find(id, checkpoints, query, deadline), executor);
+  }
+
+  @Override
+  public CompletionStage<Points> points(ReplicaId id, PointQuery query, Reservation memory) {
+    var deadline = Deadline.in("Changes", READ_TIMEOUT).reserving(memory);
+    return CompletableFuture.completedFuture(id)
+        .thenCompose(_ -> serving(id, query).settled())
+        .thenComposeAsync(
+            _ -> serving(id, query).data().stored().read(request(query.selection()), deadline),
+            executor)
+        .thenCompose(
+            points -> {
+              var versions = serving(id, query).versionVector();
+              return awaitCommitted(id).thenApply(_ -> new Points(points, versions));
+            });
+  }
+
+  private static ShardReadRequest<List<PointRecord>> request(Selection selection) {
+    return selection.ids().isEmpty()
+        ? new ShardReadRequest.Scroll(
+            selection.from(),
+            selection.limit(),
+            Filter.ALL,
+            selection.payload(),
+            selection.vectors())
+        : new ShardReadRequest.Retrieve(selection.ids(), selection.payload(), selection.vectors());
+  }
+
+  /** A point that has moved away would look deleted, so the shard must still own it. */
+  private ReplicaHandle serving(ReplicaId id, PointQuery query) {
+    boolean isOwner =
+        catalog
+            .state()
+            .collection(id.collection())
+            .filter(
+                entry ->
+                    entry.hasShard(id.shard())
+                        && FeedPlan.readRing(entry) == query.ring()
+                        && entry.epochsOf(id.shard()).incarnation() == query.incarnation())
+            .isPresent();
+    return replicas
+        .find(id)
+        .filter(
+            replica ->
+                isOwner && replica.leads() && replica.versionVector().covers(query.required()))
+        .orElseThrow(() -> unavailable("the replicas of shard " + id.shard() + " are changing"));
+  }
+
+  static RejectedException unavailable(String cause) {
+    return new RejectedException(new Rejection.ShardUnavailable(cause));
+  }
+}

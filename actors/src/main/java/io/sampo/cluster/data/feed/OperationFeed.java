@@ -1,0 +1,45 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ShardKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stamped operations of a collection, readable on any peer. Methods block, never open a closed
+ * replica, and throw {@link RejectedException} if the collection is gone or no replica responds.
+ */
+public interface OperationFeed {
+  /**
+   * Returns a cursor after all operations of the live in-sync replicas.
+   *
+   * @param keys the shard keys to follow, or {@code null} for the whole collection
+   */
+  FeedCursor head(UUID collection, @Nullable Set<ShardKey> keys);
+
+  /** Reads about {@code maxBytes} of what the cursor lacks, and waits while it lacks nothing. */
+  FeedResult read(FeedCursor cursor, long maxBytes, Duration wait);
+
+  /** Reads about {@code maxBytes} of the operations in one log that are not in {@code known}. */
+  LogResult read(UUID collection, ShardLog log, VersionVector known, long maxBytes);
+
+  /** Returns the logs of the collection's shards, and of those that a resharding has removed. */
+  List<ShardLog> logs(UUID collection);
+
+  /** Sets the source of operations that no WAL has any more. */
+  void useArchive(FeedArchive archive);
+
+  /**
+   * Has this peer retain what each replica has logged since the given time, if it has the space.
+   * The function runs on the WAL's thread, and must not block.
+   */
+  void holdHistory(Function<ReplicaId, Optional<Instant>> since);
+}

@@ -1,0 +1,263 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.shard.core.UpdatedPointIdExtractor;
+import io.sampo.shard.model.Origin;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the operations of one round into a page of changes. Blocks; not thread-safe. */
+final class PageBuilder {
+  /** A page ends once its points take this much heap. */
+  private static final long MAX_PAGE_BYTES = 8L << 20;
+
+  private static final long FETCH_BYTES = 2L << 20;
+
+  /** The points of the first read, which shows how many fit the page. */
+  private static final int FIRST_READ_POINTS = 16;
+
+  /** A smaller share of a page is not worth a log's requests. */
+  private static final int MIN_SHARE = 64;
+
+  /** After this time, no further log is begun. */
+  private static final Duration MAX_TIME = Duration.ofSeconds(5);
+
+  private record Delivered(@Nullable ShardKey key, PointId id) {}
+
+  private final ClusterFeed feed;
+  private final FeedRound round;
+  private final ChangesApi.Request request;
+  private final Reservation memory;
+  private final String name;
+  private final CurrentPoints points;
+  private final Deadline late = Deadline.in("Changes", MAX_TIME);
+  private final List<Change> changes = new ArrayList<>();
+  private final Set<Delivered> delivered = new HashSet<>();
+  private final Map<ShardLog, VersionVector> advanced = new HashMap<>();
+  private final Map<ShardLog, StreamCursor.Cut> cuts;
+  private StreamCursor.@Nullable Scan scan;
+  private long bytes;
+  private @Nullable Rejection failure;
+
+  /**
+   * The result of a round.
+   *
+   * @param failure why some changes could not be read, or {@code null}
+   */
+  record Result(
+      List<Change> changes, StreamCursor next, long pending, @Nullable Rejection failure) {
+    boolean hasMore() {
+      return pending > 0 || next.scan() != null || failure != null;
+    }
+  }
+
+  PageBuilder(
+      ClusterFeed feed,
+      FeedRound round,
+      StreamCursor cursor,
+      ChangesApi.Request request,
+      Reservation memory) {
+    this.feed = feed;
+    this.round = round;
+    this.request = request;
+    this.memory = memory;
+    this.name = cursor.name();
+    this.points = new CurrentPoints(feed.peers(), round, cursor.seen(), memory);
+    this.cuts = new HashMap<>(cursor.cuts());
+    this.scan = cursor.scan();
+  }
+
+  /** Reads what the available shards have, or throws {@link Rejection.Gone}. */
+  Result build() {
+    round.plan().deletedKeys().forEach(key -> changes.add(new Change.DeleteShardKey(key)));
+    round.unavailable().stream()
+        .findFirst()
+        .ifPresent(log -> failure = new Rejection.ShardUnavailable(round.describeUnavailable(log)));
+    // A scan and the changes share the page, so that neither keeps the other from advancing.
+    int limit = scan == null ? request.limit() : Math.ceilDiv(request.limit(), 2);
+    var logs = round.behind();
+    for (int i = 0; i < logs.size() && hasRoom(limit); i++) {
+      var log = logs.get(i);
+      int room = limit - changes.size();
+      int share = Math.min(room, Math.max(MIN_SHARE, room / (logs.size() - i)));
+      attempt(() -> readLog(log, share));
+    }
+    boolean scans = true;
+    while (scans && scan != null && hasRoom(request.limit())) {
+      var from = scan;
+      scans = attempt(() -> scan(from));
+    }
+    var next = round.plan().cursor().with(advanced);
+    return new Result(
+        changes,
+        new StreamCursor(name, next, points.seen(), cuts, scan),
+        round.pending(next),
+        failure);
+  }
+
+  private boolean hasRoom(int limit) {
+    return changes.size() < limit && bytes < MAX_PAGE_BYTES && late.remainingNanos() > 0;
+  }
+
+  /** Returns false if the step has failed in a way that a later round may not. */
+  private boolean attempt(Runnable step) {
+    try {
+      step.run();
+      return true;
+    } catch (RejectedException e) {
+      if (!e.rejection().isTransient()) {
+        throw e;
+      }
+      failure = e.rejection();
+      return false;
+    }
+  }
+
+  private void readLog(ShardLog log, int share) {
+    var cut = cuts.get(log);
+    memory.grow(FETCH_BYTES);
+    try {
+      switch (feed.fetch(round, log, FETCH_BYTES, share)) {
+        case Gap gap -> throw ChangeStream.gone(gap.reason());
+        case LogResult.Operations read -> {
+          var operations = read.operations();
+          var ids = operations.stream().map(operation -> undelivered(operation, cut)).toList();
+          int taken = deliver(log.key(), ids.stream().flatMap(List::stream).toList(), share, true);
+          advance(log, operations, ids, taken);
+        }
+      }
+    } finally {
+      memory.shrink(FETCH_BYTES);
+    }
+  }
+
+  private static List<PointId> undelivered(
+      FeedOperation operation, StreamCursor.@Nullable Cut cut) {
+    var ids =
+        operation.origin() == Origin.MIGRATION
+            ? List.<PointId>of()
+            : UpdatedPointIdExtractor.of(operation.update());
+    return ids.subList(Math.min(ids.size(), countDelivered(operation, cut)), ids.size());
+  }
+
+  private static int countDelivered(FeedOperation operation, StreamCursor.@Nullable Cut cut) {
+    return cut != null && cut.stamp().equals(operation.stamp()) ? cut.points() : 0;
+  }
+
+  /** Moves the log's position past the operations whose ids are among the first {@code taken}. */
+  private void advance(
+      ShardLog log, List<FeedOperation> operations, List<List<PointId>> ids, int taken) {
+    var known = round.plan().cursor().known(log);
+    var cut = cuts.get(log);
+    int left = taken;
+    for (int i = 0; i < operations.size(); i++) {
+      var operation = operations.get(i);
+      if (ids.get(i).size() > left) {
+        if (left > 0) {
+          cuts.put(
+              log, new StreamCursor.Cut(operation.stamp(), countDelivered(operation, cut) + left));
+        }
+        break;
+      }
+      left -= ids.get(i).size();
+      known = known.with(operation.stamp());
+    }
+    if (cut != null && known.has(cut.stamp())) {
+      cuts.remove(log, cut);
+    }
+    advanced.put(log, known);
+  }
+
+  /**
+   * Adds up to {@code max} changes for the first of these ids, and returns how many it has passed.
+   */
+  private int deliver(@Nullable ShardKey key, List<PointId> ids, int max, boolean reportsMissing) {
+    int limit = changes.size() + max;
+    int passed = 0;
+    while (passed < ids.size() && changes.size() < limit && bytes < MAX_PAGE_BYTES) {
+      long fitting =
+          bytes == 0 ? FIRST_READ_POINTS : 1 + (MAX_PAGE_BYTES - bytes) * delivered.size() / bytes;
+      long wanted = Math.min(fitting, limit - changes.size());
+      var batch = new LinkedHashSet<PointId>();
+      int end = passed;
+      while (end < ids.size() && batch.size() < wanted) {
+        var id = ids.get(end++);
+        if (!delivered.contains(new Delivered(key, id))) {
+          batch.add(id);
+        }
+      }
+      if (!attempt(() -> add(key, batch, reportsMissing))) {
+        break;
+      }
+      passed = end;
+    }
+    return passed;
+  }
+
+  private void add(@Nullable ShardKey key, Set<PointId> ids, boolean reportsMissing) {
+    var found = points.read(key, ids, request);
+    for (var id : ids) {
+      var point = found.get(id);
+      if (point != null) {
+        changes.add(new Change.Upsert(point));
+      } else if (reportsMissing) {
+        changes.add(new Change.Delete(id, key));
+      }
+      delivered.add(new Delivered(key, id));
+      bytes +=
+          point == null ? ResultHeapSizeEstimator.HIT_BYTES : ResultHeapSizeEstimator.of(point);
+    }
+  }
+
+  /** Scans the next points of one hash ring in id order, which no resharding changes. */
+  private void scan(StreamCursor.Scan from) {
+    var first = round.plan().nextRing(from.firstShard()).orElse(null);
+    if (first == null) {
+      scan = null;
+      return;
+    }
+    int ring = first.shard().value();
+    var after = ring == from.firstShard() ? from.after() : null;
+    var shards = points.readers(first.key());
+    int room = request.limit() - changes.size();
+    int perShard = room / shards.size() + 2;
+    var ids = new TreeSet<PointId>();
+    PointId bound = null;
+    for (var shard : shards) {
+      var listed = points.list(shard, after, perShard);
+      ids.addAll(listed);
+      if (listed.size() == perShard && (bound == null || listed.getLast().compareTo(bound) < 0)) {
+        bound = listed.getLast();
+      }
+    }
+    if (after != null) {
+      ids.remove(after);
+    }
+    var next = List.copyOf(bound == null ? ids : ids.headSet(bound, true));
+    int passed = deliver(first.key(), next, room, false);
+    if (passed == next.size() && bound == null) {
+      scan =
+          round.plan().nextRing(ring + 1).isEmpty() ? null : new StreamCursor.Scan(ring + 1, null);
+    } else if (passed > 0) {
+      scan = new StreamCursor.Scan(ring, next.get(passed - 1));
+    } else {
+      throw new RejectedException(Objects.requireNonNull(failure));
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Stamp;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The position of a reader of the change stream.
+ *
+ * @param name the collection's name, which tells a re-created collection from another one
+ * @param seen by log, the operations that the delivered points may reflect
+ * @param cuts by log, an operation of whose points only some are delivered
+ * @param scan the progress of the initial scan, or {@code null} if there is none left to do
+ */
+record StreamCursor(
+    String name,
+    FeedCursor feed,
+    Map<ShardLog, VersionVector> seen,
+    Map<ShardLog, Cut> cuts,
+    @Nullable Scan scan) {
+  private static final byte FORMAT = 2;
+
+  /** The first {@code points} points of the operation with this stamp are delivered. */
+  record Cut(Stamp stamp, int points) {}
+
+  /** The scan has passed the hash rings before that of this first shard, and its ids up to one. */
+  record Scan(int firstShard, @Nullable PointId after) {
+    static final Scan START = new Scan(0, null);
+  }
+
+  /**
+   * Returns the operations that a replica needs, so that none of its points is older than before.
+   */
+  VersionVector required(ShardLog log) {
+    return feed.known(log).with(seen.getOrDefault(log, VersionVector.NONE));
+  }
+
+  String encode() {
+    return CursorCodec.encode(FORMAT, this::write);
+  }
+
+  static StreamCursor decode(String text) {
+    return CursorCodec.decode(FORMAT, text, StreamCursor::read);
+  }
+
+  private void write(DataOutputStream out) throws IOException {
+    CursorCodec.writeText(name, out);
+    CursorCodec.write(feed, out);
+    for (var log : feed.positions().keySet()) {
+      var ahead = seen.get(log);
+      boolean isAhead = ahead != null && !feed.known(log).covers(ahead);
+      out.writeBoolean(isAhead);
+      if (isAhead) {
+        CursorCodec.writeVersions(required(log), out);
+      }
+      var cut = cuts.get(log);
+      out.writeBoolean(cut != null);
+      if (cut != null) {
+        out.writeLong(cut.stamp().peer().value());
+        out.writeInt(cut.stamp().clock());
+        out.writeLong(cut.stamp().tick());
+        out.writeLong(cut.stamp().hlt());
+        out.writeInt(cut.points());
+      }
+    }
+    out.writeBoolean(scan != null);
+    if (scan != null) {
+      out.writeInt(scan.firstShard());
+      CursorCodec.writeId(scan.after(), out);
+    }
+  }
+
+  private static StreamCursor read(DataInputStream in) throws IOException {
+    var name = CursorCodec.readText(in);
+    var feed = CursorCodec.readCursor(in);
+    var seen = new HashMap<ShardLog, VersionVector>();
+    var cuts = new HashMap<ShardLog, Cut>();
+    for (var log : feed.positions().keySet()) {
+      if (in.readBoolean()) {
+        seen.put(log, CursorCodec.readVersions(in));
+      }
+      if (in.readBoolean()) {
+        var stamp =
+            new Stamp(new PeerId(in.readLong()), in.readInt(), in.readLong(), in.readLong());
+        cuts.put(log, new Cut(stamp, Math.max(0, in.readInt())));
+      }
+    }
+    var scan = in.readBoolean() ? new Scan(in.readInt(), CursorCodec.readId(in)) : null;
+    return new StreamCursor(name, feed, seen, cuts, scan);
+  }
+}
