@@ -1,7 +1,6 @@
 package io.sampo.http;
 
 import io.sampo.cluster.data.listener.ClientListener;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -11,8 +10,6 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.Http;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
-import org.apache.pekko.stream.TLSProtocol.SessionBytes;
-import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 import scala.Option;
@@ -41,18 +38,9 @@ final class Http1Transport {
             .map(org.apache.pekko.http.scaladsl.model.HttpResponse.class::cast)
             .joinMat(layer, Keep.right());
     return new ClientListener(system, settings, tls)
-        .bind(rest.host(), rest.port(), () -> createGuard().viaMat(http, Keep.right()));
-  }
-
-  private static Flow<SslTlsInbound, SslTlsInbound, NotUsed> createGuard() {
-    var framing = new RequestFraming();
-    return Flow.<SslTlsInbound>create()
-        .mapConcat(
-            input ->
-                input instanceof SessionBytes data
-                    ? framing.split(data.bytes()).stream()
-                        .<SslTlsInbound>map(part -> new SessionBytes(data.session(), part))
-                        .toList()
-                    : List.of(input));
+        .bind(
+            rest.host(),
+            rest.port(),
+            () -> Flow.fromGraph(new FramingStage()).viaMat(http, Keep.right()));
   }
 }

@@ -54,6 +54,7 @@ final class IdleConnectionTimeout
     private static final String SILENCE = "silence";
 
     private int inFlight;
+    private long idleSinceNanos = System.nanoTime();
 
     Logic() {
       super(shape());
@@ -63,7 +64,7 @@ final class IdleConnectionTimeout
             @Override
             public void onPush() {
               inFlight++;
-              cancelTimer(SILENCE);
+
               push(toHandler, grab(fromClient));
             }
 
@@ -91,9 +92,7 @@ final class IdleConnectionTimeout
             @Override
             public void onPush() {
               inFlight--;
-              if (inFlight == 0) {
-                scheduleOnce(SILENCE, limit);
-              }
+              idleSinceNanos = System.nanoTime();
               var response = grab(fromHandler);
               push(toClient, keepAlive.getAsBoolean() ? response : response.addHeader(LAST));
             }
@@ -125,7 +124,13 @@ final class IdleConnectionTimeout
 
     @Override
     public void onTimer(Object timer) {
-      completeStage();
+      // The timer checks for activity, which is cheaper than restarting it for every request.
+      var left = inFlight > 0 ? limit : limit.minusNanos(System.nanoTime() - idleSinceNanos);
+      if (left.isPositive()) {
+        scheduleOnce(SILENCE, left);
+      } else {
+        completeStage();
+      }
     }
   }
 }

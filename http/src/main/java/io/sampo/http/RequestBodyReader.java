@@ -53,6 +53,12 @@ final class RequestBodyReader {
     return request.entity().isChunked() ? chunkAllowanceBytes : 0;
   }
 
+  /** Returns true if the body came with its headers, uncompressed, so that it parses quickly. */
+  static boolean isSmall(HttpRequest request) {
+    return request.entity() instanceof HttpEntity.Strict
+        && request.getHeader("content-encoding").isEmpty();
+  }
+
   /** Reads and decompresses the whole body, once memory has been reserved for it. */
   CompletionStage<byte[]> collect(HttpRequest request, Reservation memory) {
     var raw =

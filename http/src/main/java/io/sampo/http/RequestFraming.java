@@ -17,6 +17,14 @@ final class RequestFraming {
   /** Twice Pekko's limit on headers, which does not count a repeated {@code Connection}. */
   private static final int MAX_HEADERS = 128;
 
+  /**
+   * A request up to this size is passed on in one piece, even if its client sends the headers and
+   * the body separately. Pekko would otherwise start a stream for the body, which costs more than
+   * many a request.
+   */
+  private static final int MAX_JOINED_BYTES = 32 << 10;
+
+  private static final String EXPECT = "expect:";
   private static final String CONTENT_LENGTH = "content-length:";
   private static final String TRANSFER_ENCODING = "transfer-encoding:";
   private static final Pattern LENGTH = Pattern.compile("[ \t]*+([0-9]{1,18})[ \t]*+");
@@ -41,6 +49,11 @@ final class RequestFraming {
   }
 
   private final StringBuilder line = new StringBuilder();
+
+  /** The start of a small request whose body has not arrived completely. */
+  private ByteString held = ByteString.emptyByteString();
+
+  private boolean mayHold = true;
   private State state = State.HEADER;
   private long bytesToSkip;
   private long contentLength;
@@ -66,17 +79,46 @@ final class RequestFraming {
       if (state == State.REJECTED) {
         parts.add(input.slice(start, offset - 1).concat(INVALID));
       } else if (state == State.REQUEST_END && bytesToSkip == 0) {
-        parts.add(input.slice(start, offset));
+        parts.add(afterHeld(input.slice(start, offset)));
         start = offset;
         startRequest();
       } else if (offset == input.length()) {
-        parts.add(input.drop(start));
+        var rest = input.drop(start);
+        if (awaitsSmallBody(rest)) {
+          held = afterHeld(rest);
+        } else {
+          parts.add(afterHeld(rest));
+        }
       }
     }
     return parts;
   }
 
+  /** Returns true if the start of a small request waits for the rest of its body. */
+  boolean isHolding() {
+    return held.nonEmpty();
+  }
+
+  /** Returns the held bytes. The rest of their request is passed on as it arrives. */
+  ByteString release() {
+    mayHold = false;
+    return afterHeld(ByteString.emptyByteString());
+  }
+
+  private boolean awaitsSmallBody(ByteString rest) {
+    return state == State.REQUEST_END
+        && mayHold
+        && held.length() + rest.length() + bytesToSkip <= MAX_JOINED_BYTES;
+  }
+
+  private ByteString afterHeld(ByteString bytes) {
+    var joined = held.isEmpty() ? bytes : held.concat(bytes).compact();
+    held = ByteString.emptyByteString();
+    return joined;
+  }
+
   private void startRequest() {
+    mayHold = true;
     state = State.HEADER;
     contentLength = 0;
     chunked = false;
@@ -117,6 +159,8 @@ final class RequestFraming {
         return State.REJECTED;
       }
       chunked = true;
+    } else if (hasName(text, EXPECT)) {
+      mayHold = false; // the client waits for a response before it sends the body
     }
     return State.HEADER;
   }

@@ -328,14 +328,13 @@ final class RequestHandler {
     return once(
         bodies.admit(call.request(), call.memory()),
         call,
-        () ->
-            bodies
-                .collect(call.request(), call.memory())
-                .thenComposeAsync(
-                    body -> profiled(call, body),
-                    // Without an explicit executor, a Scala-backed stage would use the JVM's common
-                    // pool.
-                    system.executionContext()));
+        () -> {
+          var body = bodies.collect(call.request(), call.memory());
+          // Without an explicit executor, a Scala-backed stage would use the JVM's common pool.
+          return RequestBodyReader.isSmall(call.request())
+              ? body.thenCompose(bytes -> profiled(call, bytes))
+              : body.thenComposeAsync(bytes -> profiled(call, bytes), system.executionContext());
+        });
   }
 
   /** Calls the endpoint, and records the profile of the call. */

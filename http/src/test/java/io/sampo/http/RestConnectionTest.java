@@ -187,6 +187,33 @@ class RestConnectionTest {
     }
   }
 
+  @Test
+  void joinsTheHeadersAndBodyOfASmallRequest() {
+    var framing = new RequestFraming();
+    var head = UPSERT + "Content-Length: 13\r\n\r\n";
+
+    assertThat(framing.split(ByteString.fromString(head))).isEmpty();
+    assertThat(framing.split(ByteString.fromString(POINTS)))
+        .containsExactly(ByteString.fromString(head + POINTS));
+  }
+
+  @Test
+  void startsASmallRequestWhoseBodyStalls() throws IOException {
+    write(UPSERT + "Content-Length: 13\r\n\r\n{");
+    await(() -> memory.usedBytes(MemoryBudget.Use.REQUEST) > 0);
+
+    write(POINTS.substring(1));
+
+    assertThat(readStatus()).isEqualTo("HTTP/1.1 200");
+  }
+
+  @Test
+  void asksForASmallBodyThatTheClientHoldsBack() throws IOException {
+    write(UPSERT + "Expect: 100-continue\r\nContent-Length: 13\r\n\r\n");
+
+    assertThat(readStatus()).isEqualTo("HTTP/1.1 100");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void countsAnAbortedUpsertAsAClientError(boolean reset) throws IOException {

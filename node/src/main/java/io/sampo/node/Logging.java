@@ -26,7 +26,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
   static void configure(LogSettings settings) {
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();
     control(settings).start();
-    // Pekko logs a stack trace if a port is in use; startup reports that in one line.
+    // Pekko logs a stack trace if the control port is in use; startup reports that in one line.
     context.getLogger("org.apache.pekko.io.TcpListener").setLevel(Level.OFF);
     // Pekko warns about a missing snapshot store, which replicas do not use.
     context.getLogger("org.apache.pekko.persistence.Persistence").setLevel(Level.ERROR);

@@ -127,9 +127,9 @@ public final class PekkoConfig {
   /** Returns the configuration of the data plane's actor system, which uses no remoting. */
   public static Config data(NodeSettings settings) {
     var own = local(settings);
-    // Connections and their HTTP streams share one pool, so a request rarely changes threads.
+
     var dispatcher = "pekko.actor.default-dispatcher";
-    own.put("pekko.io.tcp.worker-dispatcher", dispatcher);
+
     own.put(dispatcher + ".executor", LazyWakeupForkJoinPool.Configurator.class.getName());
     own.put(dispatcher + ".fork-join-executor.parallelism-min", MIN_DISPATCHER_THREADS);
     return compose(own, BASE);

@@ -1,10 +1,12 @@
 package io.sampo.cluster.data.listener;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
-import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.impl.engine.server.HttpAttributes$;
@@ -20,12 +22,11 @@ import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.TLS;
-import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.stream.scaladsl.TLSPlacebo;
 import org.apache.pekko.util.ByteString;
 import scala.jdk.javaapi.FutureConverters;
+import scala.runtime.BoxedUnit;
 
 /**
  * Binds a port and runs a protocol on each connection. Pekko HTTP's own binding has no place for a
@@ -54,52 +55,44 @@ public final class ClientListener {
       String host,
       int port,
       Supplier<Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator>> protocol) {
-    return Tcp.get(system)
-        .bind(
-            host,
-            port,
-            settings.getBacklog(),
-            settings.getSocketOptions(),
-            /* halfClose= */ false,
-            Optional.empty())
-        .mapAsyncUnordered(
-            settings.getMaxConnections(), connection -> serve(connection, protocol.get()))
-        .to(Sink.ignore())
-        .run(system)
-        .thenApply(this::toServerBinding);
+    try {
+      var acceptor =
+          SocketAcceptor.bind(
+              new InetSocketAddress(host, port),
+              settings,
+              (socket, client) -> serve(socket, client, protocol.get()));
+      var _ = system.getWhenTerminated().thenRun(acceptor::unbind);
+      return CompletableFuture.completedFuture(toServerBinding(acceptor));
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
-  /** Completes when the connection has closed. It never fails, as that would unbind the port. */
-  private CompletionStage<Done> serve(
-      Tcp.IncomingConnection connection,
+  private void serve(
+      SocketStage socket,
+      InetSocketAddress client,
       Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator> protocol) {
     var running =
         protocol
             .join(tls)
             .watchTermination(Keep.both())
-            .join(connection.flow())
+            .join(socket)
             .withAttributes(
                 HttpAttributes$.MODULE$
-                    .remoteAddress(connection.remoteAddress())
+                    .remoteAddress(client)
                     .and(
                         Http$.MODULE$.cancellationStrategyAttributeForDelay(
                             settings.streamCancellationDelay())))
             .run(system);
     terminator.registerConnection(running.first(), system.executionContext());
-    return running
-        .second()
-        .handle(
-            (_, _) -> {
-              terminator.removeConnection(running.first());
-              return Done.done();
-            });
+    var _ = running.second().whenComplete((_, _) -> terminator.removeConnection(running.first()));
   }
 
-  private ServerBinding toServerBinding(Tcp.ServerBinding binding) {
+  private ServerBinding toServerBinding(SocketAcceptor acceptor) {
     return new ServerBinding(
         new Http.ServerBinding(
-            binding.localAddress(),
-            () -> FutureConverters.asScala(binding.unbind()),
+            acceptor.address(),
+            () -> FutureConverters.asScala(acceptor.unbind().thenApply(_ -> BoxedUnit.UNIT)),
             timeout -> terminator.terminate(timeout, system.executionContext())));
   }
 }
