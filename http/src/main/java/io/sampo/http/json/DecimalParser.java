@@ -17,6 +17,9 @@ final class DecimalParser {
   /** Any decimal number with this many digits fits in a long. */
   static final int MAX_DIGITS = 18;
 
+  /** A double holds every integer up to this one. */
+  private static final long MAX_EXACT = 1L << 53;
+
   private static final int MAX_POWER = 22;
   private static final double[] POWERS = new double[2 * MAX_POWER + 1];
 
@@ -92,6 +95,16 @@ final class DecimalParser {
     double estimate = digits * POWERS[power + MAX_POWER];
     long extra = Double.doubleToRawLongBits(estimate) & EXTRA_BITS;
     return Math.abs(extra - MIDPOINT) > MARGIN ? (float) estimate : Float.NaN;
+  }
+
+  /**
+   * Returns the double nearest to {@code digits} ÷ 10^{@code places}, or NaN unless both are exact
+   * doubles, whose quotient is correctly rounded (Clinger 1990).
+   */
+  static double exactQuotient(long digits, int places) {
+    return digits <= MAX_EXACT && places <= MAX_POWER
+        ? digits / POWERS[MAX_POWER + places]
+        : Double.NaN;
   }
 
   /** Parses a JSON number's exponent, clamped to ±1,000,000 to avoid overflow. */

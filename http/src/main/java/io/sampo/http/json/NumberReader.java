@@ -69,6 +69,10 @@ final class NumberReader {
 
   /** Reads an integer if the number is written as one and fits, otherwise a double. */
   Json number() {
+    double plain = plainFraction();
+    if (!Double.isNaN(plain)) {
+      return new Json.Real(plain);
+    }
     int start = text.at;
     boolean integer = skip();
     if (integer && !isMinusZero(start)) {
@@ -82,6 +86,38 @@ final class NumberReader {
       throw text.syntaxError("number out of range");
     }
     return new Json.Real(value);
+  }
+
+  /**
+   * Fast path: reads a number with one digit before its point, no exponent and at most 18 digits,
+   * as the values of embeddings are written. Otherwise returns NaN and consumes nothing.
+   */
+  private double plainFraction() {
+    var bytes = text.bytes;
+    int sign = bytes[text.at] == '-' ? 1 : 0;
+    int point = text.at + sign + 1;
+    if (point >= text.end || bytes[point] != '.' || !isDigit(bytes[point - 1])) {
+      return Double.NaN;
+    }
+    long digits = bytes[point - 1] - '0';
+    int pos = point + 1;
+    int digit;
+    while (pos < text.end
+        && (digit = bytes[pos] - '0') >= 0
+        && digit <= 9
+        && digits < ROOM_FOR_ONE) {
+      digits = digits * 10 + digit;
+      pos++;
+    }
+    if (pos == point + 1 || pos == text.end || (bytes[pos] != ',' && bytes[pos] != ']')) {
+      return Double.NaN;
+    }
+    double value = DecimalParser.exactQuotient(digits, pos - point - 1);
+    if (!Double.isNaN(value)) {
+      text.at = pos;
+    }
+    return Double.longBitsToDouble(
+        Double.doubleToRawLongBits(value) | (long) sign << (Long.SIZE - 1));
   }
 
   /** Returns true for {@code -0}, which only a floating-point number can represent. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -128,6 +129,11 @@ class DecimalParserTest {
       assertThat(Float.floatToRawIntBits(in.floats(1)[0]))
           .as("[%s] (seed %d)", text, SEED)
           .isEqualTo(Float.floatToRawIntBits(Float.parseFloat(text)));
+      if (text.contains(".")) {
+        assertThat(Json.parse(list))
+            .as("[%s] (seed %d)", text, SEED)
+            .isEqualTo(new Json.Arr(List.of(new Json.Real(Double.parseDouble(text)))));
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -201,7 +202,7 @@ public final class Payloads {
       }
       left--;
       if (inObject) {
-        copyName(from.string(), to, utf8);
+        copyName(from, to, utf8);
       }
       int count = copyHead(from, to, utf8);
       if (count >= 0) {
@@ -212,13 +213,20 @@ public final class Payloads {
     }
   }
 
-  private static void copyName(String name, JsonGenerator to, boolean utf8) throws IOException {
-    if (utf8) {
-      // As a plain string, a supplementary character in a name would be written as two surrogates.
-      to.writeFieldName(new SerializedString(name));
-    } else {
-      to.writeFieldName(name);
+  private static void copyName(CborReader from, JsonGenerator to, boolean utf8) throws IOException {
+    if (!utf8) {
+      to.writeFieldName(from.string());
+      return;
     }
+    int length = from.beginString();
+    int start = from.position();
+    from.advance(length);
+    // As a plain string, a supplementary character in a name would be written as two surrogates.
+    to.writeFieldName(
+        AsciiText.isPlain(from.bytes(), start, length)
+            ? new AsciiText(from.bytes(), start, length)
+            : new SerializedString(
+                new String(from.bytes(), start, length, StandardCharsets.UTF_8)));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.digest.ContentHash;
 import io.sampo.storage.model.OrderValue;
@@ -24,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes points, search hits and update results as JSON. */
 public final class PointWriter {
+  // The names that every hit repeats are encoded once.
+  private static final SerializedString ID = new SerializedString("id");
+  private static final SerializedString VERSION = new SerializedString("version");
+  private static final SerializedString SCORE = new SerializedString("score");
+  private static final SerializedString PAYLOAD = new SerializedString("payload");
+
   private PointWriter() {}
 
   public static void result(UpdateResult result, JsonGenerator out) throws IOException {
@@ -59,7 +66,7 @@ public final class PointWriter {
   /** Writes a point with its payload and vectors. */
   public static void record(PointRecord point, JsonGenerator out) throws IOException {
     out.writeStartObject();
-    out.writeFieldName("id");
+    out.writeFieldName(ID);
     id(point.id(), out);
     rest(point.payload(), point.vectors(), point.shardKey(), point.orderValue(), out);
     out.writeEndObject();
@@ -68,7 +75,7 @@ public final class PointWriter {
   /** Writes a point with a hash in place of its vectors. */
   static void hashedRecord(PointRecord point, JsonGenerator out) throws IOException {
     out.writeStartObject();
-    out.writeFieldName("id");
+    out.writeFieldName(ID);
     id(point.id(), out);
     rest(point.payload(), null, point.shardKey(), point.orderValue(), out);
     if (point.vectors() != null) {
@@ -84,10 +91,11 @@ public final class PointWriter {
 
   static void hit(ScoredPoint hit, JsonGenerator out) throws IOException {
     out.writeStartObject();
-    out.writeFieldName("id");
+    out.writeFieldName(ID);
     id(hit.id(), out);
-    out.writeNumberField("version", hit.version());
-    out.writeFieldName("score");
+    out.writeFieldName(VERSION);
+    out.writeNumber(hit.version());
+    out.writeFieldName(SCORE);
     number(hit.score(), out);
     rest(hit.payload(), hit.vectors(), hit.shardKey(), hit.orderValue(), out);
     prefetch(hit.prefetch(), out);
@@ -122,7 +130,7 @@ public final class PointWriter {
       JsonGenerator out)
       throws IOException {
     if (payload != null) {
-      out.writeFieldName("payload");
+      out.writeFieldName(PAYLOAD);
       Payloads.toJson(payload, out);
     }
     if (vectors != null) {

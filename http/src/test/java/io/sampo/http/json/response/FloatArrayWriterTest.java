@@ -46,10 +46,11 @@ class FloatArrayWriterTest {
   }
 
   private static void compareWithTheJdk(int step) {
-    var text = new char[32];
+    var text = new byte[32];
     for (int bits = Float.floatToIntBits(1); bits > Float.floatToIntBits(9e-4f); bits -= step) {
       float value = Float.intBitsToFloat(bits);
-      var written = new String(text, 0, FloatArrayWriter.append(value, text, 0));
+      var written =
+          new String(text, 0, FloatArrayWriter.append(value, text, 0), StandardCharsets.US_ASCII);
       if (!written.equals(Float.toString(value))) {
         assertThat(written).isEqualTo(Float.toString(value));
       }
