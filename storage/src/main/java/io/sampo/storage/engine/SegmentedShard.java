@@ -94,6 +94,7 @@ public final class SegmentedShard implements ShardEngine {
     return MergeThresholds.of(
         config.optimizers(),
         Runtime.getRuntime().availableProcessors(),
+        Runtime.getRuntime().maxMemory(),
         ShardOptimizer.maxSegmentRows(settings.memory()));
   }
 

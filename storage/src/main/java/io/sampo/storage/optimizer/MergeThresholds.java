@@ -31,15 +31,28 @@ public record MergeThresholds(
   private static final int MAX_THREADS = 16;
 
   /**
+   * The default maximum segment size with few processors and enough memory, in KB. A search of one
+   * graph costs about half as much as a search of its two halves.
+   */
+  private static final long LARGE_SIZE = 2_048_000;
+
+  /**
    * Derives the thresholds from the optimizer settings.
    *
    * @param processors the CPU count, which scales the default segment count and size
+   * @param heapBytes the heap limit, which stands for the machine's memory: a graph build reads its
+   *     segment at random, so the segment must fit in the page cache
    */
-  public static MergeThresholds of(OptimizersConfig config, int processors, long maxSegmentRows) {
+  public static MergeThresholds of(
+      OptimizersConfig config, int processors, long heapBytes, long maxSegmentRows) {
     var filled = config.over(OptimizersConfig.DEFAULTS);
     var target = orElse(filled.defaultSegmentNumber(), 0);
     var maxSize =
-        orElse(filled.maxSegmentSize(), Math.clamp(processors, 1, MAX_THREADS) * SIZE_PER_THREAD);
+        orElse(
+            filled.maxSegmentSize(),
+            Math.max(
+                Math.clamp(processors, 1, MAX_THREADS) * SIZE_PER_THREAD,
+                Math.min(LARGE_SIZE, heapBytes / KILO)));
     return new MergeThresholds(
         !(filled.maxOptimizationThreads() instanceof OptimizationThreads.Fixed(var threads))
             || threads > 0,

@@ -25,6 +25,28 @@ public final class GeoPredicates {
     boolean test(double lon, double lat);
   }
 
+  /** A band of latitudes, in degrees, that includes its edges. */
+  public record Latitudes(double south, double north) {
+    public static Latitudes of(GeoBoundingBox box) {
+      return new Latitudes(box.bottomRight().lat(), box.topLeft().lat());
+    }
+
+    public static Latitudes of(GeoRadius radius) {
+      double band = Circle.band(radius.radiusMetres());
+      return new Latitudes(
+          Math.nextDown(radius.center().lat() - band), Math.nextUp(radius.center().lat() + band));
+    }
+
+    /** Returns 1 if the latitude is certainly outside, and otherwise 0. Has no branch. */
+    public int excludes(double lat) {
+      // Adding zero turns a negative zero into a positive one.
+      long signs =
+          Double.doubleToRawLongBits(lat - south + 0.0)
+              | Double.doubleToRawLongBits(north - lat + 0.0);
+      return (int) (signs >>> (Long.SIZE - 1));
+    }
+  }
+
   public static GeoPredicate box(GeoBoundingBox box) {
     double left = box.topLeft().lon();
     double right = box.bottomRight().lon();
@@ -124,11 +146,15 @@ public final class GeoPredicates {
       this.center = center;
       this.metres = metres;
       double angle = metres / EARTH_RADIUS_METRES;
-      band = Math.toDegrees(angle) * (1 + SLACK);
+      band = band(metres);
       limit = Math.pow(Math.sin(Math.min(angle, Math.PI) / 2), 2);
       double lat = Math.abs(center.lat());
       minCosines = cosine(lat) * cosine(Math.min(90, lat + band));
       maxCosines = cosine(lat) * cosine(Math.max(0, lat - band));
+    }
+
+    static double band(double metres) {
+      return Math.toDegrees(metres / EARTH_RADIUS_METRES) * (1 + SLACK);
     }
 
     private static double cosine(double degrees) {

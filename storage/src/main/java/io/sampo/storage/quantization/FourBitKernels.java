@@ -22,6 +22,24 @@ interface FourBitKernels {
   int dot(short[] query, MemorySegment levels, long offset, int size);
 
   /**
+   * Computes {@link #dot} for the first {@code count} of {@code rows}, whose vectors start at
+   * {@code first + row * strideBytes}.
+   */
+  default void dots(
+      short[] query,
+      MemorySegment levels,
+      long first,
+      long strideBytes,
+      int size,
+      int[] rows,
+      int count,
+      int[] sums) {
+    for (int i = 0; i < count; i++) {
+      sums[i] = dot(query, levels, first + rows[i] * strideBytes, size);
+    }
+  }
+
+  /**
    * Unpacks a stored 4-bit vector into the {@linkplain #arrange layout of a query}. Each value
    * becomes an odd number from -15 to 15. The padding gets arbitrary values.
    */

@@ -1,5 +1,6 @@
 package io.sampo.storage.quantization;
 
+import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
@@ -95,16 +96,18 @@ public final class QuantizedQuery {
     centroidSimilarity = query.centroidSimilarity();
     weight = query.weight;
     centroidDistance = query.centroidDistance();
-    float largest = Float.MIN_NORMAL;
+    // Magnitudes order like their bits, and an integer maximum is several times faster.
+    int largestBits = Float.floatToRawIntBits(Float.MIN_NORMAL);
     for (float number : query.rotated) {
-      largest = Math.max(largest, Math.abs(number));
+      largestBits = Math.max(largestBits, Float.floatToRawIntBits(number) & Integer.MAX_VALUE);
     }
+    float largest = Float.intBitsToFloat(largestBits);
     int most = rows.bits() == 1 ? MAX_PLANE_LEVEL : MAX_LEVEL;
     step = largest / most;
     float scale = most / largest;
     long sum = 0;
     for (int i = 0; i < numbers.length; i++) {
-      numbers[i] = (short) Math.round(query.rotated[i] * scale);
+      numbers[i] = (short) Math.rint(query.rotated[i] * scale);
       sum += numbers[i];
     }
     // 8-bit levels are stored from -128 rather than 0.
@@ -212,6 +215,38 @@ public final class QuantizedQuery {
           case 4 -> FourBitKernels.best().dot(arranged, memory, levels, numbers.length);
           default -> kernels.twoBits(numbers, memory, levels);
         };
+    return estimate(memory, at, sum);
+  }
+
+  /**
+   * Scores the first {@code count} of {@code chosen}, like {@link #score}.
+   *
+   * @param sums scratch space for {@code count} values
+   */
+  public void scores(int[] chosen, int count, int[] sums, float[] scores) {
+    if (rows.bits() != 4) {
+      for (int i = 0; i < count; i++) {
+        scores[i] = score(chosen[i]);
+      }
+      return;
+    }
+    var memory = rows.memory();
+    FourBitKernels.best()
+        .dots(
+            arranged,
+            memory,
+            rows.first() + QuantizedVectorEncoder.LEVELS,
+            rows.strideBytes(),
+            numbers.length,
+            chosen,
+            count,
+            sums);
+    for (int i = 0; i < count; i++) {
+      scores[i] = estimate(memory, rows.offset(chosen[i]), sums[i]);
+    }
+  }
+
+  private float estimate(MemorySegment memory, long at, long sum) {
     return memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.TIMES)
             * (step * (2 * sum - excess))
         + (memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.ADD) * weight

@@ -70,4 +70,90 @@ final class VectorApiFourBitKernels implements FourBitKernels {
       }
     }
   }
+
+  @Override
+  public void dots(
+      short[] query,
+      MemorySegment levels,
+      long first,
+      long strideBytes,
+      int size,
+      int[] rows,
+      int count,
+      int[] sums) {
+    int done = 0;
+    if (size / LEVELS_PER_WORD % LANES == 0) {
+      for (; done + 4 <= count; done += 4) {
+        dotFour(query, levels, first, strideBytes, size, rows, done, sums);
+      }
+    }
+    for (; done < count; done++) {
+      sums[done] = dot(query, levels, first + rows[done] * strideBytes, size);
+    }
+  }
+
+  /** Scores four rows at once, which share the loads of the query and their bounds checks. */
+  private static void dotFour(
+      short[] query,
+      MemorySegment levels,
+      long start,
+      long strideBytes,
+      int size,
+      int[] rows,
+      int from,
+      int[] sums) {
+    int plane = query.length / LEVELS_PER_WORD;
+    int words = size / LEVELS_PER_WORD;
+    long atA = start + rows[from] * strideBytes;
+    long atB = start + rows[from + 1] * strideBytes;
+    long atC = start + rows[from + 2] * strideBytes;
+    long atD = start + rows[from + 3] * strideBytes;
+    var sumA = IntVector.zero(INTS);
+    var sumB = IntVector.zero(INTS);
+    var sumC = IntVector.zero(INTS);
+    var sumD = IntVector.zero(INTS);
+
+    for (int i = 0; i != words; i += LANES) {
+      var first = ShortVector.fromArray(WORDS, query, i);
+      var second = ShortVector.fromArray(WORDS, query, plane + i);
+      var third = ShortVector.fromArray(WORDS, query, 2 * plane + i);
+      var fourth = ShortVector.fromArray(WORDS, query, 3 * plane + i);
+      var a = ShortVector.fromMemorySegment(WORDS, levels, atA + 2L * i, ORDER);
+      var pairsA =
+          a.mul(first)
+              .add(a.lanewise(LSHR, 4).mul(second))
+              .add(a.lanewise(LSHR, 8).mul(third))
+              .add(a.lanewise(LSHR, 12).mul(fourth))
+              .reinterpretAsInts();
+      sumA = sumA.add(pairsA.add(pairsA.lanewise(LSHL, Short.SIZE)).lanewise(ASHR, Short.SIZE));
+      var b = ShortVector.fromMemorySegment(WORDS, levels, atB + 2L * i, ORDER);
+      var pairsB =
+          b.mul(first)
+              .add(b.lanewise(LSHR, 4).mul(second))
+              .add(b.lanewise(LSHR, 8).mul(third))
+              .add(b.lanewise(LSHR, 12).mul(fourth))
+              .reinterpretAsInts();
+      sumB = sumB.add(pairsB.add(pairsB.lanewise(LSHL, Short.SIZE)).lanewise(ASHR, Short.SIZE));
+      var c = ShortVector.fromMemorySegment(WORDS, levels, atC + 2L * i, ORDER);
+      var pairsC =
+          c.mul(first)
+              .add(c.lanewise(LSHR, 4).mul(second))
+              .add(c.lanewise(LSHR, 8).mul(third))
+              .add(c.lanewise(LSHR, 12).mul(fourth))
+              .reinterpretAsInts();
+      sumC = sumC.add(pairsC.add(pairsC.lanewise(LSHL, Short.SIZE)).lanewise(ASHR, Short.SIZE));
+      var d = ShortVector.fromMemorySegment(WORDS, levels, atD + 2L * i, ORDER);
+      var pairsD =
+          d.mul(first)
+              .add(d.lanewise(LSHR, 4).mul(second))
+              .add(d.lanewise(LSHR, 8).mul(third))
+              .add(d.lanewise(LSHR, 12).mul(fourth))
+              .reinterpretAsInts();
+      sumD = sumD.add(pairsD.add(pairsD.lanewise(LSHL, Short.SIZE)).lanewise(ASHR, Short.SIZE));
+    }
+    sums[from] = sumA.reduceLanes(VectorOperators.ADD);
+    sums[from + 1] = sumB.reduceLanes(VectorOperators.ADD);
+    sums[from + 2] = sumC.reduceLanes(VectorOperators.ADD);
+    sums[from + 3] = sumD.reduceLanes(VectorOperators.ADD);
+  }
 }

@@ -11,7 +11,6 @@ import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.vector.DenseVectors;
 import io.sampo.storage.vector.DistanceKernels;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -38,7 +37,7 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
   /** Under a selective filter, about one in this many candidates is not pruned before its test. */
   private static final int CANDIDATES_PER_TEST = 4;
 
-  private static final int CHECK_EVERY = 1024 * BinaryQuantizedBlockEncoder.BLOCK;
+  private static final int BLOCKS_PER_CHECK = 1024;
 
   /**
    * A per-thread buffer for the upper bounds of row scores. It is reused because it would otherwise
@@ -119,7 +118,7 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return SearchCostModel.codes(blocks, store.scoringCostBytes())
+    return SearchCostModel.codes(blocks, store.scoringCostBytes(), query.search().limit())
         + plan.estimate().max() * plan.testNanos() / CANDIDATES_PER_TEST;
   }
 
@@ -130,25 +129,24 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
     signs.set(query.dense());
     var promising = new TopRowsByEstimatedScore(Math.max(FIRST_PASS_ROWS, query.search().limit()));
     int first = from - from % BinaryQuantizedBlockEncoder.BLOCK;
-    var highest = new float[Math.ceilDiv(to - first, BinaryQuantizedBlockEncoder.BLOCK)];
-    var bounds = bounds(highest.length * BinaryQuantizedBlockEncoder.BLOCK);
-    Arrays.fill(highest, Float.NEGATIVE_INFINITY);
-    estimate(from, to, matching, signs, bounds, highest, promising);
+    // The rows of each block that have been neither scored nor found unwanted.
+    var open = matching.candidateMasks(from, to);
+    var highest = new float[open.length];
+    var bounds = bounds(open.length * BinaryQuantizedBlockEncoder.BLOCK);
+    estimate(first, open, matching, signs, bounds, highest, promising);
     // Score the best estimates first, so that the threshold prunes most other rows.
     for (int row : promising.rows()) {
       if (bounds[row - first] > hits.floor()) {
         compare(row, hits, tally);
       }
-      bounds[row - first] = Float.NEGATIVE_INFINITY;
+      open[(row - first) / BinaryQuantizedBlockEncoder.BLOCK] &= ~(1 << row);
     }
     var pending = new Pending(hits, tally);
-    for (int block = 0; block < highest.length; block++) {
-      for (int i = block * BinaryQuantizedBlockEncoder.BLOCK;
-          highest[block] > hits.floor() && i < (block + 1) * BinaryQuantizedBlockEncoder.BLOCK;
-          i++) {
-        int row = first + i;
-        if (bounds[i] > hits.floor() && row >= from && row < to && isWanted(matching, row)) {
-          pending.add(row);
+    for (int block = 0; block < open.length; block++) {
+      for (int left = open[block]; left != 0 && highest[block] > hits.floor(); left &= left - 1) {
+        int i = block * BinaryQuantizedBlockEncoder.BLOCK + Integer.numberOfTrailingZeros(left);
+        if (bounds[i] > hits.floor() && isWanted(matching, first + i)) {
+          pending.add(first + i);
         }
       }
     }
@@ -199,8 +197,8 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
   }
 
   private void estimate(
-      int from,
-      int to,
+      int first,
+      int[] open,
       FilterMatchingRows matching,
       BinaryQuantizedQuery signs,
       float[] bounds,
@@ -209,36 +207,34 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
     var middle = signs.centroidSimilarity();
     var slack = errors * signs.centroidDistance();
     long errorsAt = BinaryQuantizedBlockEncoder.bytes(table.space().size());
-    int first = from - from % BinaryQuantizedBlockEncoder.BLOCK;
-    int checked = from;
-    int row = matching.nextCandidate(from);
-    while (row < to) {
-      if (row >= checked) {
+    for (int block = 0; block < open.length; block++) {
+      if (block % BLOCKS_PER_CHECK == 0) {
         query.deadline().check();
-        checked = row + CHECK_EVERY;
       }
-      int start = row - row % BinaryQuantizedBlockEncoder.BLOCK;
+      if (open[block] == 0) {
+        continue;
+      }
+      int start = first + block * BinaryQuantizedBlockEncoder.BLOCK;
       long at = table.offset(start);
       int above = codes.estimate(signs, table.memory(), at, middle, promising.floor());
-      highest[(start - first) / BinaryQuantizedBlockEncoder.BLOCK] =
+      highest[block] =
           codes.bound(signs, table.memory(), at + errorsAt, slack, bounds, start - first);
-      for (; above != 0; above &= above - 1) {
+      for (above &= open[block]; above != 0; above &= above - 1) {
         int place = Integer.numberOfTrailingZeros(above);
-        int other = start + place;
-        if (other >= from && other < to && signs.estimates()[place] > promising.floor()) {
-          if (isWanted(matching, other)) {
-            promising.offer(signs.estimates()[place], other);
+        if (signs.estimates()[place] > promising.floor()) {
+          if (isWanted(matching, start + place)) {
+            promising.offer(signs.estimates()[place], start + place);
           } else {
-            bounds[other - first] = Float.NEGATIVE_INFINITY; // not to be tested again
+            open[block] &= ~(1 << place);
           }
         }
       }
-      row = matching.nextCandidate(start + BinaryQuantizedBlockEncoder.BLOCK);
     }
   }
 
   private boolean isWanted(FilterMatchingRows matching, int row) {
-    return matching.matches(row) && (isComplete || view.segment().rows().hasVector(row, slot));
+    return matching.candidateMatches(row)
+        && (isComplete || view.segment().rows().hasVector(row, slot));
   }
 
   private void compare(int row, TopHits hits, UsageCounter tally) {

@@ -5,6 +5,7 @@ import io.sampo.storage.filter.RowPredicate;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
+import java.util.Arrays;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -16,6 +17,9 @@ import org.roaringbitmap.RoaringBitmapWriter;
 final class FilterMatchingRows {
   /** Rows between deadline checks: about 10 ms if every payload is decoded. */
   private static final int CHECK_EVERY = 1 << 12;
+
+  /** Candidates that are copied from their bitmap at a time. */
+  private static final int MASK_BATCH = 256;
 
   private final SegmentView view;
   private final @Nullable RoaringBitmap candidates;
@@ -72,6 +76,33 @@ final class FilterMatchingRows {
     }
     long next = candidates.nextValue(row);
     return next < 0 ? Integer.MAX_VALUE : (int) next;
+  }
+
+  /**
+   * Returns the candidates among the rows {@code [from, to)} as one mask per 32 rows. The first
+   * mask is that of the block that holds {@code from}.
+   */
+  int[] candidateMasks(int from, int to) {
+    int first = from & -Integer.SIZE;
+    var masks = new int[Math.ceilDiv(to - first, Integer.SIZE)];
+    if (candidates == null) {
+      Arrays.fill(masks, -1);
+    } else {
+      var batches = candidates.getBatchIterator();
+      batches.advanceIfNeeded(from);
+      var rows = new int[MASK_BATCH];
+      for (int last = from; last < to && batches.hasNext(); ) {
+        int count = batches.nextBatch(rows);
+        for (int i = 0; i < count && (last = rows[i]) < to; i++) {
+          masks[(last - first) / Integer.SIZE] |= 1 << last;
+        }
+      }
+    }
+    if (masks.length > 0) {
+      masks[0] &= -1 << from;
+      masks[masks.length - 1] &= -1 >>> -to;
+    }
+    return masks;
   }
 
   boolean matches(int row) {

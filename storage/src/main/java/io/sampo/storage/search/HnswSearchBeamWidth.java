@@ -22,6 +22,9 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
    */
   private static final int DEVIATIONS = 3;
 
+  /** Above this size, the default ef grows with the fourth root of a graph's rows. */
+  private static final int LARGE_GRAPH_ROWS = 500_000;
+
   /**
    * A scan exceeds its estimate by this factor if its hits are distant, as it prunes fewer rows.
    */
@@ -37,6 +40,15 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
     long part = (long) Math.ceil(given * Math.cbrt(share));
     return new HnswSearchBeamWidth(
         clamped(Math.max(part, wanted)), clamped(Math.max(given, wanted)), share);
+  }
+
+  /**
+   * Returns the default ef for a graph, which grows slowly so that a large graph keeps its recall.
+   */
+  static long defaultEf(int efConstruct, int linked) {
+    return linked <= LARGE_GRAPH_ROWS
+        ? efConstruct
+        : Math.round(efConstruct * Math.sqrt(Math.sqrt((double) linked / LARGE_GRAPH_ROWS)));
   }
 
   private static int clamped(long width) {

@@ -422,7 +422,8 @@ public final class SearchPlan {
    * scan, which misses almost nothing. Without one, the graph needs a wider beam to come close.
    */
   private long defaultEf(GraphIndex graph, double accepted) {
-    return (!filter.exact() && accepted < SELECTIVE ? 2L : 1L) * graph.settings().ef();
+    return (!filter.exact() && accepted < SELECTIVE ? 2L : 1L)
+        * HnswSearchBeamWidth.defaultEf(graph.settings().ef(), graph.linked());
   }
 
   /** Returns true if the request enables ACORN and the filter's selectivity suits it. */

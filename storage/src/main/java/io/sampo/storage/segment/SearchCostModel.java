@@ -17,6 +17,12 @@ public final class SearchCostModel {
   /** Nanoseconds to look up the rows of one binary-quantized block in a filter's bitmap. */
   public static final long FILTERED_BLOCK_NANOS = 120;
 
+  private static final int USUAL_LIMIT = 10;
+  private static final int ROWS_PER_BLOCK = 32;
+
+  /** The 4-bit codes that a scan of 1-bit codes tests for each further hit, and its heaps. */
+  private static final long FURTHER_HIT_NANOS = 1_500;
+
   private SearchCostModel() {}
 
   /** Estimates the nanoseconds to score {@code count} rows, sequentially if {@code inOrder}. */
@@ -37,6 +43,16 @@ public final class SearchCostModel {
   public static long codes(long blocks, long strideBytes) {
     return (long)
         (blocks * (30 + strideBytes * 0.08) + 20_000 + 100 * strideBytes * RANDOM_BYTE_NANOS);
+  }
+
+  /**
+   * Like {@link #codes(long, long)}, for any limit. The more hits are wanted, the closer together
+   * their scores are, and the more rows the codes cannot rule out.
+   */
+  public static long codes(long blocks, long strideBytes, int limit) {
+    long further = Math.clamp(limit - USUAL_LIMIT, 0, blocks * ROWS_PER_BLOCK);
+    return codes(blocks, strideBytes)
+        + (long) (further * (FURTHER_HIT_NANOS + 4 * strideBytes * RANDOM_BYTE_NANOS));
   }
 
   /**

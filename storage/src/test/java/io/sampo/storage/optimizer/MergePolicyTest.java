@@ -17,7 +17,7 @@ class MergePolicyTest {
 
   /** Thresholds with a target of 2 segments and a maximum segment size of 500 MB. */
   private static final MergeThresholds TWO =
-      MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, Long.MAX_VALUE);
+      MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, 0, Long.MAX_VALUE);
 
   private static MergeCandidateStats sealed(int number, int rows, int dead, long bytes) {
     return new MergeCandidateStats(number, false, rows, dead, bytes, bytes * dead / rows, 0, false);
@@ -40,10 +40,22 @@ class MergePolicyTest {
         .isEqualTo(
             new MergeThresholds(
                 true, 0.2, 1000, 2, 2 * 256_000L * 1024, Long.MAX_VALUE, 10_000L * 1024));
-    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64, Long.MAX_VALUE).targetSegments())
+    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64, 0, Long.MAX_VALUE).targetSegments())
         .isEqualTo(8);
-    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64, Long.MAX_VALUE).maxSegmentBytes())
+    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64, 0, Long.MAX_VALUE).maxSegmentBytes())
         .isEqualTo(16 * 256_000L * 1024);
+  }
+
+  @Test
+  void mergesLargerSegmentsWithMoreMemory() {
+    assertThat(maxSegmentBytes(128L << 20)).isEqualTo(2 * 256_000L * 1024);
+    assertThat(maxSegmentBytes(1L << 30)).isEqualTo(1L << 30);
+    assertThat(maxSegmentBytes(8L << 30)).isEqualTo(2_048_000L * 1024);
+  }
+
+  private static long maxSegmentBytes(long heapBytes) {
+    return MergeThresholds.of(OptimizersConfig.UNSET, 2, heapBytes, Long.MAX_VALUE)
+        .maxSegmentBytes();
   }
 
   @Test
@@ -51,7 +63,7 @@ class MergePolicyTest {
     var off =
         new OptimizersConfig(
             null, null, null, null, null, null, null, new OptimizationThreads.Fixed(0), null);
-    assertThat(MergeThresholds.of(off, 2, Long.MAX_VALUE).enabled()).isFalse();
+    assertThat(MergeThresholds.of(off, 2, 0, Long.MAX_VALUE).enabled()).isFalse();
     assertThat(TWO.enabled()).isTrue();
   }
 
@@ -136,7 +148,7 @@ class MergePolicyTest {
 
   @Test
   void noMergeHasMoreRowsThanAGraphBuildCanHold() {
-    var small = MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, 20_000);
+    var small = MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, 0, 20_000);
     var unindexed =
         IntStream.range(0, 3)
             .mapToObj(n -> new MergeCandidateStats(n, false, 9000, 0, 20 * MB, 0, 20 * MB, false));

@@ -233,4 +233,31 @@ class QuantizedRowsTest {
       assertThat(kernels.dot(arranged, memory, 3, size)).isEqualTo(withItself);
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {64, 192, 384})
+  void scoresSeveralFourBitRowsLikeSingleOnes(int size) {
+    long stride = size / 2 + 5;
+    var memory = Arena.ofAuto().allocate(3 + 20 * stride);
+    for (long at = 0; at < memory.byteSize(); at++) {
+      memory.set(ValueLayout.JAVA_BYTE, at, (byte) random.nextInt());
+    }
+    var query = new short[size];
+    for (int i = 0; i < size; i++) {
+      query[i] = (short) random.nextInt(-127, 128);
+    }
+    var arranged = new short[FourBitKernels.arrangedLength(size)];
+    FourBitKernels.arrange(query, arranged);
+    int[] rows = {19, 0, 7, 7, 3, 12, 1, 18, 5, 9, 2};
+    var sums = new int[rows.length];
+
+    new VectorApiFourBitKernels().dots(arranged, memory, 3, stride, size, rows, rows.length, sums);
+
+    var plain = new NonSimdFourBitKernels();
+    assertThat(sums)
+        .containsExactly(
+            Arrays.stream(rows)
+                .map(row -> plain.dot(arranged, memory, 3 + row * stride, size))
+                .toArray());
+  }
 }

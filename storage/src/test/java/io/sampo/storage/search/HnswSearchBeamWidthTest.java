@@ -27,4 +27,11 @@ class HnswSearchBeamWidthTest {
     assertThat(quarter.widest().isTooNarrow(10, 10)).isFalse();
     assertThat(HnswSearchBeamWidth.of(100, 10, 1).isTooNarrow(10, 10)).isFalse();
   }
+
+  @Test
+  void widensTheDefaultOnlyInLargeGraphs() {
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 1_000)).isEqualTo(100);
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 500_000)).isEqualTo(100);
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 8_000_000)).isEqualTo(200);
+  }
 }

@@ -53,19 +53,23 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
       return null;
     }
     GeoPredicates.GeoPredicate test;
+    GeoPredicates.Latitudes band;
     if (condition.geoRadius() != null) {
       test = GeoPredicates.radius(condition.geoRadius());
+      band = GeoPredicates.Latitudes.of(condition.geoRadius());
     } else if (condition.geoBoundingBox() != null) {
       test = GeoPredicates.box(condition.geoBoundingBox());
+      band = GeoPredicates.Latitudes.of(condition.geoBoundingBox());
     } else if (condition.geoPolygon() != null && !GeoPredicates.isLarge(condition.geoPolygon())) {
       // Only small polygons are tested here, because this scan holds the index lock and cannot time
       // out. The caller tests large polygons row by row.
       test = GeoPredicates.polygon(condition.geoPolygon());
+      band = GeoPredicates.Latitudes.of(GeoPredicates.bounds(condition.geoPolygon()));
     } else {
       return null;
     }
     return scope == null || scope.getLongCardinality() > rows.size() / MIN_LOCATIONS_PER_PROBE
-        ? scan(test, bound)
+        ? scan(test, band, bound)
         : probe(test, scope);
   }
 
@@ -96,13 +100,21 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
     return isInPlace ? row : rows.lowerBound(row);
   }
 
-  private RoaringBitmap scan(GeoPredicates.GeoPredicate test, int bound) {
+  private RoaringBitmap scan(
+      GeoPredicates.GeoPredicate test, GeoPredicates.Latitudes band, int bound) {
     var set = new RowSet(bound);
     var block = new long[2 * Math.min(RowSet.BLOCK, rows.size())];
+    var near = new int[block.length / 2];
     for (int from = 0; from < rows.size(); from += RowSet.BLOCK) {
       int count = Math.min(RowSet.BLOCK, rows.size() - from);
       coordinates.copy(2 * from, block, 2 * count);
+      int kept = 0;
       for (int i = 0; i < count; i++) {
+        near[kept] = i;
+        kept += 1 - band.excludes(Double.longBitsToDouble(block[2 * i + 1]));
+      }
+      for (int k = 0; k < kept; k++) {
+        int i = near[k];
         if (test.test(
             Double.longBitsToDouble(block[2 * i]), Double.longBitsToDouble(block[2 * i + 1]))) {
           set.add(rows.get(from + i));

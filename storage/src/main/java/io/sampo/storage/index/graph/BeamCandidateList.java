@@ -100,11 +100,11 @@ final class BeamCandidateList {
     int length = size;
     while (length > 1) {
       int half = length >>> 1;
-      low = all[low + half - 1] > entry ? low + half : low;
+      low += half & isAbove(all[low + half - 1], entry);
       length -= half;
     }
-    if (length == 1 && all[low] > entry) {
-      low++;
+    if (length == 1) {
+      low += 1 & isAbove(all[low], entry);
     }
     if (size == all.length && size < capacity) {
       all = Arrays.copyOf(all, Math.min(capacity, 2 * size + 1));
@@ -114,6 +114,14 @@ final class BeamCandidateList {
     System.arraycopy(all, low, all, low + 1, end - low);
     all[low] = entry;
     next = Math.min(next, low);
+  }
+
+  /**
+   * Returns all ones if {@code entry > other}, and otherwise 0. The JIT would compile a comparison
+   * to a branch, which a binary search mispredicts every other time.
+   */
+  private static int isAbove(long entry, long other) {
+    return (int) (((other >> 1) - (entry >> 1)) >> (Long.SIZE - 1));
   }
 
   /** Returns the score of the most recently expanded candidate. Valid until the next insertion. */

@@ -33,11 +33,14 @@ final class CpuCachePrefetcher {
     long stride = rows.strideBytes();
     long last = rows.rowBytes() - 1;
     int sum = 0;
-    for (long line = 0; line < last + LINE; line += LINE) {
-      long base = rows.first() + Math.min(line, last);
-      for (int i = 0; i < count; i++) {
-        sum += memory.get(ValueLayout.JAVA_BYTE, base + chosen[i] * stride);
+    for (int i = 0; i < count; i++) {
+      // The lines of one row are read together, because they share a page and a row of DRAM.
+      long start = rows.first() + chosen[i] * stride;
+      long end = start + ((last + LINE - 1) & -LINE);
+      for (long at = start; at != end; at += LINE) {
+        sum += memory.get(ValueLayout.JAVA_BYTE, at);
       }
+      sum += memory.get(ValueLayout.JAVA_BYTE, start + last);
     }
     return sum;
   }

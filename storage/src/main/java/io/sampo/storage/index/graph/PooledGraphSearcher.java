@@ -16,10 +16,13 @@ final class PooledGraphSearcher {
   private static final float ERROR_MARGIN = 3;
 
   /**
-   * Number of additional candidates to rescore in a search on 4-bit vectors. It is added to twice
-   * the result limit.
+   * Number of additional candidates to rescore in a search on 4-bit vectors. It is added to twice a
+   * small result limit.
    */
   private static final int EXTRA_CANDIDATES = 40;
+
+  /** Above this limit, a smaller share of the hits is within the error margin of the last one. */
+  private static final int MAX_DOUBLED = 100;
 
   private static final int RETRY_WIDENING = 3;
 
@@ -139,7 +142,9 @@ final class PooledGraphSearcher {
      * Returns how many candidates to collect for {@code most} hits, given the quantization error.
      */
     private int widened(int most) {
-      return graph.links().areCoded() ? most + Math.max(2, most / 8) : 2 * most + EXTRA_CANDIDATES;
+      return graph.links().areCoded()
+          ? most + Math.max(2, most / 8)
+          : most + Math.max(Math.min(most, MAX_DOUBLED), most / 4) + EXTRA_CANDIDATES;
     }
 
     private void rescore(float[] query, int most) {

@@ -9,6 +9,7 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
   private final QuantizedRows rows;
   private final QuantizedQuery query;
   private final long rowBytes;
+  private int[] sums = new int[0];
 
   /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
   private int touched;
@@ -40,9 +41,10 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
   @Override
   public void scores(int[] chosen, int count, float[] scores) {
     touched += CpuCachePrefetcher.touchAll(rows, chosen, count);
-    for (int i = 0; i < count; i++) {
-      scores[i] = query.score(chosen[i]);
+    if (sums.length < count) {
+      sums = new int[chosen.length];
     }
+    query.scores(chosen, count, sums, scores);
   }
 
   @Override

@@ -25,6 +25,9 @@ final class StandardGraphSearch implements GraphTraversal {
   private int[] near = new int[64];
   private float[] scores = new float[64];
 
+  /** The score below which no row is expanded. It only rises during a search. */
+  private float expansionFloor;
+
   /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
   private int fetched;
 
@@ -80,7 +83,8 @@ final class StandardGraphSearch implements GraphTraversal {
     // Without a filter, the best candidates are the results, so one sorted list serves for both.
     var results = scope.accepted() == null && wanted <= width ? beam : found;
     results.resize(Math.max(wanted, width));
-    scoreAndOffer(entered, width, scope, results);
+    expansionFloor = Float.NEGATIVE_INFINITY;
+    scoreAndOffer(entered, width, wanted, scope, results);
     for (int rows = next(graph, reach, results, batch);
         rows > 0 && !isOverflowing(results, width);
         rows = next(graph, reach, results, batch)) {
@@ -95,7 +99,7 @@ final class StandardGraphSearch implements GraphTraversal {
       if (prefilter != null) {
         count = prefilter.keep(near, count, results.floor());
       }
-      scoreAndOffer(count, width, scope, results);
+      scoreAndOffer(count, width, wanted, scope, results);
     }
     if (results == beam) {
       found.copyBest(beam);
@@ -126,14 +130,14 @@ final class StandardGraphSearch implements GraphTraversal {
   /** Picks the next rows to expand and prefetches their links. Returns their count. */
   private int next(Graph graph, GraphSearchStopCriteria reach, BeamCandidateList found, int batch) {
     var links = graph.links();
-    float floor =
+    expansionFloor =
         Math.max(
             found.scoreAt(reach.rows()),
             reach.floor(graph.rows().distance(), found.scoreAt(reach.rank())));
     int count = 0;
     while (count < batch) {
       int row = beam.expand();
-      if (row < 0 || beam.lastScore() < floor) {
+      if (row < 0 || beam.lastScore() < expansionFloor) {
         break;
       }
       fetched += CpuCachePrefetcher.touch(links.memory(), links.offset(row), links.linkBytes());
@@ -176,9 +180,12 @@ final class StandardGraphSearch implements GraphTraversal {
   }
 
   private void scoreAndOffer(
-      int count, int width, GraphSearchFilter scope, BeamCandidateList found) {
+      int count, int width, int wanted, GraphSearchFilter scope, BeamCandidateList found) {
     comparison.scores(near, count, scores);
-    for (int i = 0; i < count; i++) {
+    // A row that would be neither expanded nor returned is not worth an insertion.
+    int kept =
+        found == beam ? keepAbove(Math.min(expansionFloor, beam.scoreAt(wanted)), count) : count;
+    for (int i = 0; i < kept; i++) {
       if (scores[i] > found.scoreAt(width)) {
         beam.offer(BeamCandidateList.entry(scores[i], near[i]));
       }
@@ -186,5 +193,19 @@ final class StandardGraphSearch implements GraphTraversal {
         found.offer(BeamCandidateList.entry(scores[i], near[i]));
       }
     }
+  }
+
+  /**
+   * Moves the rows that score above the floor to the front, without branches. Returns their count.
+   */
+  private int keepAbove(float floor, int count) {
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      float score = scores[i];
+      scores[kept] = score;
+      near[kept] = near[i];
+      kept += Float.floatToRawIntBits(floor - score) >>> (Integer.SIZE - 1);
+    }
+    return kept;
   }
 }
