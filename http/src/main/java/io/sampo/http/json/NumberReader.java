@@ -99,7 +99,7 @@ final class NumberReader {
     if (point >= text.end || bytes[point] != '.' || !isDigit(bytes[point - 1])) {
       return Double.NaN;
     }
-    long digits = bytes[point - 1] - '0';
+    long digits = (long) bytes[point - 1] - '0';
     int pos = point + 1;
     int digit;
     while (pos < text.end

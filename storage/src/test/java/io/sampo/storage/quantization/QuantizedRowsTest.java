@@ -237,7 +237,7 @@ class QuantizedRowsTest {
   @ParameterizedTest
   @ValueSource(ints = {64, 192, 384})
   void scoresSeveralFourBitRowsLikeSingleOnes(int size) {
-    long stride = size / 2 + 5;
+    long stride = size / 2 + 5L;
     var memory = Arena.ofAuto().allocate(3 + 20 * stride);
     for (long at = 0; at < memory.byteSize(); at++) {
       memory.set(ValueLayout.JAVA_BYTE, at, (byte) random.nextInt());
