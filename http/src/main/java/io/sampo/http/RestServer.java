@@ -6,6 +6,7 @@ import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.BackupRoutes;
+import io.sampo.http.routes.ChangeRoutes;
 import io.sampo.http.routes.ClusterRoutes;
 import io.sampo.http.routes.CollectionRoutes;
 import io.sampo.http.routes.DashboardApiRoutes;
@@ -66,6 +67,7 @@ public final class RestServer {
         HealthAndVersionRoutes.of(settings.identity(), settings.serving(), apis.cluster()));
     routes.addAll(CollectionRoutes.of(apis.collections()));
     routes.addAll(PointRoutes.of(TenantPointsApi.byRights(apis.points(), apis.collections())));
+    routes.addAll(ChangeRoutes.of(apis.changes()));
     routes.addAll(LocalShardRoutes.of(apis.points()));
     routes.addAll(InferenceRoutes.of(apis.inference()));
     routes.addAll(ClusterRoutes.of(apis.cluster()));

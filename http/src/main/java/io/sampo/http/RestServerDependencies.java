@@ -3,6 +3,7 @@ package io.sampo.http;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.feed.ChangesApi;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
@@ -15,6 +16,7 @@ import java.util.Optional;
 public record RestServerDependencies(
     CollectionsApi collections,
     PointsApi points,
+    ChangesApi changes,
     InferenceApi inference,
     ClusterApi cluster,
     ReplicaPromotionApi promotions,

@@ -10,6 +10,7 @@ import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.feed.ChangesApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
@@ -52,7 +53,7 @@ class RestAccessTest {
   /** Read-only POST routes. Every other non-GET route modifies data. */
   private static final Pattern REQUESTS =
       Pattern.compile(
-          "POST /collections/\\{collection_name}/(facet|points|shards/[^/]+/points.*"
+          "POST /collections/\\{collection_name}/(facet|changes|points|shards/[^/]+/points.*"
               + "|points/(scroll|count|query|search|recommend|discover).*)");
 
   /** GET routes that create a snapshot or expose internals, and so need more than read access. */
@@ -73,7 +74,7 @@ class RestAccessTest {
               + "|cluster/(overview|events|telemetry))"
               + "|GET C(|/exists|/aliases|/shards|/points/\\{id})"
               + "|PUT C/points(|/vectors|/payload)"
-              + "|POST C/(facet|points(|/delete|/vectors/delete|/payload(|/delete|/clear)|/batch"
+              + "|POST C/(facet|changes|points(|/delete|/vectors/delete|/payload(|/delete|/clear)|/batch"
               + "|/scroll|/count|/(query|search|recommend)(|/batch|/groups)|/discover(|/batch)"
               + "|/search/matrix/(pairs|offsets)))");
 
@@ -244,6 +245,7 @@ class RestAccessTest {
     return new RestServerDependencies(
         nothing(CollectionsApi.class),
         nothing(PointsApi.class),
+        nothing(ChangesApi.class),
         nothing(InferenceApi.class),
         CLUSTER,
         nothing(ReplicaPromotionApi.class),

@@ -11,6 +11,7 @@ import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.feed.ChangesApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
@@ -97,6 +98,7 @@ class RestConnectionTest {
                 new RestServerDependencies(
                     fake(CollectionsApi.class),
                     fake(PointsApi.class),
+                    fake(ChangesApi.class),
                     fake(InferenceApi.class),
                     cluster,
                     fake(ReplicaPromotionApi.class),

@@ -11,6 +11,7 @@ import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.feed.ChangesApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
@@ -116,6 +117,7 @@ class RestServerTest {
                 new RestServerDependencies(
                     collections(),
                     fakePoints(),
+                    fake(ChangesApi.class, UnsupportedOperationException::new),
                     fake(InferenceApi.class, UnsupportedOperationException::new),
                     CLUSTER,
                     fake(ReplicaPromotionApi.class, UnsupportedOperationException::new),

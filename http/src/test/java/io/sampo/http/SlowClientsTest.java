@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.feed.ChangesApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
@@ -103,6 +104,7 @@ class SlowClientsTest {
             new RestServerDependencies(
                 fake(CollectionsApi.class),
                 fake(PointsApi.class),
+                fake(ChangesApi.class),
                 fake(InferenceApi.class),
                 cluster,
                 fake(ReplicaPromotionApi.class),

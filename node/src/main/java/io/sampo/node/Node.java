@@ -215,6 +215,7 @@ final class Node {
                 new RestServerDependencies(
                     opened.collections(),
                     opened.points(),
+                    opened.changes(),
                     opened.inference(),
                     opened.cluster(),
                     opened.promotions(),

@@ -274,6 +274,26 @@ class TenantTokenTest {
     assertThat(error(ACME, "POST /collections/latest/points/count", "{}")).startsWith("403");
   }
 
+  @Test
+  void theChangeStreamCoversOnlyTheKeysOfTheToken() throws Exception {
+    create("streamed", "'rival'", "'acme'");
+    ok(KEY, "PATCH /collections/streamed", "{'metadata': {'sampo_changes': {'retain_sec': 60}}}");
+    upsert("streamed", "rival", 9);
+    upsert("streamed", "acme", 3);
+    var route = "POST /collections/streamed/changes";
+    var tenant = token(entry("streamed", "kr", "'acme'"));
+    var ofRival = ok(KEY, route, "{'shard_key': 'rival'}").path("cursor");
+
+    assertThat(ok(tenant, route, "{'start': 'scan'}").findValuesAsText("shard_key"))
+        .containsExactly("acme", "acme", "acme");
+    assertThat(error(tenant, route, "{'shard_key': 'rival'}"))
+        .isEqualTo(DENIED.formatted("rival", "streamed"));
+    assertThat(error(tenant, route, "{'cursor': " + ofRival + "}"))
+        .isEqualTo(DENIED.formatted("rival", "streamed"));
+    assertThat(error(ACME, route, "{}")).startsWith("403 ");
+    ok(KEY, "DELETE /collections/streamed", "");
+  }
+
   private static void create(String collection, String... keys) throws Exception {
     var path = "PUT /collections/" + collection;
     ok(KEY, path, "{'vectors': {'size': 2, 'distance': 'Dot'}, 'sharding_method': 'custom'}");

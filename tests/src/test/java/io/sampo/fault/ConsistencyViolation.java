@@ -29,6 +29,10 @@ record ConsistencyViolation(Kind kind, long point, long changed, long begin, lon
     UNCHECKED,
     /** A repeated request with the same idempotency key had another result. */
     OTHER_RESULT,
+    /** The change stream has delivered an older state of a point after a newer one. */
+    REGRESSED,
+    /** The change stream has reported a gap, although its history was retained. */
+    GAP,
     /** Replicas have diverged. */
     UNEQUAL,
     /** The cluster did not recover in time. */

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,6 +86,41 @@ final class History {
         });
     all.sort(Comparator.comparingLong(ConsistencyViolation::at));
     return all;
+  }
+
+  /**
+   * Checks the states of one point that a consumer has received, in their order. No field may get a
+   * value whose write had ended before that of an earlier value began, and a deleted version that
+   * was complete when it was first seen may not return.
+   */
+  Optional<ConsistencyViolation> findRegression(List<RecordedRead> states) {
+    var byValue = new HashMap<Long, RecordedWrite>();
+    writes.forEach(write -> byValue.put(write.value(), write));
+    var latest = new EnumMap<PointField, RecordedWrite>(PointField.class);
+    var complete = new HashSet<Long>();
+    var deleted = new HashSet<Long>();
+    for (var state : states) {
+      long version = PointField.VECTOR.in(state.found());
+      if (state.found().isEmpty()) {
+        deleted.addAll(complete);
+      } else if (deleted.contains(version)) {
+        return Optional.of(found(Kind.REGRESSED, state, "it was deleted before"));
+      } else if (byValue.containsKey(version)
+          && byValue.get(version).placedBefore() < state.begin()) {
+        complete.add(version);
+      }
+      for (var field : PointField.values()) {
+        var write = byValue.get(field.in(state.found()));
+        var before = latest.get(field);
+        if (write != null && before != null && write.placedBefore() < before.begin()) {
+          return Optional.of(found(Kind.REGRESSED, state, field + " was that of " + line(before)));
+        }
+        if (write != null && (before == null || write.begin() > before.begin())) {
+          latest.put(field, write);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns, for each value, the earliest end of a read that returned it. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the history checker finds real violations and reports no false ones. */
@@ -26,6 +27,29 @@ class HistoryCheckerTest {
     last(point(1));
 
     assertThat(found()).containsExactly(Kind.LOST);
+  }
+
+  @Test
+  void findsAPointThatGoesBackInTimeUnlessItsWritesOverlap() {
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 3, 25, 35, ObservedOutcome.APPLIED);
+
+    assertThat(regression(1, 1, 3, 2, 0)).isEmpty();
+    assertThat(regression(2, 1)).isPresent();
+    assertThat(regression(2, 0, 1)).isPresent();
+    assertThat(regression(2, 0, 2)).isPresent();
+  }
+
+  /** Checks a sequence of received versions, in which 0 is a deletion. */
+  private Optional<ConsistencyViolation> regression(long... versions) {
+    return history.findRegression(
+        LongStream.of(versions)
+            .mapToObj(
+                version ->
+                    new RecordedRead(
+                        POINT, point(version).filter(_ -> version > 0), 100, 110, false, "test"))
+            .toList());
   }
 
   @Test

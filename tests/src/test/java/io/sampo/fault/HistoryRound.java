@@ -52,6 +52,7 @@ final class HistoryRound {
   private final List<ConsistencyViolation> wrong = new ArrayList<>();
   private int restored;
   private int forks;
+  private Map<String, Integer> changeCounts = Map.of();
 
   /** The action that runs while the clients are active. */
   interface Step {
@@ -80,7 +81,7 @@ final class HistoryRound {
 
   /**
    * Runs a round while a {@link RandomOperator} moves replicas and reshards, a schedule makes
-   * backups, and an {@link IdleTenant} is forked.
+   * backups, consumers read the {@link RoundChanges}, and an {@link IdleTenant} is forked.
    *
    * @param leaving a peer that is drained and removed during the round
    */
@@ -90,13 +91,15 @@ final class HistoryRound {
     var staying = new ArrayList<>(cluster.peers());
     leaving.ifPresent(staying::remove);
     leaving.ifPresent(round.operator::planDrain);
+    var changes = RoundChanges.enable(round.collection, staying, settings.seed());
     var backups = new RoundBackups(round.collection);
     round.attempt(backups::schedule);
     var tenant = IdleTenant.create(cluster, staying, settings.seed());
     return round.run(
         staying,
-        () -> round.operate(backups, tenant),
+        () -> round.operate(backups, tenant, changes),
         () -> {
+          round.checkChanges(changes, leaving.isPresent());
           round.restoreEach(backups);
           round.forks = tenant.check();
         });
@@ -129,9 +132,17 @@ final class HistoryRound {
     }
   }
 
-  private void operate(RoundBackups backups, IdleTenant tenant) throws InterruptedException {
-    try (operator;
+  private void checkChanges(RoundChanges changes, boolean hasDrained) {
+    wrong.addAll(changes.check(history, hasDrained));
+    changeCounts = changes.counts();
+  }
+
+  private void operate(RoundBackups backups, IdleTenant tenant, RoundChanges changes)
+      throws InterruptedException {
+    try (changes;
+        operator;
         tenant) {
+      changes.start();
       operator.start();
       tenant.start();
       injectFaults();
@@ -184,6 +195,7 @@ final class HistoryRound {
     attempt(afterwards);
     attempt(() -> clocks.awaitAgreement(cluster));
     var commands = new TreeMap<>(operator.accepted());
+    commands.putAll(changeCounts);
     if (restored > 0) {
       commands.put("restore_backup", restored);
     }
@@ -224,6 +236,8 @@ final class HistoryRound {
           MADE_UP,
           TORN,
           NOT_LINEARIZABLE,
+          REGRESSED,
+          GAP,
           UNCHECKED,
           OTHER_RESULT,
           UNEQUAL,

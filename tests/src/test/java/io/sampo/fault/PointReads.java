@@ -70,7 +70,7 @@ final class PointReads {
     return Optional.of(found);
   }
 
-  private static ExpectedPoint point(JsonNode point) {
+  static ExpectedPoint point(JsonNode point) {
     long number = point.path("vector").path(0).asLong();
     for (int i = 0; i < DIMENSION; i++) {
       if (point.path("vector").path(i).asLong() != number + i) {

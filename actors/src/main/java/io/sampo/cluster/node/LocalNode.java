@@ -106,7 +106,7 @@ public final class LocalNode {
   private final InferenceApi inference;
   private final CollectionAndPointApis apis;
   private final ClusterFeed feed;
-  private final ChangesApi changes;
+  private final ChangeStream changes;
   private final ClusterApi cluster;
   private final CollectionTelemetryCollector telemetry;
   private final SnapshotService snapshots;
@@ -335,6 +335,7 @@ public final class LocalNode {
    * closing the client ports, to avoid a failover delay.
    */
   public CompletionStage<Void> handOver() {
+    changes.stopWaiting();
     return context.plane().handOver();
   }
 

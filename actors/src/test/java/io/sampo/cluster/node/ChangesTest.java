@@ -12,6 +12,7 @@ import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.cluster.data.feed.Change;
+import io.sampo.cluster.data.feed.ChangeStream;
 import io.sampo.cluster.data.feed.ChangesApi;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.FeedOperation;
@@ -26,6 +27,7 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
@@ -38,6 +40,7 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
+import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
@@ -329,6 +332,12 @@ class ChangesTest {
       cursor = bad;
       assertRejected("the cursor is malformed");
     }
+    var head = peer.node().feed().head(entry().uuid(), null);
+    var log = head.positions().firstEntry();
+    cursor =
+        ChangeStream.cursorOf(
+            "c", head.with(log.getKey(), log.getValue().with(new Stamp(new PeerId(9), 1, 1, 1))));
+    assertRejected("Gone: shard 0 has lost writes that this cursor has seen");
     cursor = good;
 
     var backup = get(peer.node().snapshots().backups().create(List.of("c")));

@@ -25,6 +25,8 @@ public final class AdminException extends Exception {
     NOT_FOUND,
     /** The request is invalid in the current state of the cluster. */
     REJECTED,
+    /** Changes after a cursor can no longer be read. */
+    GONE,
     /** The server failed or is overloaded. */
     UNAVAILABLE,
     /** The server rejected the request for now, because of a rate limit or a lack of memory. */
@@ -45,6 +47,7 @@ public final class AdminException extends Exception {
             DENIED,
             NOT_FOUND,
             REJECTED,
+            GONE,
             TOO_LARGE,
             ABORTED,
             OPERATION_TIMEOUT ->

@@ -227,6 +227,7 @@ public final class RestClient implements AutoCloseable {
     var kind =
         switch (response.statusCode()) {
           case 401, 403 -> Kind.DENIED;
+          case 410 -> Kind.GONE;
           case 413 -> Kind.TOO_LARGE;
           case 429 -> Kind.THROTTLED;
           case 408, 500, 502, 503, 504 -> Kind.UNAVAILABLE;

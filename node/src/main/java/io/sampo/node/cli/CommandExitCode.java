@@ -11,7 +11,8 @@ enum CommandExitCode {
   NOT_CONFIRMED(6, "The operation was not confirmed. Nothing changed."),
   DEGRADED(7, "status: all data is served, but a peer or a replica is missing."),
   UNAVAILABLE(8, "status: a shard is not served, or the cluster has no leader."),
-  DIFFERENT(9, "import: the target differs from the source.");
+  DIFFERENT(9, "import: the target differs from the source."),
+  GONE(10, "changes: the changes after the cursor can no longer be read.");
 
   private final int code;
   private final String meaning;

@@ -42,6 +42,7 @@ final class CommandFailure extends Exception {
           DENIED,
           NOT_FOUND,
           REJECTED,
+          GONE,
           UNAVAILABLE,
           THROTTLED,
           TOO_LARGE,
@@ -54,6 +55,7 @@ final class CommandFailure extends Exception {
     return switch (kind) {
       case UNREACHABLE, TLS, DISCONNECTED, BAD_RESPONSE -> CommandExitCode.UNREACHABLE;
       case DENIED -> CommandExitCode.DENIED;
+      case GONE -> CommandExitCode.GONE;
       case REQUEST_TIMEOUT, OPERATION_TIMEOUT -> CommandExitCode.TIMEOUT;
       case NOT_FOUND, REJECTED, UNAVAILABLE, THROTTLED, TOO_LARGE, ABORTED ->
           CommandExitCode.FAILED;
@@ -76,6 +78,7 @@ final class CommandFailure extends Exception {
       case NOT_FOUND -> "'sampo status' lists collections, and 'sampo backup list' lists backups.";
       case REJECTED, UNAVAILABLE ->
           "'sampo status' shows the peers, running operations and problems.";
+      case GONE -> "Discard the copy and the cursor file, and run the command again with --scan.";
       case THROTTLED -> "Wait until the server is less busy, or raise its rate limits.";
       case TOO_LARGE -> "Check the server's heap, and the size limits of the server and any proxy.";
       case ABORTED -> "The server's log has the details. Run the command again to resume.";

@@ -195,7 +195,7 @@ final class ImportCommand extends ClientCommand {
               THROTTLED,
               TOO_LARGE ->
               usual + " " + IF_UNFINISHED;
-          case NOT_FOUND, REJECTED, UNAVAILABLE, ABORTED ->
+          case NOT_FOUND, REJECTED, GONE, UNAVAILABLE, ABORTED ->
               "Fix this on that server, or name only the other collections. " + IF_UNFINISHED;
         };
     return new CommandFailure(

@@ -29,6 +29,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       LoadCommand.class,
       SearchCommand.class,
       ExportCommand.class,
+      ChangesCommand.class,
       CompletionCommand.class
     })
 public final class OperatorCommands {

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -87,6 +88,44 @@ class HistoryTest {
           .isEqualTo(new WalHistoryReadResult.Complete(600));
       assertThat(history(journal, "a", 5, 4, read)).isEqualTo(new WalHistoryReadResult.Complete(4));
       assertThat(read).containsExactly(1L, 2L, 3L, 589L, 590L, 591L, 592L, 600L);
+    }
+  }
+
+  @Test
+  void heldEventsOutliveTheirReplicaUntilTheyAreTooOld() throws IOException {
+    var since = new AtomicLong();
+    var holds = new HistoryHolds(1 << 30, pid -> pid.equals("held") ? since.get() : Long.MAX_VALUE);
+    try (var journal = Journal.open(settings(0), new JournalStats(), System::nanoTime, holds)) {
+      churn(journal, "held", 1, 100);
+      churn(journal, "other", 1, 100);
+      get(journal.deleteTo("held", Long.MAX_VALUE));
+      letReclaim(journal);
+
+      assertThat(assertKept(journal, "held")).isEqualTo(1);
+      assertThat(journal.firstRetained("other")).isEqualTo(100);
+
+      since.set(Long.MAX_VALUE - 1);
+      churn(journal, "other", 101, 110);
+      letReclaim(journal);
+
+      assertThat(journal.firstRetained("held")).isEqualTo(101);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void heldEventsYieldToTheirLimitAndToALowDisk(boolean byLimit) throws IOException {
+    long room = 40L * SEGMENT_BYTES;
+    var files = new FaultyFiles(folder);
+    files.usable = byLimit ? Long.MAX_VALUE : room;
+    var holds = new HistoryHolds(byLimit ? room : Long.MAX_VALUE, _ -> 0);
+    try (var journal =
+        Journal.open(files, settings(0), new JournalStats(), System::nanoTime, holds)) {
+      churn(journal, "held", 1, 60 * PER_SEGMENT);
+      letReclaim(journal);
+
+      assertThat(bytesOnDisk()).isBetween(room - 3 * SEGMENT_BYTES, room + 3 * SEGMENT_BYTES);
+      assertThat(assertKept(journal, "held")).isGreaterThan(1);
     }
   }
 

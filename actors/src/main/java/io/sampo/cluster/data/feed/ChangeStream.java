@@ -33,6 +33,7 @@ public final class ChangeStream implements ChangesApi {
   private final ClusterFeed feed;
   private final Executor executor;
   private final Semaphore readers = new Semaphore(MAX_READERS);
+  private volatile boolean stopping;
 
   /** Creates the stream; {@code executor} runs tasks that block. */
   public ChangeStream(Catalog catalog, ClusterFeed feed, Executor executor) {
@@ -52,6 +53,17 @@ public final class ChangeStream implements ChangesApi {
     return CompletableFuture.supplyAsync(
             () -> respond(collection, request, rights, memory), executor)
         .whenComplete((_, _) -> readers.release());
+  }
+
+  /** Returns the stream's cursor at a position of the feed. */
+  public static String cursorOf(String collection, FeedCursor position) {
+    return new StreamCursor(collection, position, Map.of(), Map.of(), null).encode();
+  }
+
+  /** Fails the requests that wait, now and later, so that they do not delay a shutdown. */
+  public void stopWaiting() {
+    stopping = true;
+    feed.wakeAll();
   }
 
   private Page respond(String collection, Request request, Rights rights, Reservation memory) {
@@ -175,6 +187,9 @@ public final class ChangeStream implements ChangesApi {
                 : failure);
       }
       if (!hasAdvanced || !result.hasMore()) {
+        if (stopping) {
+          throw LocalFeed.unavailable("this peer is shutting down");
+        }
         feed.await(round, result.hasMore(), limit);
       }
     }

@@ -273,6 +273,14 @@ public final class ClusterFeed implements OperationFeed {
     CompletableFuture.anyOf(requests).completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS).join();
   }
 
+  void wakeAll() {
+    waits.forEach(
+        (wait, request) -> {
+          waits.remove(wait, request);
+          request.complete(null);
+        });
+  }
+
   private CompletableFuture<Void> request(Wait wait) {
     var fresh = new CompletableFuture<Void>();
     var running = waits.putIfAbsent(wait, fresh);
@@ -285,7 +293,7 @@ public final class ClusterFeed implements OperationFeed {
         .exceptionallyCompose(_ -> SystemClockScheduler.INSTANCE.pause(RETRY_DELAY))
         .whenComplete(
             (_, _) -> {
-              waits.remove(wait);
+              waits.remove(wait, fresh);
               fresh.complete(null);
             });
     return fresh;

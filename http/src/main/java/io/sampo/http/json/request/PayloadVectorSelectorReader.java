@@ -46,11 +46,15 @@ final class PayloadVectorSelectorReader {
 
   /** Reads {@code with_vector}. The default is no vectors. */
   static VectorSelector vectors(JsonObjectAccessor fields) {
+    return vectors(fields, VectorSelector.NONE);
+  }
+
+  static VectorSelector vectors(JsonObjectAccessor fields, VectorSelector fallback) {
     var selector =
         fields
             .alias("with_vector", "with_vectors")
             .optional("with_vector", PayloadVectorSelectorReader::vectors);
-    return selector == null ? VectorSelector.NONE : selector;
+    return selector == null ? fallback : selector;
   }
 
   private static VectorSelector vectors(Json json) {

@@ -122,7 +122,7 @@ public final class PointWriter {
     out.writeEndArray();
   }
 
-  private static void rest(
+  static void rest(
       @Nullable Payload payload,
       @Nullable Map<String, VectorValue> vectors,
       @Nullable ShardKey shardKey,

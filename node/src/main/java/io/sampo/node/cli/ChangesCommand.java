@@ -1,0 +1,127 @@
+package io.sampo.node.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.Poller;
+import io.sampo.node.admin.RestClient;
+import io.sampo.node.changes.ChangeReader;
+import io.sampo.node.changes.CursorFile;
+import io.sampo.node.rows.DataException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The "sampo changes" command, which prints a collection's change stream. */
+@Command(name = "changes", description = "Print the changes of a collection as JSON lines.")
+final class ChangesCommand extends ClientCommand {
+  @Parameters(
+      index = "0",
+      paramLabel = "COLLECTION",
+      converter = NonEmptyNameConverter.class,
+      description = "A collection with sampo_changes.")
+  private String collection = "";
+
+  @Option(
+      names = "--cursor-file",
+      paramLabel = "FILE",
+      description = "Resume from this file, and keep it current.")
+  private @Nullable Path cursorFile;
+
+  @Option(names = "--scan", description = "Without a cursor, start with all points.")
+  private boolean scan;
+
+  @Option(names = "--once", description = "Exit when no change is left.")
+  private boolean once;
+
+  @Option(
+      names = "--shard-key",
+      paramLabel = "KEY",
+      description = "Only this shard key. Repeat it for several.")
+  private List<String> shardKeys = new ArrayList<>();
+
+  @Option(names = "--no-vectors", description = "Leave out the vectors.")
+  private boolean withoutVectors;
+
+  @Override
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    try {
+      follow(session, cursorFile == null ? null : CursorFile.open(cursorFile));
+      return CommandExitCode.OK;
+    } catch (IOException e) {
+      var error =
+          DataException.of(
+              "Cannot use the cursor file " + cursorFile,
+              e,
+              "Check its folder, its permissions and the free space.");
+      throw CommandFailure.usage(error.getMessage(), error.hint());
+    }
+  }
+
+  /** Saves a cursor only after its changes are written, so that an interruption repeats them. */
+  private void follow(Session session, @Nullable CursorFile file)
+      throws IOException, CommandFailure, AdminException, InterruptedException {
+    var terminal = session.terminal();
+    var cursor = file == null ? Optional.<String>empty() : file.read();
+    var poller =
+        new Poller(
+            session.ticker(),
+            ChronoUnit.FOREVER.getDuration(),
+            progress -> terminal.note(progress.summary()));
+    var reader =
+        new ChangeReader(
+            session.client(), poller, collection, options(session.client(), cursor.isPresent()));
+    boolean more = true;
+    while (more || !once) {
+      var position = reader.read(cursor, !more, terminal.out());
+      if (terminal.out().checkError()) {
+        throw CommandFailure.failed(
+            "Cannot write to standard output",
+            "With --cursor-file, the next run repeats these changes.");
+      }
+      if (file != null && !cursor.equals(Optional.of(position.cursor()))) {
+        file.write(position.cursor());
+      }
+      cursor = Optional.of(position.cursor());
+      more = position.more();
+    }
+  }
+
+  private ObjectNode options(RestClient client, boolean resumes)
+      throws CommandFailure, AdminException, InterruptedException {
+    var options =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("start", scan ? "scan" : "now")
+            .put("with_vector", !withoutVectors);
+    // Also shows at once, and without retries, that the server and the collection are there.
+    var listed = client.get("/collections/" + RestClient.segment(collection) + "/shards");
+    var present = listed.findValues("key");
+    var chosen = new ArrayList<JsonNode>();
+    for (var text : shardKeys) {
+      if (!chosen.addAll(
+          present.stream()
+              .filter(key -> key.asText().equals(text) || key.toString().equals(text))
+              .toList())) {
+        if (resumes) {
+          return options; // the key was deleted, and the cursor knows which keys it follows
+        }
+        throw CommandFailure.usage(
+            "Collection '%s' has no shard key %s".formatted(collection, text),
+            "GET /collections/NAME/shards lists its keys.");
+      }
+    }
+    if (!chosen.isEmpty()) {
+      options.putArray("shard_key").addAll(chosen);
+    }
+    return options;
+  }
+}

@@ -1,0 +1,104 @@
+package io.sampo.fault;
+
+import io.sampo.peers.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The change stream of a round. One consumer reads throughout, and another only at the end. In half
+ * of the rounds, points are added that have expired, which only the consumers see.
+ */
+final class RoundChanges implements AutoCloseable {
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+  private static final long FIRST_EXPIRED_ID = 1000;
+
+  private final ReplicatedCollection collection;
+  private final List<Peer> peers;
+  private final boolean expires;
+  private final ChangeConsumer steady;
+  private final ChangeConsumer late;
+  private final CountDownLatch over = new CountDownLatch(1);
+  private final Thread writer = new Thread(this::writeExpired, "expired points");
+
+  private RoundChanges(
+      ReplicatedCollection collection, List<Peer> peers, long seed, boolean expires) {
+    this.collection = collection;
+    this.peers = List.copyOf(peers);
+    this.expires = expires;
+    this.steady = ChangeConsumer.subscribe(collection, peers, seed);
+    this.late = ChangeConsumer.subscribe(collection, peers, -seed);
+  }
+
+  /** Switches the stream on; {@code peers} receive the requests. */
+  static RoundChanges enable(ReplicatedCollection collection, List<Peer> peers, long seed) {
+    boolean expires = seed / 2 % 2 == 0;
+    var body =
+        "{\"metadata\": {\"sampo_changes\": {\"retain_sec\": 3600}%s}}"
+            .formatted(expires ? ", \"sampo_expiry\": {\"field\": \"at\", \"after_sec\": 0}" : "");
+    collection
+        .cluster()
+        .awaitTrue(
+            "a change stream",
+            HistoryRound.HANG_LIMIT,
+            () ->
+                peers
+                    .getFirst()
+                    .send("PATCH", "/collections/" + collection.name(), Optional.of(body), LIMIT)
+                    .isOk());
+    return new RoundChanges(collection, peers, seed, expires);
+  }
+
+  void start() {
+    steady.start();
+    if (expires) {
+      writer.start();
+    }
+  }
+
+  private void writeExpired() {
+    try {
+      for (long id = FIRST_EXPIRED_ID; !over.await(1, TimeUnit.SECONDS); id++) {
+        var body =
+            "{\"points\": [{\"id\": %d, \"vector\": %s, \"payload\": {\"at\": \"2001-01-01T00:00:00Z\"}}]}"
+                .formatted(id, PointReads.vector(id));
+        peers
+            .get((int) (id % peers.size()))
+            .send("PUT", "/collections/" + collection.name() + "/points", Optional.of(body), LIMIT);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Checks both consumers, as in {@link ChangeConsumer#check}. */
+  List<ConsistencyViolation> check(History history, boolean mayLoseHistory) {
+    return Stream.of(steady, late)
+        .flatMap(consumer -> consumer.check(history, mayLoseHistory).stream())
+        .toList();
+  }
+
+  /** Returns the numbers of changes and gaps that the consumers have received. */
+  Map<String, Integer> counts() {
+    return Map.of(
+        "change",
+        steady.countChanges() + late.countChanges(),
+        "change_gap",
+        steady.countGaps() + late.countGaps());
+  }
+
+  @Override
+  public void close() {
+    over.countDown();
+    steady.close();
+    try {
+      writer.join();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
