@@ -410,9 +410,11 @@ final class ClusterMetadataServices implements MetadataServices {
   private void beat() {
     long now = settings.nanoTime().getAsLong();
     liveness.tick(now);
-    network.onHeartbeat(isRelayed());
+    boolean isRelayed = isRelayed();
+    network.onHeartbeat(isRelayed);
     var view = group.view();
-    heartbeats.beat(heartbeat(view), view, control.singletonHost(), now);
+    heartbeats.beat(
+        heartbeat(view), view, isRelayed ? control.singletonHost() : Optional.empty(), now);
   }
 
   private Heartbeat heartbeat(RaftMemberStatus view) {

@@ -27,10 +27,7 @@ public final class PekkoConfig {
   /** Artery's frame limit; must hold the largest coordinator command. */
   private static final String MAX_FRAME = "1 MiB";
 
-  /**
-   * The interval of Pekko Cluster's periodic tasks. A short interval speeds up coordinator
-   * failover, and costs little in a small cluster.
-   */
+  /** The interval of a singleton's hand-over retries, and the delay of the first periodic tasks. */
   private static final String CLUSTER_TICK = "200ms";
 
   /**
@@ -43,8 +40,11 @@ public final class PekkoConfig {
   /** The interval at which a proxy looks for its singleton, which it does only during failover. */
   private static final String SINGLETON_LOOKUP = "50ms";
 
-  /** The gossip interval. Pekko gossips three times as often while members disagree. */
-  private static final String GOSSIP = "300ms";
+  /**
+   * The interval of gossip and leader actions. It can be long, because {@code GossipAccelerator}
+   * runs them until all members agree.
+   */
+  private static final String GOSSIP = "5s";
 
   /**
    * Pekko's heartbeat interval. It can be long, because Sampo's own heartbeats detect most
@@ -152,16 +152,15 @@ public final class PekkoConfig {
     own.put("pekko.cluster.jmx.enabled", "off");
     own.put("pekko.cluster.log-info", "on");
     own.put("pekko.cluster.log-info-verbose", "off");
-    for (var tick :
-        List.of(
-            "leader-actions-interval",
-            "periodic-tasks-initial-delay",
-            "singleton.hand-over-retry-interval")) {
+    for (var tick : List.of("periodic-tasks-initial-delay", "singleton.hand-over-retry-interval")) {
       own.put("pekko.cluster." + tick, CLUSTER_TICK);
     }
     own.put("pekko.cluster.singleton-proxy.singleton-identification-interval", SINGLETON_LOOKUP);
     own.put("pekko.cluster.singleton.min-number-of-hand-over-retries", HAND_OVER_RETRIES);
     own.put("pekko.cluster.gossip-interval", GOSSIP);
+    own.put("pekko.cluster.leader-actions-interval", GOSSIP);
+    // Pekko counts leader actions to time this status, so it would set it within a few fast ticks.
+    own.put("pekko.cluster.allow-weakly-up-members", "off");
     own.put("pekko.cluster.failure-detector.heartbeat-interval", HEARTBEAT);
     own.put("pekko.cluster.scheduler.tick-duration", CLUSTER_TIMERS);
     return compose(
@@ -172,6 +171,7 @@ public final class PekkoConfig {
     var storage = settings.storage();
     var own = new HashMap<String, Object>();
     own.put("pekko.loglevel", settings.log().level().map(PekkoConfig::pekkoLevel).orElse("OFF"));
+    own.put("pekko.scheduler.implementation", TicklessScheduler.class.getName());
     own.put("sampo.journal.dir", storage.storagePath().resolve("journal").toString());
     // Flushed WAL is retained only for other replicas to catch up, so a standalone node needs none.
     own.put(

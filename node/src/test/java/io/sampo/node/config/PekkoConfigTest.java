@@ -73,9 +73,9 @@ class PekkoConfigTest {
     assertThat(cluster.getStringList("seed-nodes")).isEmpty();
     assertThat(cluster.getBoolean("run-coordinated-shutdown-when-down")).isTrue();
     assertThat(cluster.getBoolean("jmx.enabled")).isFalse();
-    for (var tick : List.of("leader-actions-interval", "singleton.hand-over-retry-interval")) {
-      assertThat(cluster.getDuration(tick)).as(tick).isEqualTo(Duration.ofMillis(200));
-    }
+    assertThat(cluster.getDuration("singleton.hand-over-retry-interval")).hasMillis(200);
+    assertThat(config.getString("pekko.scheduler.implementation"))
+        .isEqualTo(TicklessScheduler.class.getName());
     assertThat(cluster.getDuration("singleton-proxy.singleton-identification-interval"))
         .hasMillis(50);
     speaksNoJavaSerialization(config);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.formation;
 
+import io.sampo.cluster.control.consensus.LeaderPollTimer;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Action;
@@ -39,8 +40,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages this peer's membership in the control cluster, the Pekko cluster that hosts the
  * coordinator. It restarts the actor system whenever the peer is downed. One thread carries out the
- * decisions of {@link PekkoClusterJoinStateMachine} and {@link DowningRule} ten times per second,
- * and every wait has a timeout.
+ * decisions of {@link PekkoClusterJoinStateMachine} and {@link DowningRule} up to ten times per
+ * second, and every wait has a timeout.
  *
  * @param <T> the message type of the cluster singleton
  */
@@ -58,6 +59,7 @@ public final class ControlPlane<T> implements AutoCloseable {
 
   private final Dependencies<T> dependencies;
   private final Map<Long, Long> unreachableSince = new HashMap<>();
+  private final LeaderPollTimer timer;
   private final Thread thread;
   private volatile @Nullable Incarnation<T> current;
   private volatile boolean closed;
@@ -133,6 +135,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private ControlPlane(Dependencies<T> dependencies) {
     this.dependencies = dependencies;
     this.handedOverNanos = dependencies.nanoTime().getAsLong() - HAND_OVER_PAUSE.toNanos();
+    this.timer = LeaderPollTimer.following(dependencies.group());
     this.thread = Thread.ofPlatform().daemon().name("sampo-formation").start(this::run);
   }
 
@@ -206,13 +209,14 @@ public final class ControlPlane<T> implements AutoCloseable {
 
   private void run() {
     while (!closed) {
+      boolean isSettled = false;
       try {
-        step();
+        isSettled = step();
       } catch (RuntimeException e) {
         LOG.warn("A control plane step failed and will be retried", e);
       }
       try {
-        Thread.sleep(PERIOD);
+        timer.await(PERIOD, !isSettled);
       } catch (InterruptedException e) {
         break;
       }
@@ -243,11 +247,12 @@ public final class ControlPlane<T> implements AutoCloseable {
     }
   }
 
-  private void step() {
+  /** Returns true if this peer is where it belongs: Up, or outside as a learner. */
+  private boolean step() {
     var now = current;
     if (now == null) {
       begin();
-      return;
+      return false;
     }
     long nanos = dependencies.nanoTime().getAsLong();
     var stage = now.check();
@@ -258,8 +263,9 @@ public final class ControlPlane<T> implements AutoCloseable {
       now.stageNanos = nanos;
     }
     var seen = seen(now, stage, nanos);
+    boolean eligible = dependencies.eligible().getAsBoolean();
     var action =
-        dependencies.eligible().getAsBoolean()
+        eligible
             ? PekkoClusterJoinStateMachine.decide(seen)
             : PekkoClusterJoinStateMachine.stayOutside(seen);
     if (stage == Stage.UP) {
@@ -271,6 +277,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     if (stage == Stage.UP && seen.raft().leads()) {
       down(now, nanos);
     }
+    return action instanceof Action.Wait && stage == (eligible ? Stage.UP : Stage.OUTSIDE);
   }
 
   private Observation seen(@Nullable Incarnation<T> now, Stage stage, long nanos) {
@@ -299,7 +306,13 @@ public final class ControlPlane<T> implements AutoCloseable {
     var incarnation =
         new Incarnation<>(new Hosted<>(system, dependencies.singleton().apply(system)));
     incarnation.stageNanos = dependencies.nanoTime().getAsLong();
-    QuarantineListener.start(system, () -> incarnation.quarantined = true);
+    QuarantineListener.start(
+        system,
+        () -> {
+          incarnation.quarantined = true;
+          timer.wake();
+        });
+    system.getWhenTerminated().thenRun(timer::wake);
     GossipAccelerator.start(system, FAST_GOSSIP_DURATION);
     current = incarnation;
     LOG.info("Started the control plane at {}", incarnation.cluster.selfAddress());

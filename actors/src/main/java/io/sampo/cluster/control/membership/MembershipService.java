@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.consensus.LeaderPollTimer;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.MembershipChange;
 import io.sampo.cluster.control.consensus.RaftGroup;
@@ -101,6 +102,7 @@ public final class MembershipService implements AutoCloseable {
   }
 
   private void run() {
+    var timer = LeaderPollTimer.following(dependencies.group());
     while (!closed) {
       try {
         boolean busy = false;
@@ -109,7 +111,7 @@ public final class MembershipService implements AutoCloseable {
         } catch (RuntimeException e) {
           LOG.warn("Failed to reconcile Raft membership; retrying", e);
         }
-        Thread.sleep(busy ? BUSY_PERIOD : PERIOD);
+        timer.await(busy ? BUSY_PERIOD : PERIOD, busy);
       } catch (InterruptedException e) {
         return;
       }

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 /** A fake Raft group whose view and results are set by the test. */
 public final class FakeGroup implements RaftGroup {
   private final List<MembershipChange> changes = new CopyOnWriteArrayList<>();
+  private final List<Consumer<RaftMemberStatus>> listeners = new CopyOnWriteArrayList<>();
   private volatile Supplier<RaftMemberStatus> views;
   private volatile Function<byte[], CompletionStage<Applied>> proposals =
       _ -> failure(Kind.NOT_LEADER);
@@ -31,6 +32,7 @@ public final class FakeGroup implements RaftGroup {
 
   public FakeGroup see(Supplier<RaftMemberStatus> view) {
     views = view;
+    listeners.forEach(listener -> listener.accept(view.get()));
     return this;
   }
 
@@ -94,7 +96,9 @@ public final class FakeGroup implements RaftGroup {
   }
 
   @Override
-  public void listen(Consumer<RaftMemberStatus> listener) {}
+  public void listen(Consumer<RaftMemberStatus> listener) {
+    listeners.add(listener);
+  }
 
   @Override
   public CompletionStage<Applied> propose(byte[] operation) {

@@ -7,16 +7,17 @@ import io.sampo.cluster.wire.TestPeer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.pekko.actor.ActorRef;
+import java.util.Set;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.InternalClusterAction;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import scala.jdk.javaapi.CollectionConverters;
 
 class GossipAcceleratorTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -32,14 +33,14 @@ class GossipAcceleratorTest {
   }
 
   @Test
-  void aDownedMemberIsRemovedWithoutPekkosTimers() {
+  void membersJoinAndAreRemovedWithoutPekkosTimers() {
     var members = List.of(start(), start(), start());
     var failed = members.getFirst();
     var survivors = members.subList(1, 3);
     members.forEach(member -> member.join(failed.selfAddress()));
     await(
         () -> {
-          members.forEach(GossipAcceleratorTest::tick);
+          assertThat(members).allMatch(member -> GossipAccelerator.isSettled(member.state()));
           assertThat(members)
               .allSatisfy(
                   member ->
@@ -47,6 +48,18 @@ class GossipAcceleratorTest {
                           .hasSize(3)
                           .allMatch(known -> known.status().equals(MemberStatus.up())));
         });
+    var state = failed.state();
+    var seenByOne =
+        CollectionConverters.asScala(Set.of(survivors.getFirst().selfAddress())).<Address>toSet();
+    assertThat(
+            GossipAccelerator.isSettled(
+                state.copy(
+                    state.members(),
+                    state.unreachable(),
+                    seenByOne,
+                    state.leader(),
+                    state.roleLeaderMap())))
+        .isFalse();
     assertThat(ActorSystemTerminator.end(systems.getFirst())).succeedsWithin(PATIENCE);
 
     var downing = survivors.getFirst();
@@ -75,15 +88,8 @@ class GossipAcceleratorTest {
                 """)
                 .withFallback(TestPeer.remoting(0)));
     systems.add(system);
-    GossipAccelerator.start(system, PATIENCE);
+    GossipAccelerator.start(system, Duration.ofMillis(1)); // the later ticks must suffice
     return Cluster.get(system);
-  }
-
-  private static void tick(Cluster member) {
-    member
-        .clusterCore()
-        .tell(InternalClusterAction.LeaderActionsTick$.MODULE$, ActorRef.noSender());
-    member.clusterCore().tell(InternalClusterAction.GossipTick$.MODULE$, ActorRef.noSender());
   }
 
   private void await(Runnable assertion) {
