@@ -165,7 +165,7 @@ storage:
   scrub_mb_per_sec: 16
   residency:
     # Seconds without requests after which a replica closes its files, until the next request. A
-    # replica with more than 64 MiB of points waits ten times as long. 0 means never.
+    # replica with more than 10 MiB of points waits ten times as long. 0 means never.
     idle_sec: 60
     # Replicas that this node keeps open; the least recently used ones close first. 0 derives the
     # number from the heap and from the limits on open files and memory mappings.

@@ -29,8 +29,11 @@ final class ResidencyScheduler {
    */
   static final Duration IDLE_UNDER_PRESSURE = Duration.ofSeconds(10);
 
-  /** A larger replica takes longer to open, so it must be idle for longer. */
-  static final long LARGE_BYTES = 64L << 20;
+  /**
+   * A larger replica has a graph by default and takes longer to open, so it must be idle for
+   * longer.
+   */
+  static final long LARGE_BYTES = 10L << 20;
 
   static final int LARGE_IDLE_FACTOR = 10;
 
