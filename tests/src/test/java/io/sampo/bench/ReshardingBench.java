@@ -27,8 +27,8 @@ final class ReshardingBench {
   private final BenchCollection collection;
   private final DataSet data;
 
-  /** The time of a resharding, and the CPU time of all peers, until nothing is left to index. */
-  private record Cost(String change, double seconds, double cpuSeconds) {}
+  /** The time, the CPU time of all peers and the p99 of reads, until nothing is left to index. */
+  private record Cost(String change, double seconds, double cpuSeconds, long readP99Nanos) {}
 
   private ReshardingBench(LocalCluster cluster, BenchCollection collection, DataSet data) {
     this.cluster = cluster;
@@ -44,10 +44,11 @@ final class ReshardingBench {
       for (int i = 0; i < costs.size(); i++) {
         var cost = costs.get(i);
         System.out.printf(
-            "%s: %.2f of the released build's CPU and %.2f of its time (limit 0.35)%n",
+            "%s, relative to the released build: read p99 %.2f (limit 0.4), time %.2f, CPU %.2f%n",
             cost.change(),
-            cost.cpuSeconds() / released.get(i).cpuSeconds(),
-            cost.seconds() / released.get(i).seconds());
+            (double) cost.readP99Nanos() / released.get(i).readP99Nanos(),
+            cost.seconds() / released.get(i).seconds(),
+            cost.cpuSeconds() / released.get(i).cpuSeconds());
       }
     }
   }
@@ -74,18 +75,16 @@ final class ReshardingBench {
       reshard(from, to);
       double ended = (System.nanoTime() - start) / 1e9;
       collection.awaitGreen();
-      var cost =
-          new Cost(
-              from + " to " + to + " shards",
-              (System.nanoTime() - start) / 1e9,
-              cpuSeconds() - cpuBefore);
+      double seconds = (System.nanoTime() - start) / 1e9;
+      double cpu = cpuSeconds() - cpuBefore;
       var during = load.end();
+      var cost = new Cost(from + " to " + to + " shards", seconds, cpu, during.maxReads());
       collection.checkCount(data.size());
       System.out.printf(
           "%s: ended after %.1f s, green after %.1f s and %.1f CPU-s; %s%n",
           cost.change(), ended, cost.seconds(), cost.cpuSeconds(), during);
       System.out.printf(
-          "read p99 is %.2f times that of before (limit 2)%n",
+          "read p99 is %.2f times that of before%n",
           (double) during.maxReads() / before.maxReads());
       return cost;
     }
@@ -113,22 +112,18 @@ final class ReshardingBench {
         .sum();
   }
 
-  /** The released build ignores {@code shard_number}, and needs one request per shard. */
   private void reshard(int from, int to) {
     var path = "/collections/" + collection.name() + "/cluster";
     var body =
         "{\"start_resharding\": {\"direction\": \"%s\", \"shard_number\": %d}}"
             .formatted(to > from ? "up" : "down", to);
-    for (int step = 0; step < Math.abs(to - from); step++) {
-      var response = cluster.peer(0).send("POST", path, Optional.of(body), LIMIT);
-      if (!response.isOk()) {
-        throw new IllegalStateException(response.toString());
-      }
-      if (cluster.await("the end of the resharding", LIMIT, () -> finalShardCount(path)) == to) {
-        return;
-      }
+    var response = cluster.peer(0).send("POST", path, Optional.of(body), LIMIT);
+    if (!response.isOk()) {
+      throw new IllegalStateException(response.toString());
     }
-    throw new IllegalStateException("a resharding was aborted");
+    if (cluster.await("the end of the resharding", LIMIT, () -> finalShardCount(path)) != to) {
+      throw new IllegalStateException("the resharding was aborted");
+    }
   }
 
   private Optional<Integer> finalShardCount(String path) {

@@ -27,6 +27,7 @@ import io.sampo.transfer.points.FilteredPointSender;
 import io.sampo.transfer.points.PointStreamPacer;
 import io.sampo.transfer.points.ReplicaPointStreamer;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.LongSupplier;
 
 /**
@@ -44,6 +45,11 @@ record PeerRequestHandlers(
     LongSupplier nanoTime,
     MemoryBudget memory) {
   /**
+   * A point stream reads, decodes, logs and applies at once. More processors leave room for reads.
+   */
+  private static final int THREADS_PER_STREAM = 4;
+
+  /**
    * The executors for peer requests.
    *
    * @param reads runs reads of points
@@ -51,7 +57,7 @@ record PeerRequestHandlers(
    * @param gathers runs tasks that block on other peers or the disk
    * @param moves reads and writes the points that resharding moves
    */
-  record Threads(Executor reads, Executor management, Executor gathers, Executor moves) {}
+  record Threads(ThreadPoolExecutor reads, Executor management, Executor gathers, Executor moves) {}
 
   /** Registers all request handlers and starts anti-entropy. */
   void start(
@@ -68,12 +74,16 @@ record PeerRequestHandlers(
         new ReplicaFileCopier(new PeerFileClient(others), files, throttle, nanoTime, gathers);
     catalog.listen(_ -> fileCopy.deleteObsoleteDownloads());
     replicas.onOpened(fileCopy::deleteObsoleteDownloads);
+    boolean hasFewProcessors = Runtime.getRuntime().availableProcessors() <= THREADS_PER_STREAM;
     var feed =
         new ReplicaPointStreamer(
             replicas,
             nanoTime,
             executors.moves(),
-            new PointStreamPacer(throttle, SystemClockScheduler.INSTANCE));
+            new PointStreamPacer(
+                throttle,
+                SystemClockScheduler.INSTANCE,
+                hasFewProcessors ? executors.reads()::getCompletedTaskCount : () -> 0));
     ShardServer.start(
         network,
         replicas,

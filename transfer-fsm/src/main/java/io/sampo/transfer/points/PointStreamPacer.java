@@ -8,17 +8,33 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 
-/** Holds a peer's point streams to its transfer rate limit, without blocking. Thread-safe. */
+/**
+ * Paces a peer's point streams without blocking: it holds them to the transfer rate limit, and
+ * leaves half of the time to reads. Thread-safe.
+ */
 public final class PointStreamPacer {
+  /** Streams yield for this long after a read. */
+  private static final Duration RECENT = Duration.ofSeconds(1);
+
+  /** A page that took longer has mainly waited for a disk or a peer, which left the CPUs free. */
+  private static final Duration MAX_REST = Duration.ofMillis(200);
+
   private final TransferRateLimiter limiter;
   private final Scheduler scheduler;
+  private final LongSupplier reads;
   private volatile long resumeNanos;
+  private long knownReads;
+  private long yieldsUntilNanos;
 
-  public PointStreamPacer(TransferRateLimiter limiter, Scheduler scheduler) {
+  /** Creates a pacer; {@code reads} counts the reads to which streams must yield. */
+  public PointStreamPacer(TransferRateLimiter limiter, Scheduler scheduler, LongSupplier reads) {
+    this.reads = reads;
     this.limiter = limiter;
     this.scheduler = scheduler;
     resumeNanos = scheduler.nanoTime();
+    yieldsUntilNanos = resumeNanos;
   }
 
   /** Charges a page to the limit, by the approximate size of its vectors and payloads. */
@@ -38,6 +54,25 @@ public final class PointStreamPacer {
     long waitNanos = Math.min(resumeNanos - now, untilNanos - now + 1);
     return waitNanos > 0
         ? scheduler.pause(Duration.ofMillis(Math.ceilDiv(waitNanos, 1_000_000)))
+        : CompletableFuture.completedFuture(null);
+  }
+
+  /** Returns true if the peer has served a read recently. */
+  synchronized boolean isYielding() {
+    long now = scheduler.nanoTime();
+    long count = reads.getAsLong();
+    if (count != knownReads) {
+      knownReads = count;
+      yieldsUntilNanos = now + RECENT.toNanos();
+    }
+    return now - yieldsUntilNanos < 0;
+  }
+
+  /** Pauses for as long as the page that began at {@code startNanos} took, if reads are recent. */
+  CompletionStage<Void> rest(long startNanos) {
+    long nanos = Math.min(scheduler.nanoTime() - startNanos, MAX_REST.toNanos());
+    return isYielding()
+        ? scheduler.pause(Duration.ofNanos(nanos))
         : CompletableFuture.completedFuture(null);
   }
 }

@@ -140,6 +140,11 @@ public final class ReplicaPointStreamer {
         () -> open(source).data().readSync(request, Deadline.in("Transfer", READ_TIMEOUT)), reads);
   }
 
+  /** Leaves time to the peer's reads after a page of work that began at {@code startNanos}. */
+  public CompletionStage<Void> rest(long startNanos) {
+    return pacer == null ? CompletableFuture.completedFuture(null) : pacer.rest(startNanos);
+  }
+
   /** Completes when the replica has applied its whole WAL, so that reads see every logged write. */
   public CompletionStage<Void> settled(ReplicaId source) {
     return open(source).settled();
@@ -205,9 +210,11 @@ public final class ReplicaPointStreamer {
       if (isLate()) {
         return taken(begun, 0).thenApply(_ -> false);
       }
-      return read(
-              id,
-              new ShardReadRequest.ReadPointStates(after, parts == 1 ? PAGE : parts * PART, among))
+      long startNanos = nanoTime.getAsLong();
+      // Beside reads, a stream sends one smaller page at a time.
+      boolean yields = pacer != null && pacer.isYielding();
+      int limit = Math.max(PAGE, parts * (yields ? PART / 2 : PART));
+      return read(id, new ShardReadRequest.ReadPointStates(after, limit, among))
           .thenCompose(
               page -> {
                 if (page.isEmpty()) {
@@ -218,7 +225,9 @@ public final class ReplicaPointStreamer {
                 }
                 var last = page.getLast().id();
                 inFlight.add(new Page(last, sink.take(page)));
-                return taken(begun, Math.ceilDiv(MAX_PAGES_IN_FLIGHT - 1, parts))
+
+                return taken(begun, yields ? 0 : Math.ceilDiv(MAX_PAGES_IN_FLIGHT - 1, parts))
+                    .thenCompose(_ -> rest(startNanos))
                     .thenCompose(_ -> copy(begun, last));
               });
     }

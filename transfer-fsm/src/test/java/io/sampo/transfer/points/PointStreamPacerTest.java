@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -59,11 +61,37 @@ class PointStreamPacerTest {
   @CsvSource({"0, 0", "2000000, 5", "1000, 10"})
   void waitsForTheRateLimitButNotBeyondTheStep(long bytesPerSecond, long seconds) {
     var time = new SkippingScheduler();
-    var pacer = new PointStreamPacer(new TransferRateLimiter(bytesPerSecond, time::nanoTime), time);
+    var pacer =
+        new PointStreamPacer(
+            new TransferRateLimiter(bytesPerSecond, time::nanoTime), time, () -> 0);
     for (int page = 0; page < 11; page++) {
       pacer.sent(PAGE);
       assertThat(pacer.awaitTurn(10 * SECOND)).isCompleted();
     }
     assertThat(time.nanoTime() / SECOND).isEqualTo(seconds);
+  }
+
+  @Test
+  void restsAsLongAsAPageTookWhileReadsAreRecent() {
+    var time = new SkippingScheduler();
+    var reads = new AtomicLong();
+    var pacer = new PointStreamPacer(new TransferRateLimiter(0, time::nanoTime), time, reads::get);
+    assertThat(restAfter(30, pacer, time)).isZero();
+
+    reads.incrementAndGet();
+    assertThat(restAfter(30, pacer, time)).hasMillis(30);
+    assertThat(restAfter(500, pacer, time)).hasMillis(200);
+
+    time.nanos += SECOND;
+    assertThat(restAfter(30, pacer, time)).isZero();
+  }
+
+  private static Duration restAfter(
+      long pageMillis, PointStreamPacer pacer, SkippingScheduler time) {
+    long start = time.nanos;
+    time.nanos += Duration.ofMillis(pageMillis).toNanos();
+    long end = time.nanos;
+    assertThat(pacer.rest(start)).isCompleted();
+    return Duration.ofNanos(time.nanos - end);
   }
 }

@@ -198,11 +198,12 @@ public final class ReshardingPointMigrator {
     }
 
     CompletionStage<Boolean> forget(@Nullable PointId after) {
+      long startNanos = nanoTime.getAsLong();
       return feed.read(shard, new ShardReadRequest.ReadPointStates(after, PAGE, foreign))
-          .thenCompose(this::mark);
+          .thenCompose(page -> mark(page, startNanos));
     }
 
-    private CompletionStage<Boolean> mark(List<ReplicatedPoint> page) {
+    private CompletionStage<Boolean> mark(List<ReplicatedPoint> page, long startNanos) {
       if (!initialEntry.hasSameReshardingState(entry(shard))) {
         // The hash ring has changed, so the shard may own these points now.
         return CompletableFuture.completedFuture(false);
@@ -223,6 +224,7 @@ public final class ReshardingPointMigrator {
       }
       return client
           .merge(shard, 0, marks)
+          .thenCompose(_ -> feed.rest(startNanos))
           .thenCompose(
               _ ->
                   nanoTime.getAsLong() - untilNanos < 0
