@@ -1,5 +1,6 @@
 package io.sampo.cluster.node;
 
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -8,6 +9,7 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.NoOpHardwareUsageCounter;
 import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.ShardId;
@@ -144,6 +146,29 @@ public final class JitWarmupDataSource {
     return (PointsApi)
         Proxy.newProxyInstance(
             PointsApi.class.getClassLoader(), new Class<?>[] {PointsApi.class}, restricting);
+  }
+
+  /** Returns true while a segment is being merged or indexed. */
+  public boolean isOptimizing() {
+    return context.executors().background().getActiveCount() > 0;
+  }
+
+  /**
+   * Returns true while this peer recovers, sends or receives a replica, or points are resharded.
+   */
+  public boolean isMovingData() {
+    return isMovingData(context.catalog().state(), context.self());
+  }
+
+  static boolean isMovingData(CatalogState catalog, PeerId peer) {
+    long self = peer.value();
+    return catalog.busyCollections().stream()
+        .anyMatch(
+            entry ->
+                entry.resharding() != null
+                    || entry.peersWithDeadReplicas().contains(self)
+                    || entry.transfers().stream()
+                        .anyMatch(transfer -> transfer.from() == self || transfer.to() == self));
   }
 
   /**

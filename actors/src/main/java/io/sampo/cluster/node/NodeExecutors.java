@@ -21,7 +21,7 @@ record NodeExecutors(
     ExecutorService management,
     ExecutorService applies,
     ExecutorService flushes,
-    ExecutorService background,
+    ThreadPoolExecutor background,
     ExecutorService spare,
     ExecutorService chores,
     ExecutorService opens,

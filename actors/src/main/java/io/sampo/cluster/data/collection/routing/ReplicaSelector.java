@@ -40,6 +40,12 @@ final class ReplicaSelector {
   /** A replica's latency is reported only if it has responded within this time. */
   private static final long REPORT_WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
+  /**
+   * A peer that is warming up ranks as if it were too slow by this much. Its first searches can
+   * take longer than a pause of a warm peer, and a few fast responses do not show that it is warm.
+   */
+  private static final long WARMING_UP_NANOS = Duration.ofMillis(100).toNanos();
+
   private static final Comparator<Rank> BEST_FIRST =
       Comparator.comparingLong(Rank::excessNanos).thenComparing(Rank::tier);
 
@@ -49,8 +55,8 @@ final class ReplicaSelector {
   enum Tier {
     OWN_ZONE,
     OTHER_ZONE,
-    WARMING_UP,
-    RECOVERING
+    RECOVERING,
+    WARMING_UP
   }
 
   private record Rank(PeerId peer, long excessNanos, Tier tier) {}
@@ -76,7 +82,9 @@ final class ReplicaSelector {
     var ranks = new ArrayList<Rank>(peers.size());
     for (var peer : peers) {
       var replica = replicas.computeIfAbsent(peer, MeasuredView::new);
-      ranks.add(new Rank(peer, excessNanos(replica, limit, now), tiers.apply(peer)));
+      var tier = tiers.apply(peer);
+      long handicap = tier == Tier.WARMING_UP ? WARMING_UP_NANOS : 0;
+      ranks.add(new Rank(peer, excessNanos(replica, limit, now) + handicap, tier));
     }
     ranks.sort(BEST_FIRST);
     int tied = 0;

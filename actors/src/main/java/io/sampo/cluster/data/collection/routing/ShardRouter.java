@@ -230,11 +230,11 @@ public final class ShardRouter {
   }
 
   private ReplicaSelector.Tier tier(PeerId peer) {
-    if (dependencies.sets().recovering(id).contains(peer)) {
-      return ReplicaSelector.Tier.RECOVERING;
-    }
     if (dependencies.peers().isCold(peer)) {
       return ReplicaSelector.Tier.WARMING_UP;
+    }
+    if (dependencies.sets().recovering(id).contains(peer)) {
+      return ReplicaSelector.Tier.RECOVERING;
     }
     return dependencies.inOwnZone().test(peer)
         ? ReplicaSelector.Tier.OWN_ZONE

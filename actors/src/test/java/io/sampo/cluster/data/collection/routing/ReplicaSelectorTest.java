@@ -267,4 +267,16 @@ class ReplicaSelectorTest {
     time.run(Duration.ofMinutes(1).toNanos(), () -> false);
     assertThat(selector.latencies()).isEmpty();
   }
+
+  @ParameterizedTest
+  @ValueSource(longs = {50, 200})
+  void prefersASlowReplicaToAWarmingPeerUnlessItIsVerySlow(long delayMillis) {
+    tiers.put(A, Tier.WARMING_UP);
+    tiers.put(B, Tier.WARMING_UP);
+    delays.put(C, delayMillis * MILLIS);
+
+    read();
+
+    assertThat(order().indexOf(C)).isEqualTo(delayMillis < 100 ? 0 : 2);
+  }
 }
