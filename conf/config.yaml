@@ -135,6 +135,9 @@ storage:
     # `local` stores archives in `snapshots_path`, `links` stores directories of hard links there,
     # and `s3` stores archives in a bucket.
     snapshots_storage: local
+    # Seconds between two writes to the archive of a collection with `sampo_changes`. The loss of
+    # all disks costs up to two intervals of writes.
+    archive_interval_sec: 5
     s3_config:
       # Name of the bucket. Required for `s3`.
       bucket: null

@@ -1,5 +1,6 @@
 package io.sampo.grpc;
 
+import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
 import io.sampo.cluster.operations.snapshot.api.RestoresApi;
@@ -79,6 +80,11 @@ final class RecordedSnapshots implements SnapshotsApi {
 
   @Override
   public RestoresApi restores() {
+    throw new UnsupportedOperationException("there is no call for them");
+  }
+
+  @Override
+  public ArchivesApi archives() {
     throw new UnsupportedOperationException("there is no call for them");
   }
 

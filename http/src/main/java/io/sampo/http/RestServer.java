@@ -5,6 +5,7 @@ import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.http.routes.ArchiveRoutes;
 import io.sampo.http.routes.BackupRoutes;
 import io.sampo.http.routes.ChangeRoutes;
 import io.sampo.http.routes.ClusterRoutes;
@@ -76,6 +77,7 @@ public final class RestServer {
     routes.addAll(SnapshotRoutes.of(apis.snapshots()));
     routes.addAll(BackupRoutes.of(apis.snapshots()));
     routes.addAll(RestoreRoutes.of(apis.snapshots()));
+    routes.addAll(ArchiveRoutes.of(apis.snapshots()));
     routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));
     routes.addAll(TelemetryRoutes.of(telemetry, settings.metricsPrefix()));
     routes.addAll(

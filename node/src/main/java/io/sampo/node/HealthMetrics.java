@@ -3,8 +3,10 @@ package io.sampo.node;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.operations.diagnostics.NodeHealth;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
+import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import kamon.metric.MetricBuilding;
 
@@ -42,6 +44,27 @@ final class HealthMetrics {
           .gauge("sampo_backup_interval_seconds", "Time between the runs of a backup schedule.")
           .withTag("schedule", name)
           .update((double) status.schedule().intervalSec());
+    }
+  }
+
+  /** Records the collections that this peer archives. */
+  static void archives(
+      MetricBuilding kamon,
+      List<ArchivesApi.Status> archives,
+      TelemetryAnonymizationMode anonymity) {
+    for (var status : archives) {
+      var name = anonymity.name(status.collection());
+      kamon
+          .gauge(
+              "sampo_archive_age_seconds",
+              "Time since the newest restorable moment, on the peer that archives the collection.")
+          .withTag("collection", name)
+          .update(Objects.requireNonNullElse(status.ageMillis(), 0L) / 1e3);
+      kamon
+          .gauge(
+              "sampo_archive_interval_seconds", "Time between two chunks of archived operations.")
+          .withTag("collection", name)
+          .update(status.intervalMillis() / 1e3);
     }
   }
 

@@ -61,6 +61,7 @@ final class KamonMetricsRegistry {
     process.record(samples);
     HealthMetrics.record(samples, health);
     HealthMetrics.backups(samples, health.backupSchedules(), anonymity);
+    HealthMetrics.archives(samples, health.archives(), anonymity);
     new ReplicaMetrics(samples, anonymity).record(collections, health);
     return text() + format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
   }

@@ -13,6 +13,7 @@ import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
 import io.sampo.cluster.operations.inference.InferenceMetrics;
 import io.sampo.cluster.operations.schedule.BackupSchedule;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
+import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.cluster.operations.telemetry.HostTelemetry;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
@@ -144,6 +145,7 @@ final class FullScrape {
                 null,
                 null,
                 null)),
+        List.of(new ArchivesApi.Status("c", SELF, 1L, 1, null)),
         List.of(
             new RecallReport(
                 "c", "v", false, 1, 0, 1, 0.9, List.of(new RecallReport.Beam(20, 64)))));

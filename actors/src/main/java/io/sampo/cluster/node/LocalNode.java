@@ -132,9 +132,9 @@ public final class LocalNode {
     telemetry = factory.telemetry(openings, counts);
     var positions = factory.positions();
     incarnations = factory.incarnations(apis.routes(), positions);
-    snapshots = factory.snapshots(apis, incarnations, counts);
+    snapshots = factory.snapshots(apis, feed, incarnations, counts);
 
-    health = factory.health(cluster, positions, snapshots.backups().schedules());
+    health = factory.health(cluster, positions, snapshots);
   }
 
   /**
@@ -341,7 +341,12 @@ public final class LocalNode {
 
   /** Flushes and closes all shards. Call it before terminating the actor system. */
   public CompletionStage<Void> stop() {
-    return data.stop().thenCompose(_ -> context.plane().stop()).thenRun(executors()::stop);
+    return snapshots
+        .archives()
+        .stop()
+        .thenCompose(_ -> data.stop())
+        .thenCompose(_ -> context.plane().stop())
+        .thenRun(executors()::stop);
   }
 
   private static PeerId peerId(Settings settings) {

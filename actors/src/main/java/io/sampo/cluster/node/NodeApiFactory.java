@@ -11,6 +11,7 @@ import io.sampo.cluster.data.feed.ClusterFeed;
 import io.sampo.cluster.data.feed.FeedPeers;
 import io.sampo.cluster.data.feed.HistoryRetention;
 import io.sampo.cluster.data.feed.LocalFeed;
+import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
 import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
@@ -35,8 +36,8 @@ import io.sampo.cluster.operations.overview.ClusterEventLog;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewService;
 import io.sampo.cluster.operations.overview.PeerResources;
-import io.sampo.cluster.operations.schedule.BackupSchedules;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
+import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
 import io.sampo.cluster.operations.snapshot.backup.BackupService;
 import io.sampo.cluster.operations.snapshot.restore.RestoreService;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
@@ -192,7 +193,7 @@ final class NodeApiFactory {
     return new ShardIncarnations(self, catalog, plane.gateway(), routes, plane.peers(), positions);
   }
 
-  NodeHealthProbe health(ClusterApi cluster, ReplicaLagTracker lag, BackupSchedules schedules) {
+  NodeHealthProbe health(ClusterApi cluster, ReplicaLagTracker lag, SnapshotsApi snapshots) {
     return new NodeHealthProbe(
         new NodeHealthProbe.Dependencies(
             self,
@@ -201,7 +202,8 @@ final class NodeApiFactory {
             cluster,
             plane.peers(),
             lag,
-            schedules,
+            snapshots.backups().schedules(),
+            snapshots.archives(),
             data.recall(),
             executors.management()));
   }
@@ -245,6 +247,7 @@ final class NodeApiFactory {
 
   SnapshotService snapshots(
       CollectionAndPointApis apis,
+      OperationFeed feed,
       ShardIncarnations incarnations,
       SnapshotOperationCounters counts) {
     return SnapshotService.open(
@@ -274,6 +277,8 @@ final class NodeApiFactory {
                 plane.peers(),
                 plane.queries(self, executors.gathers()),
                 executors.backups()),
+            feed,
+            apis.stamped(),
             settings.memory(),
             counts,
             settings.clock(),

@@ -5,6 +5,7 @@ import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.inference.InferenceSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
+import io.sampo.cluster.operations.snapshot.download.HttpConnector;
 import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
@@ -50,6 +51,7 @@ record TestNode(
     MemoryBudget memory)
     implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration ARCHIVE_INTERVAL = Duration.ofMillis(500);
 
   @Override
   public void close() {
@@ -212,7 +214,13 @@ record TestNode(
                 system,
                 new LocalNode.Settings(
                     storage,
-                    new SnapshotSettings(storage.resolve("snapshots"), true, bucket, false),
+                    new SnapshotSettings(
+                        storage.resolve("snapshots"),
+                        true,
+                        bucket,
+                        false,
+                        HttpConnector.DEFAULT,
+                        ARCHIVE_INTERVAL),
                     InferenceSettings.NONE,
                     CollectionDefaults.BUILT_IN,
                     Long.MAX_VALUE,

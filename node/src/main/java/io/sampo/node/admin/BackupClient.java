@@ -23,6 +23,7 @@ public record BackupClient(RestClient client) {
    * @param creationTime in the server's time zone
    * @param addedBytes the size of the files that no earlier backup contained
    * @param schedule {@code null} for a backup that was made on request
+   * @param archive the id of the archive that took it as a base, if any
    */
   public record Backup(
       String name,
@@ -30,7 +31,8 @@ public record BackupClient(RestClient client) {
       List<String> collections,
       long sizeBytes,
       long addedBytes,
-      @Nullable String schedule) {}
+      @Nullable String schedule,
+      @Nullable String archive) {}
 
   /** What a successful verification has read. */
   public record Verification(String backup, int shards, int files, long sizeBytes) {}
@@ -113,6 +115,7 @@ public record BackupClient(RestClient client) {
         json.path("collections").valueStream().map(JsonNode::asText).toList(),
         json.path("size").asLong(),
         json.path("added").asLong(),
-        json.path("schedule").textValue());
+        json.path("schedule").textValue(),
+        json.path("archive").textValue());
   }
 }

@@ -45,13 +45,14 @@ public record RestoreProgressClient(RestClient client) {
       return new Progress(
           shardsDone,
           shardsTotal,
-          "'%s'%s: %s, %s of %s shards%s"
+          "'%s'%s: %s, %s of %s %s%s"
               .formatted(
                   collection,
                   turn,
                   doing,
                   shardsDone,
                   shardsTotal,
+                  stage.equals("replaying") ? "chunks" : "shards",
                   error == null ? "" : ". Retrying: " + error));
     }
   }

@@ -76,7 +76,8 @@ final class BackupCommands {
             backup.name(),
             TerminalTextFormatter.bytes(backup.sizeBytes()),
             TerminalTextFormatter.bytes(backup.addedBytes()),
-            Objects.requireNonNullElse(backup.schedule(), "-"),
+            Objects.requireNonNullElse(
+                backup.schedule(), backup.archive() == null ? "-" : "(archive)"),
             TerminalTextFormatter.list(backup.collections()));
       }
       if (backups.isEmpty()) {

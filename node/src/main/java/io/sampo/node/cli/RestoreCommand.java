@@ -16,11 +16,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code sampo restore} command, which restores collections from a backup. */
+/** The {@code sampo restore} command, which restores a backup, or a collection to a moment. */
 @Command(
     name = "restore",
-    description = "Restore collections from a backup, replacing their points.")
+    description = "Restore a backup over its collections, or a past moment as a new collection.")
 final class RestoreCommand extends ClientCommand {
+  private static final String HELP = "Run 'sampo restore --help'.";
   private static final String IF_UNFINISHED =
       "The restore may continue. Check with 'sampo restore --status' before clients write.";
 
@@ -29,7 +30,8 @@ final class RestoreCommand extends ClientCommand {
       arity = "0..1",
       paramLabel = "BACKUP",
       converter = NonEmptyNameConverter.class,
-      description = "A name from 'sampo backup list'.")
+      description =
+          "A name from 'sampo backup list'. With --at or --ranges, a collection instead; it is optional if only one has an archive.")
   private String name = "";
 
   @Parameters(
@@ -38,6 +40,23 @@ final class RestoreCommand extends ClientCommand {
       converter = NonEmptyNameConverter.class,
       description = "Collections to restore. Default: all")
   private List<String> collections = new ArrayList<>();
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description =
+          "Restore the archived collection as it was at a time, such as '2026-03-01 14:05 UTC', '10 minutes ago' or 'latest'.")
+  private @Nullable String at;
+
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      converter = NonEmptyNameConverter.class,
+      description = "The new collection for --at.")
+  private @Nullable String target;
+
+  @Option(names = "--ranges", description = "List the times that --at can restore instead.")
+  private boolean ranges;
 
   @Option(names = "--status", description = "Show the running and failed restores instead.")
   private boolean status;
@@ -54,14 +73,42 @@ final class RestoreCommand extends ClientCommand {
 
   @Override
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
-    if (Stream.of(!name.isEmpty(), status, aborted != null).filter(given -> given).count() != 1) {
-      throw CommandFailure.usage(
-          "Pass one of BACKUP, --status and --abort", "Run 'sampo restore --help'.");
+    boolean usesArchive = at != null || target != null || ranges;
+    if (Stream.of(
+                !name.isEmpty() && !usesArchive,
+                at != null || target != null,
+                ranges,
+                status,
+                aborted != null)
+            .filter(given -> given)
+            .count()
+        != 1) {
+      throw CommandFailure.usage("Pass one of BACKUP, --at, --ranges, --status and --abort", HELP);
+    }
+    if (usesArchive) {
+      return useArchive(session);
     }
     if (aborted != null) {
       return abort(session, aborted);
     }
     return status ? status(session) : restore(session);
+  }
+
+  private CommandExitCode useArchive(Session session)
+      throws CommandFailure, AdminException, InterruptedException {
+    if (!collections.isEmpty()) {
+      throw CommandFailure.usage(
+          "Name at most one collection", "Put a time with spaces in quotes.");
+    }
+    var moments = new MomentRestore(session, operation);
+    var source = name.isEmpty() ? null : name;
+    if (ranges) {
+      return moments.listRanges(source);
+    }
+    if (at == null || target == null) {
+      throw CommandFailure.usage("Pass both --at TIME and --as NAME", HELP);
+    }
+    return moments.restore(source, at, target);
   }
 
   private static CommandExitCode status(Session session)

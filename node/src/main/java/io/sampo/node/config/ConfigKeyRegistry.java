@@ -1,5 +1,6 @@
 package io.sampo.node.config;
 
+import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.node.config.ConfigKey.Support;
 import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.engine.Scrubber;
@@ -63,6 +64,11 @@ final class ConfigKeyRegistry {
         "storage.snapshots_config.snapshots_storage",
         new ConfigValueType.OneOf(words("local", "links", "s3")),
         "local",
+        EFFECTIVE);
+    add(
+        "storage.snapshots_config.archive_interval_sec",
+        new ConfigValueType.IntegerRange(1, 3600),
+        SnapshotSettings.DEFAULT_ARCHIVE_INTERVAL.toSeconds(),
         EFFECTIVE);
     optional("storage.snapshots_config.s3_config.bucket", new ConfigValueType.Text(), EFFECTIVE);
     optional("storage.snapshots_config.s3_config.prefix", new ConfigValueType.Text(), EFFECTIVE);

@@ -181,6 +181,7 @@ public final class ConfigLoader {
         workingFolder.resolve(from.text("storage.snapshots_path")).normalize(),
         bucket.settings(),
         from.text("storage.snapshots_config.snapshots_storage").equals("links"),
+        Duration.ofSeconds(from.whole("storage.snapshots_config.archive_interval_sec")),
         Fsync.valueOf(from.text("storage.wal.fsync").toUpperCase(Locale.ROOT)),
         from.whole("storage.wal.history_mb") << 20,
         from.whole("storage.wal.changes_mb") << 20,

@@ -15,6 +15,7 @@ import java.util.OptionalInt;
  *
  * @param snapshotsBucket the S3 bucket for finished snapshots, if they are not stored locally
  * @param linksSnapshots whether snapshots are directories of hard links instead of archives
+ * @param archiveInterval the time between two chunks of archived operations
  * @param historyBytes WAL retained after flushes for lagging replicas; 0 for none
  * @param changesBytes the limit on WAL retained for readers of changes
  * @param scrubBytesPerSecond rate at which sealed files are verified; 0 turns that off
@@ -37,6 +38,7 @@ public record StorageSettings(
     Path snapshotsPath,
     Optional<S3BucketSettings> snapshotsBucket,
     boolean linksSnapshots,
+    Duration archiveInterval,
     Fsync fsync,
     long historyBytes,
     long changesBytes,

@@ -75,6 +75,11 @@ public final class ReplicaStateCodec {
     return write(read(own).adopting(read(other)));
   }
 
+  /** Returns the operations that a shard with this stored state has. */
+  public static VersionVector versionVector(byte[] bytes) {
+    return read(bytes).versionVector();
+  }
+
   /** Decodes a state. Empty input gives the state of a new replica. */
   static ReplicaFsmState read(byte[] bytes) {
     if (bytes.length == 0) {

@@ -172,6 +172,7 @@ public final class CatalogCodec {
         new NamedType(RestoreEntry.Source.Backup.class, "backup"),
         new NamedType(RestoreEntry.Source.Snapshot.class, "snapshot"),
         new NamedType(RestoreEntry.Source.Fork.class, "fork"),
+        new NamedType(RestoreEntry.Source.Archive.class, "archive"),
         new NamedType(CatalogCommand.StartFork.class, "start_fork"),
         new NamedType(CatalogCommand.DropReplica.class, "drop_replica"),
         new NamedType(CatalogCommand.ReviveShard.class, "revive_shard"),

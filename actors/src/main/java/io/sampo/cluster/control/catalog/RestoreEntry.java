@@ -55,13 +55,34 @@ public record RestoreEntry(
 
     /** Another collection, whose replicas link their files into the replicas on the same peers. */
     record Fork(UUID collection, String name) implements Source {}
+
+    /**
+     * A collection at a moment: a base backup and the chunks that follow it in an archive's chain.
+     *
+     * @param target the name of the new collection
+     * @param baseMillis when the backup started
+     * @param baseIndex a catalog index from which the backup's shards kept their incarnations
+     * @param baseChunk the last chunk that the backup covers
+     */
+    record Archive(
+        UUID collection,
+        String name,
+        UUID chain,
+        long atMillis,
+        String target,
+        String backup,
+        long baseMillis,
+        long baseIndex,
+        long baseChunk,
+        long lastChunk)
+        implements Source {}
   }
 
   /**
    * The next piece of work.
    *
    * @param peer the peer that reads the source and does the work
-   * @param done the shards that have passed the stage, of {@code total}
+   * @param done the shards that have passed the stage, of {@code total}; in a replay, the chunks
    * @param installation present in the stage {@link RestoreStage#INSTALLING}
    */
   public record Step(
@@ -94,6 +115,11 @@ public record RestoreEntry(
   /** Returns the collection that is forked, unless this is the restore of a backup or snapshot. */
   public Optional<Source.Fork> fork() {
     return job.source() instanceof Source.Fork fork ? Optional.of(fork) : Optional.empty();
+  }
+
+  /** Returns true for a restore to a moment. */
+  public boolean replays() {
+    return job.source() instanceof Source.Archive;
   }
 
   /** Returns true while it runs, and after a failure that has left the collection incomplete. */

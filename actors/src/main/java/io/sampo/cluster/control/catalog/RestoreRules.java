@@ -109,7 +109,10 @@ public final class RestoreRules {
           true, new CatalogEvent.CollectionDeleted(state.index() + 1, entry.name()));
     }
     var next = advance.next();
-    boolean isUseless = restore.fork().isPresent() || (restore.created() && !restore.incomplete());
+    boolean isUseless =
+        restore.fork().isPresent()
+            || restore.replays()
+            || (restore.created() && !restore.incomplete());
     if (next.stage() == RestoreStage.FAILED && isUseless) {
       next = next.at(RestoreStage.DISCARDING, next.done());
     }
@@ -163,7 +166,7 @@ public final class RestoreRules {
     }
     var stage =
         switch (restore.stage()) {
-          case VALIDATING, PREPARING, COPYING, INSTALLING, DISCARDING ->
+          case VALIDATING, PREPARING, COPYING, INSTALLING, REPLAYING, DISCARDING ->
               restore.created() ? RestoreStage.DISCARDING : RestoreStage.ABORTED;
           // The collection has all its points, or clients may have used it since the failure.
           case REPLICATING, FINISHED, FAILED, ABORTED -> RestoreStage.ABORTED;
@@ -233,7 +236,7 @@ public final class RestoreRules {
     boolean incomplete =
         switch (next.stage()) {
           case VALIDATING, DISCARDING, FAILED -> now.incomplete();
-          case PREPARING, COPYING, INSTALLING, REPLICATING -> true;
+          case PREPARING, COPYING, INSTALLING, REPLAYING, REPLICATING -> true;
           case FINISHED, ABORTED -> false;
         };
     long since = next.equals(now.step()) ? now.since() : index;

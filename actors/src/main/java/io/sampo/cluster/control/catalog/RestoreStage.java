@@ -8,12 +8,13 @@ import java.util.Locale;
 /// |---|---|
 /// | validating | preparing |
 /// | preparing | copying |
-/// | copying | copying the next shard, installing, replicating; preparing if a shard is lost |
+/// | copying | copying the next shard, installing, replaying, replicating; preparing if a shard is lost |
 /// | installing | copying the next shard; preparing if that replica is lost |
+/// | replaying | replicating; preparing if a shard is lost |
 /// | replicating | finished; preparing if a shard is lost |
 /// | discarding | none: the collection is deleted |
 ///
-/// Each of the first five can also end as failed or aborted, or in discarding. A fork only copies,
+/// Each of the first six can also end as failed or aborted, or in discarding. A fork only copies,
 /// and then finishes.
 public enum RestoreStage {
   /** Peers download and check all shards of a backup. No point has changed yet. */
@@ -24,6 +25,8 @@ public enum RestoreStage {
   COPYING,
   /** One replica takes the files. The shard's other replicas are Dead, and it has no transfers. */
   INSTALLING,
+  /** Archived operations are applied, in a restore to a moment. */
+  REPLAYING,
   /** The other replicas are rebuilt from the restored ones. */
   REPLICATING,
   /** The restore has ended early, and the collection that it created is being deleted. */
@@ -34,7 +37,7 @@ public enum RestoreStage {
 
   public boolean isRunning() {
     return switch (this) {
-      case VALIDATING, PREPARING, COPYING, INSTALLING, REPLICATING, DISCARDING -> true;
+      case VALIDATING, PREPARING, COPYING, INSTALLING, REPLAYING, REPLICATING, DISCARDING -> true;
       case FINISHED, FAILED, ABORTED -> false;
     };
   }

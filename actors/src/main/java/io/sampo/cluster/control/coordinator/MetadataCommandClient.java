@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,8 @@ public final class MetadataCommandClient {
   private final LongSupplier nanoTime;
   private final Supplier<UUID> ids;
   private final Scheduler scheduler;
+  private volatile Function<CatalogCommand, Optional<CompletionStage<?>>> preparation =
+      _ -> Optional.empty();
 
   public MetadataCommandClient(
       RaftGroup group,
@@ -86,6 +89,18 @@ public final class MetadataCommandClient {
       return CompletableFuture.failedStage(new RejectedException(tooLarge.get()));
     }
     var allowed = Objects.requireNonNullElse(timeout, DEFAULT_TIMEOUT);
+    return preparation
+        .apply(command)
+        .map(prepared -> prepared.thenCompose(_ -> submit(command, allowed)))
+        .orElseGet(() -> submit(command, allowed));
+  }
+
+  /** Sets work that must end before certain commands are sent. It has to limit its own time. */
+  public void prepareWith(Function<CatalogCommand, Optional<CompletionStage<?>>> work) {
+    preparation = work;
+  }
+
+  private CompletionStage<Boolean> submit(CatalogCommand command, Duration allowed) {
     var call = new Call(ids.get(), withFencing(command), allowed);
     call.attempt();
     return call.result;

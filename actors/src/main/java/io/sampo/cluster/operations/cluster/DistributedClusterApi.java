@@ -26,6 +26,7 @@ import io.sampo.cluster.operations.balance.BalanceReport;
 import io.sampo.cluster.operations.balance.Balancer;
 import io.sampo.cluster.operations.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
+import io.sampo.cluster.operations.snapshot.changes.ArchiveClaims;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
@@ -190,7 +191,8 @@ public final class DistributedClusterApi implements ClusterApi {
     return key.equals(CatalogQuotaStore.KEY)
         || Balancer.isOwn(key)
         || StandbyKey.isOwn(key)
-        || StoredBackupSchedule.isOwn(key);
+        || StoredBackupSchedule.isOwn(key)
+        || ArchiveClaims.isOwn(key);
   }
 
   @Override

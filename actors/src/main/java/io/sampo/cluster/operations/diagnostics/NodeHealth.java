@@ -5,6 +5,7 @@ import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.control.membership.TransferProgress;
 import io.sampo.cluster.data.recall.RecallReport;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
+import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param skewedClocks the number of peers whose clocks are too far from this peer's
  * @param damagedReplicas the number of local replicas that could not be opened
  * @param transfers the transfers whose source is this peer
+ * @param archives the collections that this peer archives
  */
 public record NodeHealth(
     boolean ready,
@@ -28,6 +30,7 @@ public record NodeHealth(
     List<ReplicaLagTracker.Lag> lags,
     List<RunningTransfer> transfers,
     List<ScheduleStatus> backupSchedules,
+    List<ArchivesApi.Status> archives,
     List<RecallReport> recall) {
   /** A shard transfer with its progress. */
   public record RunningTransfer(

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.schedule.BackupSchedules;
+import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -39,6 +40,7 @@ public final class NodeHealthProbe {
       ClusterMembershipView peers,
       ReplicaLagTracker lag,
       BackupSchedules schedules,
+      ArchivesApi archives,
       RecallSampler recall,
       Executor executor) {}
 
@@ -70,6 +72,7 @@ public final class NodeHealthProbe {
                     lags.join(),
                     transfers.join(),
                     dependencies.schedules().list(),
+                    dependencies.archives().localStatus(),
                     dependencies.recall().reports()),
             dependencies.executor());
   }

@@ -5,6 +5,8 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.CollectionWorkflow;
 import io.sampo.cluster.control.coordinator.ScheduledWork;
+import io.sampo.cluster.data.collection.write.StampedWriter;
+import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.operations.schedule.BackupScheduler;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
@@ -23,6 +25,9 @@ import io.sampo.cluster.operations.snapshot.archive.SnapshotCreator;
 import io.sampo.cluster.operations.snapshot.backup.BackupRepository;
 import io.sampo.cluster.operations.snapshot.backup.BackupService;
 import io.sampo.cluster.operations.snapshot.backup.ScheduledBackups;
+import io.sampo.cluster.operations.snapshot.changes.ArchiveContext;
+import io.sampo.cluster.operations.snapshot.changes.ArchiveRepository;
+import io.sampo.cluster.operations.snapshot.changes.ArchiveService;
 import io.sampo.cluster.operations.snapshot.download.HttpSnapshotDownloader;
 import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
 import io.sampo.cluster.operations.snapshot.restore.CatalogRestoresApi;
@@ -43,8 +48,10 @@ import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
 import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileSystemSpaceProbe;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -89,6 +96,9 @@ public final class SnapshotService implements SnapshotsApi {
   private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(1);
   private static final Disk DISK = LocalDisk.INSTANCE;
 
+  /** Archives leave this much of their disk free, or a twentieth of a smaller one. */
+  private static final long ARCHIVE_RESERVE_BYTES = 1L << 30;
+
   /**
    * The collaborators of the snapshot service.
    *
@@ -109,6 +119,8 @@ public final class SnapshotService implements SnapshotsApi {
       Optional<RemoteFileDownloader> others,
       ReplicaClient otherReplicas,
       BackupService.ClusterAccess cluster,
+      OperationFeed feed,
+      StampedWriter stamped,
       MemoryBudget memory,
       SnapshotOperationCounters counts,
       InstantSource clock,
@@ -126,6 +138,7 @@ public final class SnapshotService implements SnapshotsApi {
   private final HttpSnapshotDownloader download;
   private final PartialSnapshotSynchronizer partial;
   private final BackupService backups;
+  private final ArchiveService archives;
 
   /** Names reserved for snapshots that are being added to the store. */
   private final Set<String> claimed = new HashSet<>();
@@ -200,11 +213,45 @@ public final class SnapshotService implements SnapshotsApi {
                 dependencies.otherReplicas(),
                 dependencies.shortTasks()),
             () -> restores);
+    this.archives = openArchives();
+  }
+
+  private ArchiveService openArchives() {
+    return ArchiveService.open(
+        new ArchiveContext(
+            dependencies.self(),
+            dependencies.catalog(),
+            dependencies.cluster().gateway(),
+            dependencies.cluster().members(),
+            dependencies.feed(),
+            dependencies.stamped(),
+            new ArchiveRepository(store, dependencies.memory(), this::hasRoomForArchives),
+            backups,
+            dependencies.settings().archiveInterval(),
+            dependencies.clock(),
+            SystemClockScheduler.INSTANCE,
+            dependencies.ids(),
+            dependencies.shortTasks()),
+        restores);
+  }
+
+  private boolean hasRoomForArchives() {
+    if (dependencies.settings().bucket().isPresent()) {
+      return true;
+    }
+    var space = FileSystemSpaceProbe.of(temporary.folder());
+    return space.usableBytes() > Math.min(ARCHIVE_RESERVE_BYTES, space.totalBytes() / 20);
+  }
+
+  @Override
+  public ArchiveService archives() {
+    return archives;
   }
 
   private RestoreSource reopen(RestoreEntry.Job job) {
     return switch (job.source()) {
       case RestoreEntry.Source.Backup backup -> backups.open(job.id(), backup);
+      case RestoreEntry.Source.Archive archive -> archives.open(job.id(), archive);
       case RestoreEntry.Source.Fork fork ->
           throw new IllegalArgumentException(fork + " is not read");
       case RestoreEntry.Source.Snapshot() -> staged.reopen(job.id());
@@ -223,6 +270,9 @@ public final class SnapshotService implements SnapshotsApi {
   public CollectionWorkflow startRestores() {
     var client = backups.restoreClient();
     restores.start(client);
+    if (dependencies.restores().opensShards()) {
+      archives.start();
+    }
     return new RestoreWorkflow(client);
   }
 

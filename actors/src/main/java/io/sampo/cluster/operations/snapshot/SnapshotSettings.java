@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.cluster.operations.snapshot.download.HttpConnector;
 import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -13,16 +14,26 @@ import java.util.Optional;
  * @param bucket an S3 bucket that stores finished snapshots instead of the folder
  * @param linked true to create folders of hard links instead of archives; incompatible with a
  *     bucket
+ * @param archiveInterval the time between two chunks of archived operations
  */
 public record SnapshotSettings(
     Path folder,
     boolean urlRecoveryEnabled,
     Optional<S3BucketSettings> bucket,
     boolean linked,
-    HttpConnector connector) {
+    HttpConnector connector,
+    Duration archiveInterval) {
+  public static final Duration DEFAULT_ARCHIVE_INTERVAL = Duration.ofSeconds(5);
+
   public SnapshotSettings(
       Path folder, boolean urlRecoveryEnabled, Optional<S3BucketSettings> bucket, boolean linked) {
-    this(folder, urlRecoveryEnabled, bucket, linked, HttpConnector.DEFAULT);
+    this(
+        folder,
+        urlRecoveryEnabled,
+        bucket,
+        linked,
+        HttpConnector.DEFAULT,
+        DEFAULT_ARCHIVE_INTERVAL);
   }
 
   public SnapshotSettings(Path folder, boolean urlRecoveryEnabled) {

@@ -4,7 +4,9 @@ import io.sampo.cluster.operations.schedule.BackupSchedule;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
+import java.math.BigDecimal;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Reads requests for backups and their schedules. */
 public final class BackupRequestReader {
@@ -13,6 +15,24 @@ public final class BackupRequestReader {
   /** Reads the collection names of a backup or restore. An empty list means all collections. */
   public static List<String> collections(Json json) {
     return names(JsonObjectAccessor.of(json, "BackupRequest").only("collections"));
+  }
+
+  /** A request to restore {@code collection} as it was {@code at} a time, under a new name. */
+  public record MomentRequest(@Nullable String collection, String at, String name) {}
+
+  public static MomentRequest moment(Json json) {
+    var fields = JsonObjectAccessor.of(json, "RestoreToMoment").only("collection", "at", "as");
+    return new MomentRequest(
+        fields.optional("collection", JsonValueConverters::text),
+        fields.required("at", BackupRequestReader::time),
+        fields.required("as", JsonValueConverters::text));
+  }
+
+  /** Reads a text, or a Unix time as a number. */
+  private static String time(Json json) {
+    return json instanceof Json.Text
+        ? JsonValueConverters.text(json)
+        : BigDecimal.valueOf(JsonValueConverters.f64(json)).stripTrailingZeros().toPlainString();
   }
 
   public static BackupSchedule schedule(Json json) {

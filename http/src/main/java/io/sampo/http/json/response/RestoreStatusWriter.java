@@ -37,6 +37,11 @@ public final class RestoreStatusWriter {
             out.writeStringField("source", "collection");
             yield fork.name();
           }
+          case RestoreEntry.Source.Archive archive -> {
+            out.writeStringField("source", "archive");
+            ArchiveWriter.time("at", archive.atMillis(), out);
+            yield archive.name();
+          }
           case RestoreEntry.Source.Snapshot() -> {
             out.writeStringField("source", "snapshot");
             yield null;

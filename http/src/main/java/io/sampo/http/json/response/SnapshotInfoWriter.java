@@ -66,6 +66,7 @@ public final class SnapshotInfoWriter {
     var origin = backup.origin();
     if (origin != null) {
       optional("schedule", origin.schedule(), out);
+      optional("archive", origin.archive(), out);
       out.writeStringField("started_at", Instant.ofEpochMilli(origin.startedMillis()).toString());
       out.writeStringField("captured_at", Instant.ofEpochMilli(origin.capturedMillis()).toString());
     }

@@ -30,12 +30,15 @@ public interface BackupsApi {
 
   /**
    * When and why a backup was taken. It holds each shard as of one moment between the two times.
+   *
+   * @param archive the id of the collection whose archive has this backup as a base
    */
   record Origin(
       long startedMillis,
       long capturedMillis,
       @Nullable String schedule,
-      @Nullable UUID scheduleId) {}
+      @Nullable UUID scheduleId,
+      @Nullable UUID archive) {}
 
   /** What a successful verification has read. */
   record Verification(int shards, int files, long sizeBytes) {}

@@ -83,6 +83,8 @@ public interface SnapshotsApi {
 
   RestoresApi restores();
 
+  ArchivesApi archives();
+
   /** Deletes a snapshot, or fails with a not-found error. */
   CompletionStage<Boolean> delete(ShardCollectionOrNodeRef scope, String name);
 }

@@ -14,6 +14,7 @@ import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.operations.snapshot.backup.BackupDescriptor.CollectionBackup;
 import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.RejectedException;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -35,8 +37,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +73,30 @@ record BackupCreator(
 
   /** Backs up the named collections, or all if none is named. */
   BackupsApi.Backup create(List<String> named, Optional<StoredBackupSchedule> schedule) {
+    return create(named, schedule, null, _ -> {});
+  }
+
+  /**
+   * Backs up one collection for its archive; {@code check} can reject it before a file is stored.
+   */
+  BackupsApi.Backup createBase(CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check) {
+    return create(
+        List.of(entry.name()),
+        Optional.empty(),
+        entry.uuid(),
+        descriptor -> {
+          if (catalog.state().collection(entry.uuid()).isEmpty()) {
+            throw new RejectedException(Rejection.NotFound.collection(entry.name()));
+          }
+          check.accept(descriptor.collections().getFirst().versionVectors());
+        });
+  }
+
+  private BackupsApi.Backup create(
+      List<String> named,
+      Optional<StoredBackupSchedule> schedule,
+      @Nullable UUID archive,
+      Consumer<BackupDescriptor> check) {
 
     long started = clock.millis();
     var pinned = pin(named);
@@ -78,9 +106,11 @@ record BackupCreator(
               started,
               clock.millis(),
               schedule.map(StoredBackupSchedule::name).orElse(null),
-              schedule.map(stored -> stored.definition().id()).orElse(null));
+              schedule.map(stored -> stored.definition().id()).orElse(null),
+              archive);
 
       var descriptor = describe(pinned, origin);
+      check.accept(descriptor);
       var keys =
           pinned.shards().stream()
               .flatMap(BackupCreator::files)

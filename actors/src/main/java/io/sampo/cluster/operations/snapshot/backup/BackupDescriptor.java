@@ -6,12 +6,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
+import io.sampo.shard.actor.ReplicaStateCodec;
+import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +53,19 @@ record BackupDescriptor(
           && manifests != null
           && !manifests.containsValue(null)
           && manifests.keySet().equals(new HashSet<>(content.shards()));
+    }
+
+    /** Returns the operations that each shard has. */
+    Map<Integer, VersionVector> versionVectors() {
+      var byShard = new HashMap<Integer, VersionVector>();
+      manifests.forEach(
+          (shard, manifest) ->
+              byShard.put(
+                  shard,
+                  ReplicaStateCodec.versionVector(
+                      ManifestCodec.decodeCopy(Path.of(Manifest.NAME), bytes(manifest))
+                          .replicaState())));
+      return byShard;
     }
 
     static byte[] bytes(String manifest) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Sends a {@link BackupRequest} to any peer, including this one, and passes its error on.
  * Thread-safe.
  */
-final class BackupPeers {
+public final class BackupPeers {
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
   private static final PeerBroadcastClient.Type<JsonNode, JsonNode> TYPE =
       new PeerBroadcastClient.Type<>(PeerRpcService.BACKUP, JsonNode.class, JsonNode.class);
@@ -86,7 +86,7 @@ final class BackupPeers {
   }
 
   /** Returns true if the peer is alive and its release knows these requests. */
-  boolean canAsk(PeerId peer) {
+  public boolean canAsk(PeerId peer) {
     return peer.equals(self) || network.canAsk(peer);
   }
 
@@ -95,7 +95,7 @@ final class BackupPeers {
     return members.placementCandidates().stream().filter(this::canAsk).toList();
   }
 
-  <R> CompletableFuture<R> ask(PeerId peer, BackupRequest<R> request) {
+  public <R> CompletableFuture<R> ask(PeerId peer, BackupRequest<R> request) {
     if (peer.equals(self)) {
       return handler.apply(request).thenApply(request.responseType()::cast).toCompletableFuture();
     }
@@ -139,7 +139,7 @@ final class BackupPeers {
    * Asks all other peers. Those that fail or do not respond in time are reported as missing.
    * Blocks.
    */
-  <R> PeerBroadcastClient.Responses<R> askOthers(BackupRequest<R> request) {
+  public <R> PeerBroadcastClient.Responses<R> askOthers(BackupRequest<R> request) {
     var responses =
         network
             .askOthers(TYPE, JSON.valueToTree(request), LOOKUP_TIMEOUT)

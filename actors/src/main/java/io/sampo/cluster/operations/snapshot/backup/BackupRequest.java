@@ -2,6 +2,8 @@ package io.sampo.cluster.operations.snapshot.backup;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.restore.ForkTask;
 import io.sampo.storage.model.PeerId;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request for a peer's part in a backup, restore or fork. The kinds and component names are wire
@@ -33,9 +36,16 @@ import java.util.UUID;
   @JsonSubTypes.Type(name = "install", value = BackupRequest.Install.class),
   @JsonSubTypes.Type(name = "run_step", value = BackupRequest.RunStep.class),
   @JsonSubTypes.Type(name = "fork", value = BackupRequest.Fork.class),
-  @JsonSubTypes.Type(name = "discard", value = BackupRequest.Discard.class)
+  @JsonSubTypes.Type(name = "discard", value = BackupRequest.Discard.class),
+  @JsonSubTypes.Type(name = "list_ranges", value = BackupRequest.ListRanges.class),
+  @JsonSubTypes.Type(name = "list_archiving", value = BackupRequest.ListArchiving.class),
+  @JsonSubTypes.Type(name = "has_chain", value = BackupRequest.HasChain.class),
+  @JsonSubTypes.Type(name = "flush", value = BackupRequest.Flush.class),
+  @JsonSubTypes.Type(name = "delete_chain", value = BackupRequest.DeleteChain.class),
+  @JsonSubTypes.Type(name = "restore_moment", value = BackupRequest.RestoreMoment.class),
+  @JsonSubTypes.Type(name = "read_operations", value = BackupRequest.ReadOperations.class)
 })
-sealed interface BackupRequest<R> {
+public sealed interface BackupRequest<R> {
   Class<R> responseType();
 
   /** A request whose response is true or false. */
@@ -155,4 +165,79 @@ sealed interface BackupRequest<R> {
 
   /** Deletes the shards that were staged for a restore. */
   record Discard(UUID operation) implements BooleanRequest {}
+
+  /** A request for a peer's part in the archives of operations. A peer of 0.2.0 fails it. */
+  sealed interface OfArchive<R> extends BackupRequest<R> {}
+
+  /**
+   * The moments that one chain in a peer's store restores; none if {@code fromMillis} is later than
+   * {@code toMillis}.
+   */
+  record StoredRange(
+      UUID collection,
+      UUID chain,
+      String name,
+      PeerId peer,
+      long retainSec,
+      long fromMillis,
+      long toMillis,
+      @Nullable String endReason) {
+    public StoredRange until(long millis) {
+      return new StoredRange(
+          collection,
+          chain,
+          name,
+          peer,
+          retainSec,
+          fromMillis,
+          Math.max(toMillis, millis),
+          endReason);
+    }
+  }
+
+  record Ranges(List<StoredRange> ranges) {}
+
+  /** A collection that a peer archives, with the chain that it writes and its newest moment. */
+  record Archiving(
+      UUID collection, @Nullable UUID chain, long newestMillis, ArchivesApi.Status status) {}
+
+  record ArchivingList(List<Archiving> collections) {}
+
+  /** Lists the chains in the peer's store, except for the known ones. */
+  record ListRanges(Set<UUID> known) implements OfArchive<Ranges> {
+    @Override
+    public Class<Ranges> responseType() {
+      return Ranges.class;
+    }
+  }
+
+  /** Lists the collections that the peer archives. */
+  record ListArchiving() implements OfArchive<ArchivingList> {
+    @Override
+    public Class<ArchivingList> responseType() {
+      return ArchivingList.class;
+    }
+  }
+
+  /** Asks whether the peer's store has a chain. */
+  record HasChain(UUID collection, UUID chain) implements OfArchive<Boolean>, BooleanRequest {}
+
+  /** Archives all acknowledged writes; false if the peer does not archive the collection. */
+  record Flush(UUID collection, long untilMillis) implements OfArchive<Boolean>, BooleanRequest {}
+
+  /** Deletes a chain and its bases from the peer's store. */
+  record DeleteChain(UUID collection, UUID chain) implements OfArchive<Boolean>, BooleanRequest {}
+
+  /** Restores a moment of a chain in the peer's store as a new collection. */
+  record RestoreMoment(UUID collection, UUID chain, long atMillis, String target)
+      implements OfArchive<Boolean>, BooleanRequest {}
+
+  /** Reads a shard's operations between two encoded version vectors, as one chunk. */
+  record ReadOperations(UUID collection, ShardLog log, byte[] known, byte[] wanted, long maxBytes)
+      implements OfArchive<byte[]> {
+    @Override
+    public Class<byte[]> responseType() {
+      return byte[].class;
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
@@ -17,6 +18,7 @@ import io.sampo.cluster.operations.snapshot.restore.SoleReplicaFiles;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.storage.memory.MemoryBudget;
@@ -29,6 +31,7 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,8 +39,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +82,14 @@ public final class BackupService implements BackupsApi {
       PeerBroadcastClient queries,
       Executor fileTasks) {}
 
+  /** The archives of operations, which build on backups. */
+  public interface Archives {
+    /** Returns true if a collection's archive has the backup as a base. Blocks. */
+    boolean needs(UUID collection, String backup);
+
+    CompletionStage<?> handle(BackupRequest.OfArchive<?> request);
+  }
+
   private final Dependencies node;
   private final Supplier<RestoreService> restores;
   private final SoleReplicaFiles files;
@@ -86,6 +99,7 @@ public final class BackupService implements BackupsApi {
   private final BackupPeers peers;
   private final BackupStaging staging;
   private final BackupCreator creator;
+  private volatile @Nullable Archives archives;
 
   /** Creating, verifying and deleting backups take turns on this peer. */
   private final PerKeyTaskQueue<BackupService> turns = new PerKeyTaskQueue<>();
@@ -171,7 +185,47 @@ public final class BackupService implements BackupsApi {
   }
 
   private BackupSource source(UUID job, RestoreEntry.Source.Backup backup) {
-    return new BackupSource(job, backup, staging, Optional.of(node.catalog()), node.shortTasks());
+    return new BackupSource(
+        job, backup, staging, Optional.of(node.catalog()), node.shortTasks(), null);
+  }
+
+  /** Sets the archives. Call it before {@link #serve}. */
+  public void useArchives(Archives value) {
+    archives = value;
+  }
+
+  public BackupPeers peers() {
+    return peers;
+  }
+
+  /** Backs up a collection for its archive, if {@code check} accepts its shards. Blocks. */
+  public Backup createBase(CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check) {
+    return exclusively(() -> creator.createBase(entry, check)).toCompletableFuture().join();
+  }
+
+  /** Opens a base for a restore into a new collection. Blocks. */
+  public BackupSource openBase(UUID job, String backup, String target) {
+    var all = new RestoreEntry.Source.Backup(backup, List.of());
+    return new BackupSource(
+        job, all, staging, Optional.of(node.catalog()), node.shortTasks(), target);
+  }
+
+  /** Lists the backups in this peer's store that a collection's archive has taken. Blocks. */
+  public List<String> basesOf(UUID collection) {
+    return repository.list(Set.of()).stream()
+        .filter(backup -> backup.origin() != null && collection.equals(backup.origin().archive()))
+        .map(Backup::name)
+        .toList();
+  }
+
+  /** Deletes a base from this peer's store, unless a restore still needs it. Blocks. */
+  public void deleteBase(String backup) {
+    exclusively(done(() -> expireHere(backup))).toCompletableFuture().join();
+  }
+
+  /** Returns true if this peer's store has the backup. Blocks. */
+  public boolean isStored(String backup) {
+    return repository.find(backup).isPresent();
   }
 
   /** Returns the client with which this peer's supervisors drive restores. */
@@ -203,7 +257,8 @@ public final class BackupService implements BackupsApi {
   private Verification verifyHere(String backup) {
     var all = new RestoreEntry.Source.Backup(backup, List.of());
     try (var source =
-        new BackupSource(node.ids().get(), all, staging, Optional.empty(), node.shortTasks())) {
+        new BackupSource(
+            node.ids().get(), all, staging, Optional.empty(), node.shortTasks(), null)) {
       var verification = source.check();
       int validated = 0;
       while (validated < verification.shards()) {
@@ -218,6 +273,19 @@ public final class BackupService implements BackupsApi {
       throw new RejectedException(
           new Rejection.BadRequest("Backup " + backup + " is being restored; abort that first"));
     }
+    repository
+        .find(backup)
+        .flatMap(repository::readIfValid)
+        .map(BackupDescriptor::origin)
+        .map(BackupsApi.Origin::archive)
+        .filter(collection -> Objects.requireNonNull(archives).needs(collection, backup))
+        .ifPresent(
+            collection -> {
+              throw new RejectedException(
+                  new Rejection.BadRequest(
+                      "Backup %s is a base of archive %s, and expires with its retain_sec. To delete both now, use DELETE /archives/%s"
+                          .formatted(backup, collection, collection)));
+            });
     sweeper.delete(backup);
   }
 
@@ -291,6 +359,7 @@ public final class BackupService implements BackupsApi {
       case BackupRequest.RunStep(var collection, var since) ->
           restores.get().runStep(collection, since).thenApply(_ -> true);
       case BackupRequest.Fork(var task) -> forks.run(task);
+      case BackupRequest.OfArchive<?> archive -> Objects.requireNonNull(archives).handle(archive);
       case BackupRequest.Verify(var backup) -> exclusively(() -> verifyHere(backup));
       case BackupRequest.Delete(var backup) -> exclusively(done(() -> deleteHere(backup)));
       case BackupRequest.Expire(var backup) -> exclusively(done(() -> expireHere(backup)));

@@ -11,11 +11,13 @@ import io.sampo.cluster.operations.snapshot.restore.RestorePlan;
 import io.sampo.cluster.operations.snapshot.restore.RestoreSource;
 import io.sampo.cluster.operations.snapshot.restore.RestoreTarget;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.snapshot.BadSnapshotException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,12 +27,13 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backup in this peer's store, for one restore or verification. The peers download and validate
  * its shards in parallel. Methods block.
  */
-final class BackupSource implements RestoreSource {
+public final class BackupSource implements RestoreSource {
   /** The shards that a step validates per peer, which downloads two at a time. */
   private static final int SHARDS_PER_PEER = 4;
 
@@ -40,6 +43,7 @@ final class BackupSource implements RestoreSource {
   private final BackupPeers peers;
   private final Optional<Catalog> catalog;
   private final Executor waits;
+  private final @Nullable String target;
   private final BackupDescriptor descriptor;
   private final List<RestorePlan> plans = new ArrayList<>();
   private final List<StoredShard> shards = new ArrayList<>();
@@ -50,13 +54,16 @@ final class BackupSource implements RestoreSource {
    *
    * @param catalog empty for a verification, whose shards are deleted once they are validated
    * @param waits runs tasks that wait for other peers
+   * @param target the new collection that takes the only one of the backup
    */
   BackupSource(
       UUID id,
       RestoreEntry.Source.Backup backup,
       BackupStaging staging,
       Optional<Catalog> catalog,
-      Executor waits) {
+      Executor waits,
+      @Nullable String target) {
+    this.target = target;
     this.id = id;
     this.backup = backup;
     this.staging = staging;
@@ -71,7 +78,12 @@ final class BackupSource implements RestoreSource {
     }
     for (var collection : descriptor.collections()) {
       var content = collection.content();
-      var plan = new RestorePlan(content.name(), content, plans.size(), content.shards());
+      var plan =
+          new RestorePlan(
+              Objects.requireNonNullElse(target, content.name()),
+              content,
+              plans.size(),
+              content.shards());
       plans.add(plan);
       plan.shards().forEach(shard -> shards.add(stored(plan, shard)));
     }
@@ -92,9 +104,10 @@ final class BackupSource implements RestoreSource {
   }
 
   /** Makes the checks that need no download, and returns what the backup holds. */
-  BackupsApi.Verification check() {
+  public BackupsApi.Verification check() {
     try {
-      var state = catalog.map(Catalog::state).orElse(CatalogState.EMPTY);
+      var state =
+          catalog.filter(_ -> target == null).map(Catalog::state).orElse(CatalogState.EMPTY);
       RestorePlan.check(new ShardCollectionOrNodeRef.OfNode(), descriptor.header(), state, true);
       var stored = staging.repository().keys(descriptor.pool());
       var files = descriptor.files();
@@ -192,14 +205,24 @@ final class BackupSource implements RestoreSource {
 
   @Override
   public void write(RestorePlan plan, int shard, RestoreTarget target) {
-    target.writeFrom(
-        plan,
-        shard,
-        source -> {
-          var stored = stored(plan, source);
-          stage(peers.self(), stored).join();
-          return staging.folder(stored);
-        });
+    target.writeFrom(plan, shard, source -> download(plan, source));
+  }
+
+  /** Brings a shard's files to this peer, and returns their folder. */
+  public Path download(RestorePlan plan, int shard) {
+    var stored = stored(plan, shard);
+    stage(peers.self(), stored).join();
+    return staging.folder(stored);
+  }
+
+  /** Returns the operations that each shard of the first collection has. */
+  public Map<Integer, VersionVector> versionVectors() {
+    try {
+      descriptor.files(); // reports a damaged manifest
+    } catch (BadSnapshotException e) {
+      throw BackupRepository.broken(backup.name(), e);
+    }
+    return descriptor.collections().getFirst().versionVectors();
   }
 
   private StoredShard stored(RestorePlan plan, int shard) {

@@ -34,6 +34,7 @@ record PeerRestoreClient(
   public CompletionStage<Optional<PeerId>> findPeerWith(RestoreEntry.Source source) {
     return switch (source) {
       case RestoreEntry.Source.Backup backup -> stores.apply(backup.name());
+      case RestoreEntry.Source.Archive archive -> stores.apply(archive.backup());
       case RestoreEntry.Source.Fork _ ->
           CompletableFuture.completedStage(Optional.of(peers.self()));
       case RestoreEntry.Source.Snapshot() -> CompletableFuture.completedStage(Optional.empty());

@@ -1,19 +1,18 @@
 package io.sampo.cluster.operations.snapshot.moment;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.Function;
-
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A date and a time of day in lower-case text, in any order. Each part is cut out of the text, and
@@ -31,12 +30,17 @@ final class CalendarTime {
 
   private static final Pattern YEAR_FIRST =
       Pattern.compile(START + "(\\d{4})[-/.](\\d{1,2})[-/.](\\d{1,2})(?!\\d)(?:[t_-](?=\\d))?");
-  private static final Pattern COMPACT = Pattern.compile("^(\\d{4})(\\d\\d)(\\d\\d)(?:[t_-](?=\\d))?");
+  private static final Pattern COMPACT =
+      Pattern.compile("^(\\d{4})(\\d\\d)(\\d\\d)(?:[t_-](?=\\d))?");
   private static final Pattern YEAR_LAST =
       Pattern.compile(START + "(\\d{1,2})([-/.])(\\d{1,2})\\2(\\d{4})(?!\\d)");
   private static final Pattern DAY_MONTH =
       Pattern.compile(
-          START + DAY + "[ ./-]*(?:of )?" + MONTH + "(?:[ ,/-]*(\\d{4})(?!\\d):?|(?! \\d\\d?(?![\\d:.]| ?[ap]m)))");
+          START
+              + DAY
+              + "[ ./-]*(?:of )?"
+              + MONTH
+              + "(?:[ ,/-]*(\\d{4})(?!\\d):?|(?! \\d\\d?(?![\\d:.]| ?[ap]m)))");
   private static final Pattern MONTH_DAY =
       Pattern.compile(MONTH + " ?" + DAY + "(?![\\d:])(?:,? (\\d{4})(?!\\d))?");
   private static final Pattern YEAR = Pattern.compile(START + "\\d{4}(?!\\d)");
@@ -47,7 +51,10 @@ final class CalendarTime {
   private static final String HALF_DAY = "(?: ?([ap])\\.?m\\b\\.?)";
   private static final Pattern CLOCK =
       Pattern.compile(
-          START + "(\\d{1,2})([:.-])(\\d\\d)(?:\\2(\\d\\d)(?:[.,](\\d+))?)?(?!\\d)" + HALF_DAY + "?");
+          START
+              + "(\\d{1,2})([:.-])(\\d\\d)(?:\\2(\\d\\d)(?:[.,](\\d+))?)?(?!\\d)"
+              + HALF_DAY
+              + "?");
   private static final Pattern HOUR = Pattern.compile(START + "(\\d{1,2})()()()()" + HALF_DAY);
   private static final Pattern COMPACT_CLOCK =
       Pattern.compile("^ +(\\d\\d)()(\\d\\d)?(?:(\\d\\d)(?:[.,](\\d+))?)?(?![\\d:])()");
@@ -93,7 +100,8 @@ final class CalendarTime {
 
   private Optional<MatchResult> cut(Pattern pattern) {
     var found = pattern.matcher(rest).results().findFirst();
-    found.ifPresent(part -> rest = rest.substring(0, part.start()) + " " + rest.substring(part.end()));
+    found.ifPresent(
+        part -> rest = rest.substring(0, part.start()) + " " + rest.substring(part.end()));
     return found;
   }
 
@@ -111,7 +119,8 @@ final class CalendarTime {
         || cut(MONTH_DAY, found -> withMonthName(found, found.group(1), number(found, 2)))
         || cut(
             NAMED_DAY,
-            found -> dates = today -> List.of(today.minusDays(found.group().equals("today") ? 0 : 1)));
+            found ->
+                dates = today -> List.of(today.minusDays(found.group().equals("today") ? 0 : 1)));
   }
 
   private void yearFirst(MatchResult found) {

@@ -1,10 +1,9 @@
 package io.sampo.cluster.operations.snapshot.moment;
 
-import java.util.List;
-
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 
 /** What a typed time means. */
 public sealed interface Moment {

@@ -1,12 +1,7 @@
 package io.sampo.cluster.operations.snapshot.moment;
 
-import java.util.Objects;
-import java.util.LinkedHashMap;
-import io.sampo.storage.model.Rejection;
-import java.util.List;
-import java.util.Locale;
 import io.sampo.storage.model.RejectedException;
-
+import io.sampo.storage.model.Rejection;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -14,6 +9,10 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Reads dates with times, relative times and Unix times. It never guesses between readings. */

@@ -1,13 +1,12 @@
 package io.sampo.cluster.operations.snapshot.moment;
 
-import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.Map;
-
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Finds the zones that a lower-case offset, region, city or abbreviation may stand for. */

@@ -244,7 +244,8 @@ public final class RestoreService {
                 node.self(), RestoreStage.VALIDATING, 0, source.shardsToValidate())
             : new RestoreEntry.Step(node.self(), RestoreStage.PREPARING, 0, plan.shards().size());
     var existing = node.catalog().state().resolve(plan.collection());
-    if (existing.isPresent()) {
+    // A restore to a moment never takes over a collection: its creation then fails.
+    if (existing.isPresent() && !(job.source() instanceof RestoreEntry.Source.Archive)) {
       return new CatalogCommand.StartRestore(existing.get().uuid(), null, job, step, previous);
     }
     var creation = node.points().creation(plan.collection(), plan.content().config());

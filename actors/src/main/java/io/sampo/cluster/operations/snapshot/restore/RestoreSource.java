@@ -53,6 +53,16 @@ public interface RestoreSource extends AutoCloseable {
   /** Restores a shard by writes. Where points are hashed anew, a ring's first shard does all. */
   void write(RestorePlan plan, int shard, RestoreTarget target);
 
+  /** Returns the number of chunks of archived operations that follow the shards. */
+  default int chunksToReplay() {
+    return 0;
+  }
+
+  /** Applies some chunks after the first {@code done}, and returns how many are done now. */
+  default int replay(int done, UUID target) {
+    return done;
+  }
+
   /** Deletes the temporary files, once the restore has ended. */
   @Override
   void close();

@@ -29,8 +29,9 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
         new RestorePreparer(node, run).prepare();
         yield step.at(RestoreStage.COPYING, step.done());
       }
-      case COPYING -> step.done() < step.total() ? copy(step) : restoreAliases(step);
+      case COPYING -> step.done() < step.total() ? copy(step) : endCopying(step);
       case INSTALLING -> install(step, Objects.requireNonNull(step.installation()));
+      case REPLAYING -> replay(step);
       case REPLICATING -> awaitReplicas(step);
       case DISCARDING, FINISHED, FAILED, ABORTED ->
           throw new IllegalStateException("no work in " + step);
@@ -101,6 +102,26 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
             node.engines());
     run.source().write(run.plan(), run.plan().shards().get(step.done()), target);
     return step.at(RestoreStage.COPYING, step.done() + 1);
+  }
+
+  private RestoreEntry.Step endCopying(RestoreEntry.Step step) {
+    int chunks = run.source().chunksToReplay();
+    return chunks == 0
+        ? restoreAliases(step)
+        : new RestoreEntry.Step(step.peer(), RestoreStage.REPLAYING, 0, chunks);
+  }
+
+  private RestoreEntry.Step replay(RestoreEntry.Step step) {
+    var entry = run.entry();
+    var ofShards =
+        new RestoreEntry.Step(step.peer(), RestoreStage.PREPARING, 0, run.plan().shards().size());
+    if (entry.unsettledShards().stream().anyMatch(shard -> isLost(entry, shard))) {
+      return ofShards;
+    }
+    int done = run.source().replay(step.done(), entry.uuid());
+    return done < step.total()
+        ? step.at(RestoreStage.REPLAYING, done)
+        : replicating(ofShards, run.entry());
   }
 
   /** Restores the aliases after the job's last shard, and ends the copying. */

@@ -150,4 +150,13 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
       UnpackedSnapshot.at(file).ifPresentOrElse(UnpackedSnapshot::delete, () -> DISK.delete(file));
     }
   }
+
+  @Override
+  public void removeEmptyFolder(String name) {
+    for (var place : places(name)) {
+      if (DISK.exists(place) && DISK.list(place).isEmpty()) {
+        DISK.delete(place);
+      }
+    }
+  }
 }

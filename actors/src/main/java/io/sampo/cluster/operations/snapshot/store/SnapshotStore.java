@@ -52,6 +52,9 @@ public interface SnapshotStore {
   /** Deletes a file if it exists. */
   void remove(String name);
 
+  /** Deletes a folder if it is empty. Only a file system has such folders. */
+  default void removeEmptyFolder(String folder) {}
+
   /** The outcome of one attempt to delete a file. */
   enum Removal {
     DONE,

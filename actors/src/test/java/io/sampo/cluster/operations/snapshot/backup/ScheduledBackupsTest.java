@@ -42,6 +42,6 @@ class ScheduledBackupsTest {
         List.of(),
         0,
         0,
-        schedule == null ? null : new BackupsApi.Origin(0, 0, "nightly", schedule));
+        schedule == null ? null : new BackupsApi.Origin(0, 0, "nightly", schedule, null));
   }
 }

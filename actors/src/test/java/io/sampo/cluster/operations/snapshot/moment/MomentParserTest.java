@@ -1,16 +1,16 @@
 package io.sampo.cluster.operations.snapshot.moment;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.sampo.storage.model.RejectedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.storage.model.RejectedException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MomentParserTest {
   private static final Instant NOW = Instant.parse("2026-07-10T12:00:00Z");
@@ -111,7 +111,8 @@ class MomentParserTest {
     assertThat(unconfirmed.choices())
         .allSatisfy(
             choice ->
-                assertThat(parse(choice.text())).isEqualTo(new Moment.At(choice.time().toInstant())));
+                assertThat(parse(choice.text()))
+                    .isEqualTo(new Moment.At(choice.time().toInstant())));
   }
 
   @Test

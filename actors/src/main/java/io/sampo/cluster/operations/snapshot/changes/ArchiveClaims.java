@@ -1,0 +1,65 @@
+package io.sampo.cluster.operations.snapshot.changes;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.storage.hash.SipHash;
+import io.sampo.storage.model.PeerId;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metadata keys that name the peer that archives each collection. A key outlives its collection
+ * until the archive has expired, and a cluster never expires an archive for which it has none.
+ */
+public final class ArchiveClaims {
+  private static final String PREFIX = "sampo/archives/";
+
+  private ArchiveClaims() {}
+
+  /** Returns true for these keys, which are hidden from key listings. */
+  public static boolean isOwn(String key) {
+    return key.startsWith(PREFIX);
+  }
+
+  static Map<UUID, PeerId> of(CatalogState state) {
+    var claims = new HashMap<UUID, PeerId>();
+    state
+        .keys()
+        .forEach(
+            (key, value) -> {
+              if (isOwn(key)) {
+                try {
+                  claims.put(
+                      UUID.fromString(key.substring(PREFIX.length())),
+                      new PeerId(Long.parseLong(value)));
+                } catch (IllegalArgumentException _) {
+                  // Earlier releases let clients store any value under any key.
+                }
+              }
+            });
+    return claims;
+  }
+
+  static CatalogCommand set(UUID collection, @Nullable PeerId peer) {
+    return new CatalogCommand.SetKey(
+        PREFIX + collection, peer == null ? null : Long.toString(peer.value()));
+  }
+
+  /** Selects the peer that claims a collection next. Collections spread evenly over the peers. */
+  static Optional<PeerId> successor(UUID collection, List<PeerId> candidates) {
+    return candidates.stream()
+        .max(
+            Comparator.comparingLong(
+                peer -> SipHash.of(collection.getLeastSignificantBits() ^ peer.value())));
+  }
+
+  static boolean isArchived(CollectionEntry entry) {
+    return entry.config().settings().changeRetention().isPresent();
+  }
+}

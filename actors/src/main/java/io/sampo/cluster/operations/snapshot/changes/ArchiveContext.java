@@ -1,0 +1,69 @@
+package io.sampo.cluster.operations.snapshot.changes;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.collection.write.StampedWriter;
+import io.sampo.cluster.data.feed.OperationFeed;
+import io.sampo.cluster.operations.snapshot.backup.BackupService;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * The services of this peer that archiving needs.
+ *
+ * @param interval the time between two chunks of a collection
+ * @param tasks has a thread for each task, which may block
+ */
+public record ArchiveContext(
+    PeerId self,
+    Catalog catalog,
+    MetadataCommandClient commands,
+    ClusterMembershipView members,
+    OperationFeed feed,
+    StampedWriter writer,
+    ArchiveRepository repository,
+    BackupService backups,
+    Duration interval,
+    InstantSource clock,
+    Scheduler scheduler,
+    Supplier<UUID> ids,
+    Executor tasks) {
+
+  /** Returns the time on the clock that stamps writes. */
+  long nowMillis() {
+    return members.bounded(clock.instant()).toEpochMilli();
+  }
+
+  ArchivePolicy policy() {
+    return new ArchivePolicy(interval);
+  }
+
+  /** Returns the collection if it exists and has {@code sampo_changes}. */
+  Optional<CollectionEntry> archived(UUID collection) {
+    return catalog.state().collection(collection).filter(ArchiveClaims::isArchived);
+  }
+
+  /** Returns true while a restore reads the collection's archive. */
+  boolean isBeingRestored(UUID collection) {
+    return catalog.state().busyCollections().stream()
+        .flatMap(entry -> entry.runningRestore().stream())
+        .anyMatch(
+            restore ->
+                restore.job().source() instanceof RestoreEntry.Source.Archive source
+                    && source.collection().equals(collection));
+  }
+
+  <T> CompletableFuture<T> async(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, tasks);
+  }
+}

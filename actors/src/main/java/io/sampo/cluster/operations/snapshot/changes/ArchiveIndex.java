@@ -1,0 +1,160 @@
+package io.sampo.cluster.operations.snapshot.changes;
+
+import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
+import io.sampo.cluster.operations.snapshot.backup.BackupRequest.StoredRange;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ranges in the stores of all peers. It selects the one that a request means.
+ *
+ * @param ranges includes the chains that cannot be restored yet
+ * @param missing the peers that have not responded
+ */
+record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
+  /** Keeps an error short enough to read. */
+  private static final int MAX_LISTED = 10;
+
+  ArchiveIndex {
+    ranges =
+        ranges.stream()
+            .sorted(
+                Comparator.comparing(StoredRange::name).thenComparingLong(StoredRange::fromMillis))
+            .toList();
+  }
+
+  private static boolean isRestorable(StoredRange range) {
+    return range.fromMillis() <= range.toMillis();
+  }
+
+  List<ArchivesApi.Archive> archives(Predicate<UUID> isActive) {
+    var byCollection =
+        ranges.stream()
+            .collect(
+                Collectors.groupingBy(
+                    StoredRange::collection, LinkedHashMap::new, Collectors.toList()));
+    return byCollection.values().stream()
+        .map(
+            own ->
+                new ArchivesApi.Archive(
+                    own.getLast().collection(),
+                    own.getLast().name(),
+                    isActive.test(own.getLast().collection()),
+                    own.getLast().retainSec(),
+                    own.stream()
+                        .filter(ArchiveIndex::isRestorable)
+                        .map(
+                            one ->
+                                new ArchivesApi.Range(
+                                    one.fromMillis(), one.toMillis(), one.endReason()))
+                        .toList()))
+        .toList();
+  }
+
+  /** Returns the part for a collection name or an id, or for the only name if that is null. */
+  ArchiveIndex only(@Nullable String source) {
+    var names = ranges.stream().map(StoredRange::name).distinct().toList();
+    if (source == null && names.size() > 1) {
+      throw new RejectedException(
+          new Rejection.BadInput("Name the collection to restore. Archived are: " + list(names)));
+    }
+    var own =
+        ranges.stream()
+            .filter(
+                range ->
+                    source == null
+                        || source.equals(range.name())
+                        || source.equals(range.collection().toString()))
+            .toList();
+    if (own.isEmpty()) {
+      throw new RejectedException(
+          new Rejection.NotFound(
+              (source == null
+                      ? "There is no archive"
+                      : "Collection `" + source + "` has no archive")
+                  + (names.isEmpty()
+                      ? ". Only collections with sampo_changes are archived"
+                      : ". Archived are: " + list(names))
+                  + unreachable()));
+    }
+    return new ArchiveIndex(own, missing);
+  }
+
+  boolean covers(long millis) {
+    return ranges.stream().anyMatch(range -> covers(range, millis));
+  }
+
+  private static boolean covers(StoredRange range, long millis) {
+    return range.fromMillis() <= millis && millis <= range.toMillis();
+  }
+
+  /** Returns the newest restorable moment. */
+  long latest() {
+    return ranges.stream()
+        .filter(ArchiveIndex::isRestorable)
+        .mapToLong(StoredRange::toMillis)
+        .max()
+        .orElseThrow(() -> outside("its latest moment"));
+  }
+
+  /** Returns a range with that moment, or throws an error that lists the ranges. */
+  StoredRange at(long millis) {
+    var found = ranges.stream().filter(range -> covers(range, millis)).toList();
+    if (found.isEmpty()) {
+      throw outside(Instant.ofEpochMilli(millis).toString());
+    }
+    new ArchiveIndex(found, missing).requireOneCollection();
+    return found.getLast();
+  }
+
+  /** Throws if the name has been reused, or is in use in two clusters that share a store. */
+  void requireOneCollection() {
+    var ids = ranges.stream().map(range -> range.collection().toString()).distinct().toList();
+    if (ids.size() > 1) {
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "Several archives have the name `%s`. Pass one of their ids instead: %s"
+                  .formatted(ranges.getFirst().name(), list(ids))));
+    }
+  }
+
+  private RejectedException outside(String moment) {
+    var restorable =
+        ranges.reversed().stream()
+            .filter(ArchiveIndex::isRestorable)
+            .map(
+                range ->
+                    Instant.ofEpochMilli(range.fromMillis())
+                        + " to "
+                        + Instant.ofEpochMilli(range.toMillis()))
+            .toList();
+    return new RejectedException(
+        new Rejection.BadInput(
+            "Collection `%s` cannot be restored to %s. %s%s"
+                .formatted(
+                    ranges.getFirst().name(),
+                    moment,
+                    restorable.isEmpty()
+                        ? "Its archive has no base backup yet"
+                        : "Restorable are: " + list(restorable),
+                    unreachable())));
+  }
+
+  private String unreachable() {
+    return missing.isEmpty() ? "" : ". The peers " + missing + " do not respond, and may have more";
+  }
+
+  private static String list(List<String> all) {
+    var first = String.join(", ", all.subList(0, Math.min(all.size(), MAX_LISTED)));
+    return all.size() <= MAX_LISTED ? first : first + " and " + (all.size() - MAX_LISTED) + " more";
+  }
+}

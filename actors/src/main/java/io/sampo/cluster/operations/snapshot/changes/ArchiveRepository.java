@@ -1,0 +1,252 @@
+package io.sampo.cluster.operations.snapshot.changes;
+
+import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
+import io.sampo.cluster.operations.snapshot.store.SnapshotStore.StoredFile;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The chains in this peer's store. Chunks lie in numbered folders, so that the end of a long chain
+ * is found without listing all of it. Methods block.
+ *
+ * @param hasRoom false while the store is a disk that is nearly full
+ */
+public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, BooleanSupplier hasRoom) {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveRepository.class);
+
+  private static final String ROOT = "backups/archives";
+  private static final String SUFFIX = ".json";
+
+  /** One page of a listing in S3. */
+  private static final long CHUNKS_PER_FOLDER = 1000;
+
+  /** Holds the header of most chunks. */
+  private static final int FIRST_READ_BYTES = 16 << 10;
+
+  /** The heap that a chunk takes while it is read and decoded, in multiples of its size. */
+  private static final int DECODED_FACTOR = 3;
+
+  record StoredChunk(ChunkName name, String path, long sizeBytes) {}
+
+  /** Reads the valid chains, except for those with a known id. */
+  List<Chain> chains(Set<UUID> known) {
+    return read(
+        descriptors()
+            .filter(file -> known.stream().noneMatch(id -> file.name().endsWith(id + SUFFIX))));
+  }
+
+  /** Reads a collection's valid chains, oldest first. */
+  List<Chain> chainsOf(UUID collection) {
+    return read(descriptorsOf(collection));
+  }
+
+  /** Returns the backups that a collection's chains need; empty if a chain is unreadable. */
+  Optional<Set<String>> basesOf(UUID collection) {
+    var files = descriptorsOf(collection).toList();
+    var chains = read(files.stream());
+    return chains.size() < files.size()
+        ? Optional.empty()
+        : Optional.of(
+            chains.stream()
+                .flatMap(chain -> chain.bases().stream())
+                .map(Chain.Base::backup)
+                .collect(Collectors.toSet()));
+  }
+
+  Optional<Chain> find(UUID collection, UUID chain) {
+    return read(store.find(descriptor(collection, chain)).stream()).stream().findAny();
+  }
+
+  private Stream<StoredFile> descriptors() {
+    return store.list(ROOT).stream().filter(file -> file.name().endsWith(SUFFIX));
+  }
+
+  private Stream<StoredFile> descriptorsOf(UUID collection) {
+    return descriptors().filter(file -> file.shortName().startsWith(collection.toString()));
+  }
+
+  private List<Chain> read(Stream<StoredFile> files) {
+    return files
+        .flatMap(file -> readIfValid(file).stream())
+        .sorted(Comparator.comparingLong(Chain::startedMillis))
+        .toList();
+  }
+
+  private Optional<Chain> readIfValid(StoredFile file) {
+    try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
+      reserved.grow(DECODED_FACTOR * file.sizeBytes());
+      return Optional.ofNullable(
+              CatalogCodec.read(bytes(file.name(), store.read(file.name())), Chain.class))
+          .filter(chain -> chain.format() == Chain.FORMAT);
+    } catch (UncheckedIOException e) {
+      LOG.warn("Archive {} cannot be used: {}", file.name(), e.getMessage());
+      return Optional.empty();
+    } catch (StorageException | RejectedException e) {
+      if (store.find(file.name()).isPresent()) {
+        throw e;
+      }
+      return Optional.empty(); // deleted since it was listed
+    }
+  }
+
+  void write(Chain chain) {
+    store.write(descriptor(chain.collection(), chain.id()), CatalogCodec.write(chain, Chain.class));
+  }
+
+  /** Throws if more data in the store could leave no room for the collections beside it. */
+  void requireRoom() {
+    if (!hasRoom.getAsBoolean()) {
+      throw new RejectedException(
+          new Rejection.InsufficientStorage("the disk of storage.snapshots_path is nearly full"));
+    }
+  }
+
+  /** Stores a chunk, and returns its size. */
+  long add(Chain chain, long number, long completeMillis, Chunk chunk) {
+    requireRoom();
+    var bytes = ChunkCodec.write(chunk);
+    var name = chunk.name(number, completeMillis, ChunkCodec.checksum(bytes));
+    store.write(folder(chain, number / CHUNKS_PER_FOLDER) + "/" + name.file(), bytes);
+    return bytes.length;
+  }
+
+  /** Lists the chunks from a number on, in order. Each folder is listed when it is reached. */
+  Iterator<StoredChunk> iterate(Chain chain, long from) {
+    return Stream.iterate(from / CHUNKS_PER_FOLDER, folder -> folder + 1)
+        .map(folder -> chunksIn(chain, folder))
+        .takeWhile(chunks -> !chunks.isEmpty())
+        .flatMap(List::stream)
+        .filter(chunk -> chunk.name().number() >= from)
+        .iterator();
+  }
+
+  /** Lists the chunks from {@link Chain#recentChunk} on. */
+  List<StoredChunk> recentChunks(Chain chain) {
+    var chunks = new ArrayList<StoredChunk>();
+    iterate(chain, chain.recentChunk()).forEachRemaining(chunks::add);
+    return chunks;
+  }
+
+  private List<StoredChunk> chunksIn(Chain chain, long folder) {
+    return store.list(folder(chain, folder)).stream()
+        .flatMap(
+            file ->
+                ChunkName.parse(file.shortName())
+                    .map(name -> new StoredChunk(name, file.name(), file.sizeBytes()))
+                    .stream())
+        .toList();
+  }
+
+  /** Reads a chunk, whose heap {@code reserved} then covers. */
+  Chunk read(StoredChunk chunk, Reservation reserved) {
+    reserved.grow(DECODED_FACTOR * chunk.sizeBytes());
+    try {
+      var bytes = bytes(chunk.path(), store.read(chunk.path()));
+      var decoded = ChunkCodec.read(bytes);
+      if (ChunkCodec.checksum(bytes) != chunk.name().checksum()) {
+        throw new BadSnapshotException("it has the content of another chunk");
+      }
+      return decoded;
+    } catch (BadSnapshotException e) {
+      throw damaged(chunk, e);
+    }
+  }
+
+  ChunkCodec.Header readHeader(StoredChunk chunk) {
+    try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
+      var start = start(chunk, FIRST_READ_BYTES);
+      long end = Math.min(ChunkCodec.headerEnd(start), chunk.sizeBytes());
+      reserved.grow(DECODED_FACTOR * end);
+      return ChunkCodec.readHeader(end <= start.length ? start : start(chunk, end));
+    } catch (BadSnapshotException e) {
+      throw damaged(chunk, e);
+    }
+  }
+
+  private byte[] start(StoredChunk chunk, long maxBytes) {
+    long length = Math.min(maxBytes, chunk.sizeBytes());
+    return length == 0 ? new byte[0] : bytes(chunk.path(), store.read(chunk.path(), 0, length));
+  }
+
+  private static byte[] bytes(String name, InputStream content) {
+    try (content) {
+      return content.readAllBytes();
+    } catch (IOException e) {
+      throw StorageException.of(Path.of(name), e);
+    }
+  }
+
+  private static RejectedException damaged(StoredChunk chunk, BadSnapshotException cause) {
+    return new RejectedException(
+        new Rejection.BadInput(
+            "The archived file %s cannot be used: %s".formatted(chunk.path(), cause.getMessage())));
+  }
+
+  /** Deletes the chunks before the first one, oldest first, so that a repetition finds the rest. */
+  void removeExpiredChunks(Chain chain) {
+    long last = chain.firstChunk() / CHUNKS_PER_FOLDER;
+    long first = last;
+    while (first > 0 && !chunksIn(chain, first - 1).isEmpty()) {
+      first--;
+    }
+    for (long folder = first; folder < last; folder++) {
+      removeFolder(folder(chain, folder));
+    }
+    chunksIn(chain, last).stream()
+        .filter(chunk -> chunk.name().number() < chain.firstChunk())
+        .forEach(chunk -> store.remove(chunk.path()));
+  }
+
+  /** Deletes a chain with all its chunks. */
+  void remove(Chain chain) {
+    removeExpiredChunks(chain);
+    long first = chain.firstChunk() / CHUNKS_PER_FOLDER;
+    long last = first;
+    while (!chunksIn(chain, last + 1).isEmpty()) {
+      last++;
+    }
+    for (long folder = last; folder >= first; folder--) {
+      removeFolder(folder(chain, folder));
+    }
+    store.removeEmptyFolder(prefix(chain.collection(), chain.id()));
+    store.remove(descriptor(chain.collection(), chain.id()));
+  }
+
+  private void removeFolder(String folder) {
+    store.list(folder).forEach(file -> store.remove(file.name()));
+    store.removeEmptyFolder(folder);
+  }
+
+  private static String prefix(UUID collection, UUID chain) {
+    return ROOT + "/" + collection + "_" + chain;
+  }
+
+  private static String descriptor(UUID collection, UUID chain) {
+    return prefix(collection, chain) + SUFFIX;
+  }
+
+  private static String folder(Chain chain, long folder) {
+    return prefix(chain.collection(), chain.id()) + "/" + folder;
+  }
+}

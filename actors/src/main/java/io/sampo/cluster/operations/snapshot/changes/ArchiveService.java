@@ -1,0 +1,400 @@
+package io.sampo.cluster.operations.snapshot.changes;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.data.feed.FeedOperation;
+import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.backup.BackupPeers;
+import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
+import io.sampo.cluster.operations.snapshot.backup.BackupRequest.StoredRange;
+import io.sampo.cluster.operations.snapshot.backup.BackupService;
+import io.sampo.cluster.operations.snapshot.moment.Moment;
+import io.sampo.cluster.operations.snapshot.moment.MomentParser;
+import io.sampo.cluster.operations.snapshot.restore.RestorePlan;
+import io.sampo.cluster.operations.snapshot.restore.RestoreService;
+import io.sampo.cluster.operations.snapshot.restore.RestoreSource;
+import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLEngineResult.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Routes each request for an archive to the peer that writes or stores it, and runs this peer's
+ * part of it.
+ */
+public final class ArchiveService implements ArchivesApi, BackupService.Archives {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveService.class);
+
+  /** How long a deletion or a shutdown waits for the last chunk. */
+  private static final Duration LAST_CHUNK_TIMEOUT = Duration.ofSeconds(5);
+
+  /** How long a restore waits for the writes up to its moment. */
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
+
+  /** A later moment is in the future on every peer's clock, or nearly so. */
+  private static final long MAX_SKEW_MILLIS = 1_000;
+
+  /** Operations in one response to another peer. */
+  private static final long MAX_RESPONSE_BYTES = 1L << 20;
+
+  private final ArchiveContext node;
+  private final RestoreService restores;
+  private final BackupPeers peers;
+  private final Archivers archivers;
+
+  private ArchiveService(ArchiveContext node, RestoreService restores) {
+    this.node = node;
+    this.restores = restores;
+    peers = node.backups().peers();
+    archivers = new Archivers(node);
+  }
+
+  /** Creates the service, and connects it to backups, metadata changes and the feed. */
+  public static ArchiveService open(ArchiveContext node, RestoreService restores) {
+    var service = new ArchiveService(node, restores);
+    node.backups().useArchives(service);
+    node.commands().prepareWith(service::archiveBefore);
+    node.feed().holdHistory(service.archivers::unarchivedSince);
+    node.feed().useArchive(service::read);
+    return service;
+  }
+
+  /** Starts archiving, once this peer has opened its shards. */
+  public void start() {
+    archivers.start();
+  }
+
+  /** Stores what is pending, for a limited time. */
+  public CompletionStage<Void> stop() {
+    return node.scheduler().within(LAST_CHUNK_TIMEOUT, archivers.stop()).exceptionally(_ -> null);
+  }
+
+  /** Opens the source of a restore that this peer takes up. Blocks. */
+  public RestoreSource open(UUID job, RestoreEntry.Source.Archive source) {
+    return new ArchiveSource(node, job, source);
+  }
+
+  /** The last writes to a collection or shard key cannot be read after its deletion. */
+  private Optional<CompletionStage<?>> archiveBefore(CatalogCommand command) {
+    var name =
+        command instanceof CatalogCommand.DeleteCollection(var deleted)
+            ? deleted
+            : command instanceof CatalogCommand.DropShardKey(var keyed, _) ? keyed : null;
+    return Optional.ofNullable(name)
+        .flatMap(node.catalog().state()::resolve)
+        .filter(ArchiveClaims::isArchived)
+        .map(entry -> flush(entry, 0, LAST_CHUNK_TIMEOUT));
+  }
+
+  /** Never fails: the range then ends earlier. */
+  private CompletableFuture<Boolean> flush(
+      CollectionEntry entry, long untilMillis, Duration limit) {
+    var flushed =
+        archivers
+            .peerOf(entry.uuid())
+            .filter(peers::canAsk)
+            .map(peer -> peers.ask(peer, new BackupRequest.Flush(entry.uuid(), untilMillis)))
+            .orElseGet(() -> CompletableFuture.completedFuture(false));
+    return node.scheduler()
+        .within(limit, flushed)
+        .exceptionally(
+            failure -> {
+              LOG.warn(
+                  "Cannot archive the last writes to collection {}: {}",
+                  entry.name(),
+                  FutureExceptionUnwrapper.cause(failure).toString());
+              return false;
+            });
+  }
+
+  @Override
+  public CompletionStage<List<Archive>> list() {
+    return node.async(
+        () -> index(archiving()).archives(collection -> node.archived(collection).isPresent()));
+  }
+
+  /** Lists all stores. The range of an idle collection goes on beyond its last chunk. */
+  private ArchiveIndex index(List<BackupRequest.Archiving> active) {
+    var byChain = new HashMap<UUID, StoredRange>();
+    storedRanges(Set.of()).forEach(range -> byChain.put(range.chain(), range));
+    var responses = peers.askOthers(new BackupRequest.ListRanges(Set.copyOf(byChain.keySet())));
+    for (var listing : responses.byPeer().values()) {
+      listing.ranges().forEach(range -> byChain.put(range.chain(), range));
+    }
+    for (var archiving : active) {
+      if (archiving.chain() != null) {
+        byChain.computeIfPresent(
+            archiving.chain(), (_, range) -> range.until(archiving.newestMillis()));
+      }
+    }
+    return new ArchiveIndex(List.copyOf(byChain.values()), responses.missing());
+  }
+
+  private List<StoredRange> storedRanges(Set<UUID> known) {
+    return node.repository().chains(known).stream().map(this::range).toList();
+  }
+
+  private StoredRange range(Chain chain) {
+    var end = chain.end();
+    return new StoredRange(
+        chain.collection(),
+        chain.id(),
+        chain.name(),
+        node.self(),
+        chain.retainSec(),
+        chain.bases().isEmpty() ? Long.MAX_VALUE : chain.bases().getFirst().capturedMillis(),
+        node.repository().recentChunks(chain).stream()
+            .mapToLong(chunk -> chunk.name().completeMillis())
+            .max()
+            .orElse(0),
+        end == null ? null : end.reason());
+  }
+
+  private List<BackupRequest.Archiving> archiving() {
+    var all = new ArrayList<>(archivers.describe());
+    if (all.size() < archivers.collections().size()) {
+      for (var listing : peers.askOthers(new BackupRequest.ListArchiving()).byPeer().values()) {
+        all.addAll(listing.collections());
+      }
+    }
+    return all;
+  }
+
+  @Override
+  public CompletionStage<List<Status>> status() {
+    return node.async(
+        () -> {
+          var known = new HashMap<UUID, Status>();
+          archiving().forEach(one -> known.put(one.collection(), one.status()));
+          return archivers.collections().stream()
+              .map(
+                  entry ->
+                      Objects.requireNonNullElseGet(known.get(entry.uuid()), () -> unknown(entry)))
+              .toList();
+        });
+  }
+
+  private Status unknown(CollectionEntry entry) {
+    var peer = archivers.peerOf(entry.uuid()).orElse(null);
+    return new Status(
+        entry.name(),
+        peer,
+        null,
+        node.interval().toMillis(),
+        peer == null
+            ? "No peer archives it yet"
+            : "Peer " + peer + ", which archives it, does not respond");
+  }
+
+  @Override
+  public List<Status> localStatus() {
+    return archivers.describe().stream().map(BackupRequest.Archiving::status).toList();
+  }
+
+  @Override
+  public CompletionStage<Restored> restore(@Nullable String source, String at, String name) {
+    var moment = moment(at);
+    requireNew(name);
+    return node.async(() -> select(source, moment, name))
+        .thenCompose(
+            selected ->
+                peers
+                    .ask(selected.range().peer(), selected.request())
+                    .thenApply(
+                        _ ->
+                            new Restored(
+                                selected.range().name(), name, selected.request().atMillis())));
+  }
+
+  /** Returns empty for the latest moment. */
+  private OptionalLong moment(String text) {
+    var now = Instant.ofEpochMilli(node.nowMillis());
+    return switch (MomentParser.parse(text, now, ZoneId.systemDefault())) {
+      case Moment.Latest() -> OptionalLong.empty();
+      case Moment.At(var time) -> OptionalLong.of(time.toEpochMilli());
+      case Moment.Unconfirmed(var reason, var choices) ->
+          throw new RejectedException(
+              new Rejection.BadInput(
+                  "The time '%s' %s. Send the one that you mean: %s"
+                      .formatted(
+                          text,
+                          reason,
+                          choices.stream()
+                              .map(Moment.Choice::label)
+                              .collect(Collectors.joining(" or ")))));
+    };
+  }
+
+  private void requireNew(String name) {
+    var state = node.catalog().state();
+    if (state.resolve(name).isPresent()) {
+      throw new RejectedException(
+          new Rejection.AlreadyExists(
+              "Collection `%s` already exists. A restore to a moment needs a new name"
+                  .formatted(name)));
+    }
+    RestorePlan.checkTarget(new ShardCollectionOrNodeRef.OfCollection(name), state);
+    if (!restores.isDurable()) {
+      throw new RejectedException(
+          new Rejection.BadRequest(
+              "A peer runs an earlier version or has not been reached yet. Upgrade or start it first"));
+    }
+  }
+
+  private record Selection(StoredRange range, BackupRequest.RestoreMoment request) {}
+
+  private Selection select(@Nullable String source, OptionalLong moment, String target) {
+    var name = source == null ? null : resolveAlias(source);
+    var index = index(List.of()).only(name);
+    if (moment.isEmpty() || !index.covers(moment.getAsLong())) {
+      var own = index.ranges().stream().map(StoredRange::collection).distinct();
+      for (var entry : own.flatMap(collection -> node.archived(collection).stream()).toList()) {
+        flush(entry, moment.orElse(0), FLUSH_TIMEOUT).join();
+        index = index(List.of()).only(name);
+      }
+    }
+    long atMillis = moment.isPresent() ? moment.getAsLong() : index.latest();
+    var range = index.at(atMillis);
+    return new Selection(
+        range,
+        new BackupRequest.RestoreMoment(range.collection(), range.chain(), atMillis, target));
+  }
+
+  private String resolveAlias(String name) {
+    return node.catalog().state().aliases().getOrDefault(name, name);
+  }
+
+  @Override
+  public CompletionStage<Boolean> delete(String nameOrId) {
+    return node.async(
+        () -> {
+          var index = index(List.of()).only(nameOrId);
+          index.requireOneCollection();
+          for (var range : index.ranges()) {
+            peers
+                .ask(range.peer(), new BackupRequest.DeleteChain(range.collection(), range.chain()))
+                .join();
+          }
+          return true;
+        });
+  }
+
+  private boolean deleteHere(UUID collection, UUID chain) {
+    if (node.archived(collection).isPresent()) {
+      throw new RejectedException(
+          new Rejection.BadRequest(
+              "The collection is being archived; switch sampo_changes off first"));
+    }
+    if (node.isBeingRestored(collection)) {
+      throw new RejectedException(
+          new Rejection.BadRequest("The archive is being restored; abort that first"));
+    }
+    archivers.find(collection).ifPresent(CollectionArchiver::flush); // ends the chain first
+    node.repository().find(collection, chain).ifPresent(new ChainExpirer(node)::remove);
+    return true;
+  }
+
+  /** Reads from this peer's store, and otherwise from that of the peer that archives. */
+  private List<FeedOperation> read(
+      UUID collection, ShardLog log, VersionVector known, VersionVector wanted, long maxBytes) {
+    try {
+      var found = new ArchiveReader(node).read(collection, log, known, wanted, maxBytes);
+      var peer = archivers.peerOf(collection).filter(other -> !other.equals(node.self()));
+      if (!found.isEmpty() || peer.isEmpty()) {
+        return found;
+      }
+      var request =
+          new BackupRequest.ReadOperations(
+              collection,
+              log,
+              VersionVectorCodec.write(known),
+              VersionVectorCodec.write(wanted),
+              Math.min(maxBytes, MAX_RESPONSE_BYTES));
+      return ChunkCodec.read(peers.ask(peer.get(), request).join()).operations().toList();
+    } catch (BadSnapshotException | RejectedException | StorageException | CompletionException e) {
+      var cause = FutureExceptionUnwrapper.cause(e);
+      if (cause instanceof RejectedException rejected
+          && rejected.rejection() instanceof Rejection.BadInput) {
+        LOG.warn("Cannot read archived operations: {}", cause.getMessage());
+        return List.of();
+      }
+      throw new RejectedException(
+          new Rejection.ShardUnavailable("the archive cannot be read: " + cause.getMessage()));
+    }
+  }
+
+  @Override
+  public boolean needs(UUID collection, String backup) {
+    return node.repository().basesOf(collection).map(bases -> bases.contains(backup)).orElse(false);
+  }
+
+  @Override
+  public CompletionStage<?> handle(BackupRequest.OfArchive<?> request) {
+    return node.async(
+        () ->
+            switch (request) {
+              case BackupRequest.ListRanges(var known) ->
+                  new BackupRequest.Ranges(storedRanges(known));
+              case BackupRequest.ListArchiving() ->
+                  new BackupRequest.ArchivingList(archivers.describe());
+              case BackupRequest.HasChain(var collection, var chain) ->
+                  node.repository().find(collection, chain).isPresent();
+              case BackupRequest.Flush(var collection, var until) -> flushHere(collection, until);
+              case BackupRequest.DeleteChain(var collection, var chain) ->
+                  deleteHere(collection, chain);
+              case BackupRequest.RestoreMoment restore -> {
+                restores.restore(ArchiveSource.plan(node, restore));
+                yield true;
+              }
+              case BackupRequest.ReadOperations read -> readHere(read);
+            });
+  }
+
+  private boolean flushHere(UUID collection, long untilMillis) {
+    long aheadMillis = untilMillis - node.nowMillis();
+    if (aheadMillis > 0 && aheadMillis <= MAX_SKEW_MILLIS) {
+      node.scheduler().pause(Duration.ofMillis(aheadMillis)).join();
+    }
+    var archiver = archivers.find(collection);
+    archiver.ifPresent(CollectionArchiver::flush);
+    return archiver.isPresent();
+  }
+
+  private byte[] readHere(BackupRequest.ReadOperations request) {
+    var operations =
+        new ArchiveReader(node)
+            .read(
+                request.collection(),
+                request.log(),
+                VersionVectorCodec.read(request.known()),
+                VersionVectorCodec.read(request.wanted()),
+                request.maxBytes());
+    return ChunkCodec.write(
+        new Chunk("", List.of(), List.of(new Chunk.Section(request.log(), operations))));
+  }
+}

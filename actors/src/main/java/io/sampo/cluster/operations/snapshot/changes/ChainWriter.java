@@ -1,0 +1,312 @@
+package io.sampo.cluster.operations.snapshot.changes;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.feed.FeedCursor;
+import io.sampo.cluster.data.feed.FeedOperation;
+import io.sampo.cluster.data.feed.FeedResult;
+import io.sampo.cluster.data.feed.Gap;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
+import io.sampo.shard.model.Origin;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.UpdateOperation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends what the feed delivers to one chain. Methods block, and one thread calls them at a time.
+ */
+final class ChainWriter {
+  private static final long CHUNK_BYTES = 4L << 20;
+
+  /** How long after its last chunk a shard key's deletion may commit. Writes may race with it. */
+  private static final long MAX_DELETION_MILLIS = 2_000;
+
+  private static final UpdateOperation NOTHING = new UpdateOperation.MergePoints(List.of());
+
+  /**
+   * The end of the chain after a round that has read every shard to its end.
+   *
+   * @param entry the collection as it was before that round
+   * @param bytes the operations written so far, in bytes
+   * @param reshapings how often shards, vectors or payload indexes have changed so far
+   */
+  record Checkpoint(
+      FeedCursor cursor, long chunk, CollectionEntry entry, long bytes, long reshapings) {}
+
+  private final ArchiveContext node;
+  private final DefinitionLog definitions;
+
+  /** The chain as it was opened. Its bases and its end may have changed since. */
+  private final Chain chain;
+
+  private FeedCursor cursor;
+  private long chunk;
+  private long bytes;
+  private long reshapings;
+  private long storedCompleteMillis;
+  private @Nullable Content definition;
+  private volatile long completeMillis;
+  private volatile List<ShardId> unavailable = List.of();
+  private volatile @Nullable Checkpoint checkpoint;
+
+  private ChainWriter(
+      ArchiveContext node,
+      DefinitionLog definitions,
+      Chain chain,
+      FeedCursor cursor,
+      long chunk,
+      long completeMillis) {
+    this.node = node;
+    this.definitions = definitions;
+    this.chain = chain;
+    this.cursor = cursor;
+    this.chunk = chunk;
+    this.completeMillis = completeMillis;
+    this.storedCompleteMillis = completeMillis;
+  }
+
+  /** Starts a chain after the operations that the collection has now. */
+  static ChainWriter start(
+      ArchiveContext node, DefinitionLog definitions, CollectionEntry entry, Duration retention) {
+    node.repository().requireRoom();
+    long now = node.nowMillis();
+    var head = node.feed().head(entry.uuid(), null);
+    var chain =
+        new Chain(
+            Chain.FORMAT,
+            entry.uuid(),
+            node.ids().get(),
+            entry.name(),
+            node.self(),
+            retention.toSeconds(),
+            now,
+            0,
+            List.of(),
+            null);
+    node.repository().write(chain);
+    node.repository().add(chain, 0, now, new Chunk(head.encode(), List.of(), List.of()));
+    return new ChainWriter(node, definitions, chain, head, 0, now);
+  }
+
+  /** Continues after the last chunk, unless that is missing or damaged. */
+  static Optional<ChainWriter> resume(ArchiveContext node, DefinitionLog definitions, Chain chain) {
+    var chunks = node.repository().recentChunks(chain);
+    if (chunks.isEmpty()) {
+      return Optional.empty();
+    }
+    var last = chunks.getLast();
+    try {
+      var cursor = FeedCursor.decode(node.repository().readHeader(last).cursor());
+      var writer =
+          new ChainWriter(
+              node, definitions, chain, cursor, last.name().number(), last.name().completeMillis());
+      writer.bytes =
+          chunks.stream()
+              .filter(one -> one.name().number() > chain.recentChunk())
+              .filter(one -> one.name().has(ChunkName.OPERATIONS))
+              .mapToLong(ArchiveRepository.StoredChunk::sizeBytes)
+              .sum();
+      return Optional.of(writer);
+    } catch (RejectedException e) {
+      if (e.rejection().isTransient()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  UUID id() {
+    return chain.id();
+  }
+
+  /** Returns the time before which all acknowledged writes are stored. Thread-safe. */
+  long completeMillis() {
+    return completeMillis;
+  }
+
+  /** Returns the shards that the last round could not read. Thread-safe. */
+  List<ShardId> unavailable() {
+    return unavailable;
+  }
+
+  /** Thread-safe. */
+  Optional<Checkpoint> checkpoint() {
+    return Optional.ofNullable(checkpoint);
+  }
+
+  /**
+   * Stores the operations that have been logged so far. If there are none, it writes nothing.
+   *
+   * @return why the chain cannot go on, if so
+   */
+  Optional<String> append(CollectionEntry entry) {
+    var round = new Round();
+    var gap = round.run();
+    if (gap.isEmpty() && round.isComplete) {
+      checkpoint = new Checkpoint(cursor, chunk, entry, bytes, reshapings);
+    }
+    return gap;
+  }
+
+  /** Records in the store how long an idle collection has stayed unchanged. */
+  void seal() {
+    if (storedCompleteMillis < completeMillis) {
+      add(new Chunk(cursor.encode(), List.of(), List.of()), completeMillis);
+    }
+  }
+
+  private long add(Chunk next, long complete) {
+    long size = node.repository().add(chain, chunk + 1, complete, next);
+    chunk++;
+    storedCompleteMillis = complete;
+    return size;
+  }
+
+  /** One pass over the feed. A failure leaves the writer at its last stored chunk. */
+  private final class Round {
+    private final List<Chunk.Section> sections = new ArrayList<>();
+    private FeedCursor next = cursor;
+    private long pendingBytes;
+    private boolean isComplete;
+
+    Optional<String> run() {
+      long started = node.nowMillis();
+      FeedCursor goal = null;
+      while (true) {
+        switch (node.feed().read(next, CHUNK_BYTES - pendingBytes, Duration.ZERO)) {
+          case Gap gap -> {
+            return Optional.of("gap in shard %s: %s".formatted(gap.log().shard(), gap.reason()));
+          }
+          case FeedResult.Page page -> {
+            if (!page.deletedKeys().stream().allMatch(this::wasArchivedBeforeDeletion)
+                || hasMissedKey()) {
+              return Optional.of("gap: a shard key was deleted before its writes were archived");
+            }
+            boolean hasOperations = take(page);
+            unavailable = page.unavailable();
+            isComplete =
+                unavailable.isEmpty()
+                    && (page.pending() == 0 || (goal != null && next.covers(goal)));
+            if (isComplete || !hasOperations || (page.pending() == 0 && !unavailable.isEmpty())) {
+              store(isComplete ? Math.max(completeMillis, started) : completeMillis);
+              return Optional.empty();
+            }
+            if (pendingBytes >= CHUNK_BYTES / 2) {
+              store(completeMillis);
+            }
+            if (goal == null && unavailable.isEmpty()) {
+              goal = node.feed().head(chain.collection(), null); // writes may never pause
+            }
+          }
+        }
+      }
+    }
+
+    private boolean wasArchivedBeforeDeletion(ShardKey key) {
+      long deleted =
+          definitions.pending().stream()
+              .filter(version -> version.entry().key(key).isEmpty())
+              .mapToLong(DefinitionLog.Version::sinceMillis)
+              .findFirst()
+              .orElseGet(node::nowMillis);
+      return deleted - completeMillis <= MAX_DELETION_MILLIS;
+    }
+
+    /** Finds a key that came and went while no round succeeded, and so is in no cursor. */
+    private boolean hasMissedKey() {
+      return definitions.pending().stream()
+          .gather(Gatherers.windowSliding(2))
+          .filter(pair -> pair.getLast().sinceMillis() - completeMillis > MAX_DELETION_MILLIS)
+          .flatMap(
+              pair ->
+                  pair
+                      .getLast()
+                      .entry()
+                      .keys()
+                      .byFirstShard()
+                      .changesSince(pair.getFirst().entry().keys().byFirstShard())
+                      .stream())
+          .anyMatch(change -> change.after() == null);
+    }
+
+    private boolean take(FeedResult.Page page) {
+      int before = sections.size();
+      for (var log : page.logs()) {
+        if (!log.operations().isEmpty()) {
+          var operations = log.operations().stream().map(Round::withoutMigration).toList();
+          sections.add(new Chunk.Section(log.log(), operations));
+          pendingBytes += operations.stream().mapToLong(ChunkCodec::estimateBytes).sum();
+        }
+      }
+      next = page.next();
+      return sections.size() > before;
+    }
+
+    /** A resharding's copies change no point. Their stamps stay, so that readers find no hole. */
+    private static FeedOperation withoutMigration(FeedOperation operation) {
+      return operation.origin() == Origin.MIGRATION
+          ? new FeedOperation(operation.stamp(), NOTHING, operation.origin(), operation.time())
+          : operation;
+    }
+
+    private void store(long complete) {
+      var versions = definitions.pending();
+      var changed = changedDefinitions(versions);
+      if (!sections.isEmpty() || !changed.isEmpty()) {
+        long size = add(new Chunk(next.encode(), changed, List.copyOf(sections)), complete);
+        bytes += sections.isEmpty() ? 0 : size;
+      }
+      changed.forEach(version -> define(version.content()));
+      definitions.remove(versions);
+      cursor = next;
+      completeMillis = complete;
+      sections.clear();
+      pendingBytes = 0;
+    }
+
+    private List<Chunk.Definition> changedDefinitions(List<DefinitionLog.Version> versions) {
+      var changed = new ArrayList<Chunk.Definition>();
+      var last = definition;
+      for (var version : versions) {
+        var content = version.content();
+        if (!content.equals(last)) {
+          long since = last == null ? firstUse(version.sinceMillis()) : version.sinceMillis();
+          changed.add(new Chunk.Definition(since, content));
+          last = content;
+        }
+      }
+      return changed;
+    }
+
+    /**
+     * Dates the definition that this writer found. It may have changed while no peer archived, and
+     * the writes of that time need its new vectors and shard keys.
+     */
+    private long firstUse(long seenMillis) {
+      var found = new Chunk("", List.of(), sections);
+      return found.vectorDrops().findAny().isPresent()
+          ? seenMillis
+          : found
+              .operations()
+              .mapToLong(one -> one.time().toEpochMilli())
+              .reduce(seenMillis, Math::min);
+    }
+  }
+
+  private void define(Content next) {
+    var last = definition;
+    if (last != null
+        && !(ReplayPlan.hasSameSchema(last, next)
+            && last.config().params().shardNumber() == next.config().params().shardNumber())) {
+      reshapings++;
+    }
+    definition = next;
+  }
+}

@@ -1,0 +1,45 @@
+package io.sampo.cluster.operations.snapshot.changes;
+
+import io.sampo.cluster.data.feed.FeedOperation;
+import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
+import io.sampo.storage.model.UpdateOperation;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * One piece of a chain.
+ *
+ * @param cursor the encoded position of the feed after its operations
+ * @param definitions the versions of the collection's definition that began meanwhile
+ */
+record Chunk(String cursor, List<Definition> definitions, List<Section> sections) {
+  /** A collection's settings, payload indexes, shard keys and shards from a time on. */
+  record Definition(long sinceMillis, Content content) {}
+
+  /** Operations of one shard. */
+  record Section(ShardLog log, List<FeedOperation> operations) {}
+
+  Stream<FeedOperation> operations() {
+    return sections.stream().flatMap(section -> section.operations().stream());
+  }
+
+  Stream<FeedOperation> vectorDrops() {
+    return operations().filter(one -> one.update() instanceof UpdateOperation.DeleteVectorName);
+  }
+
+  ChunkName name(long number, long completeMillis, int checksum) {
+    long oldest =
+        LongStream.concat(
+                operations().mapToLong(one -> one.time().toEpochMilli()),
+                definitions.stream().mapToLong(Definition::sinceMillis))
+            .min()
+            .orElse(completeMillis);
+    var parts =
+        (sections.isEmpty() ? "" : ChunkName.OPERATIONS)
+            + (definitions.isEmpty() ? "" : ChunkName.DEFINITIONS)
+            + (vectorDrops().findAny().isEmpty() ? "" : ChunkName.VECTOR_DROPS);
+    return new ChunkName(number, completeMillis, Math.max(0, oldest), parts, checksum);
+  }
+}

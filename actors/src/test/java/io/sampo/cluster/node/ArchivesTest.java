@@ -1,0 +1,456 @@
+package io.sampo.cluster.node;
+
+import static io.sampo.cluster.node.BackupsTest.entry;
+import static io.sampo.cluster.node.BackupsTest.points;
+import static io.sampo.cluster.node.BackupsTest.write;
+import static io.sampo.cluster.node.TestNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
+import io.sampo.cluster.data.feed.FeedResult;
+import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
+import io.sampo.cluster.operations.snapshot.download.HttpConnector;
+import io.sampo.cluster.operations.snapshot.store.S3SnapshotStore;
+import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
+import io.sampo.cluster.operations.snapshot.store.TestBucket;
+import io.sampo.cluster.operations.telemetry.TestInstruments;
+import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.transfer.model.TransferMethod;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests archives and restores to a moment on in-process peers. */
+@Tag("long")
+@Timeout(240)
+class ArchivesTest {
+  @TempDir Path folder;
+
+  private final List<TestNode> peers = new ArrayList<>();
+  private final AtomicLong clockOffsetMillis = new AtomicLong();
+  private final InstantSource clock = () -> Instant.now().plusMillis(clockOffsetMillis.get());
+  private @Nullable TestBucket bucket;
+  private int restores;
+
+  /** The points of collection {@code c} at a time. */
+  private record State(long millis, List<String> points) {}
+
+  @AfterEach
+  void stop() {
+    stopPeers();
+    if (bucket != null) {
+      bucket.close();
+    }
+  }
+
+  @Test
+  void restoresAcrossMovesReshardingsAndTheLossOfTheArchivingPeer() throws Exception {
+    bucket = TestBucket.start();
+    var first = start(1, 2, 3);
+    Polling.await(
+        () ->
+            first.node().cluster().status().orElseThrow().peers().values().stream()
+                .allMatch(ClusterStatus.Peer::voter));
+    first.create(2, 1, null);
+    write(first, "c", 0, 300, 1);
+    archive(first, 3600);
+    var states = new ArrayList<State>();
+    for (int shards : List.of(4, 1, 2)) {
+      write(first, "c", 50L * shards, 400, 10 + shards);
+      delete(first, 10L * shards);
+      states.add(state(first));
+      get(
+          first
+              .node()
+              .collections()
+              .reshard("c", ReshardingControlRequest.Start.to(shards, null), null));
+      Polling.await(
+          () -> entry(first).resharding() == null && entry(first).shards().size() == shards);
+    }
+    var lost = peer(Objects.requireNonNull(get(archives(first).status()).getFirst().peer()));
+    var other = peers.stream().filter(peer -> !peer.equals(lost)).findFirst().orElseThrow();
+    for (var shard : entry(other).shardIds()) {
+      write(other, "c", 0, 100, 20 + shard.value());
+      moveAway(other, shard, lost);
+    }
+    states.add(state(other));
+    peers.remove(lost);
+    get(lost.node().handOver());
+    lost.close();
+    write(other, "c", 380, 420, 30);
+    states.add(state(other));
+    Polling.await(() -> get(archives(other).status()).getFirst().ageMillis() != null);
+
+    assertThat(ranges(other)).hasSize(1);
+    var back = start(lost.id().value(), lost.port(), ResidencySettings.UNLIMITED);
+    Polling.await(
+        () -> get(archives(back).status()).stream().allMatch(status -> status.ageMillis() != null));
+    states.forEach(state -> assertRestores(other, state));
+    assertThat(other.node().catalog().resolve("r2").orElseThrow().shards()).hasSize(4);
+  }
+
+  @Test
+  void losingAllDisksLosesAtMostTwoIntervals() throws Exception {
+    bucket = TestBucket.start();
+    var store = S3SnapshotStore.open(bucket.settings(), HttpConnector.DEFAULT);
+    var first = start(1, 2);
+    first.create(2, 2, null);
+    archive(first, 3600);
+    var descriptor = store.list("backups/archives").getFirst().name();
+    var chunks = descriptor.replace(".json", "/0");
+    var acknowledged = new ConcurrentSkipListMap<Long, Long>();
+    var ends = new AtomicBoolean();
+    var writes =
+        CompletableFuture.runAsync(
+            () -> {
+              for (long id = 0; !ends.get(); id++) {
+                write(first, "c", id, id + 1, 1);
+                acknowledged.put(clock.millis(), id + 1);
+                LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+              }
+            },
+            Thread::startVirtualThread);
+    // The worst moment is just before the next chunk. A busy machine may delay some of them.
+    long limit = 2 * TestNode.ARCHIVE_INTERVAL.toMillis();
+    List<SnapshotStore.StoredFile> surviving;
+    long lossMillis;
+    do {
+      var before = store.list(chunks);
+      Polling.await(() -> store.list(chunks).size() > before.size());
+      lossMillis = clock.millis();
+      surviving = before;
+    } while (surviving.size() < 6 || lossMillis - completeMillis(surviving.getLast()) > limit);
+    ends.set(true);
+    writes.join();
+    stopPeers();
+    for (var file : store.list(chunks)) {
+      if (!surviving.contains(file)) {
+        store.remove(file.name());
+      }
+    }
+
+    var fresh = start(7);
+    var restored = get(archives(fresh).restore(null, "latest", "again"));
+
+    System.out.printf("lost %d ms of writes%n", lossMillis - restored.atMillis());
+    int required = Math.toIntExact(acknowledged.floorEntry(lossMillis - limit).getValue());
+    assertThat(points(fresh, "again"))
+        .containsAll(
+            IntStream.range(0, required).mapToObj(id -> id + " 1.0 " + id + ".0").toList());
+    assertThat(required).isPositive();
+  }
+
+  private static long completeMillis(SnapshotStore.StoredFile chunk) {
+    return Long.parseLong(chunk.shortName().split("_", -1)[1]);
+  }
+
+  @Test
+  void anyPeerServesTheArchiveInTheFolderOfAnother() {
+    var first = start(1, 2);
+    first.create(2, 2, null);
+    archive(first, 3600);
+    write(first, "c", 0, 100, 1);
+    var before = state(first);
+    write(first, "c", 50, 150, 2);
+    var last = points(first, "c");
+    get(first.node().collections().delete("c", null));
+
+    for (var peer : peers) {
+      assertRestores(peer, before);
+      get(archives(peer).restore("c", "latest", "latest" + peer.id()));
+      assertThat(points(peer, "latest" + peer.id())).isEqualTo(last);
+    }
+  }
+
+  @Test
+  void anIdleCollectionWritesNothingAndClosesAndStaysRestorable() throws IOException {
+    var node =
+        start(1, FreePortAllocator.next(), new ResidencySettings(Duration.ofMillis(100), 10));
+    node.create(1, 1, null);
+    archive(node, 3600);
+    write(node, "c", 0, 100, 1);
+    var written = state(node);
+    awaitArchived(node);
+    var files = storedFiles("archives");
+    Polling.await(() -> node.node().dataPlane().registry().resident().isEmpty());
+    long closings = node.node().dataPlane().registry().counts().closings();
+
+    awaitArchived(node);
+    long idle = awaitArchived(node);
+
+    assertThat(storedFiles("archives")).isEqualTo(files);
+    assertThat(node.node().dataPlane().registry().counts())
+        .isEqualTo(new ReplicaRegistry.Counts(0, 1, closings));
+    assertRestores(node, new State(idle, written.points()));
+  }
+
+  @Test
+  void writesGoOnWhileTheStoreFailsAndAreArchivedAfterwards() throws IOException {
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 3600);
+    var backups = folder.resolve("peer-1/snapshots/backups");
+    var aside = Files.move(backups, folder.resolve("aside"));
+    Files.createFile(backups);
+    write(node, "c", 0, 100, 1);
+    var during = state(node);
+    Polling.await(() -> archives(node).localStatus().getFirst().error() != null);
+    write(node, "c", 50, 150, 2);
+
+    Files.delete(backups);
+    Files.move(aside, backups);
+    awaitArchived(node);
+
+    assertThat(ranges(node)).hasSize(1);
+    assertRestores(node, during);
+  }
+
+  @Test
+  void aRestoreOverTheCollectionEndsTheRangeAndStartsAnother() {
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 3600);
+    write(node, "c", 0, 10, 1);
+    var backup = BackupsTest.backup(node);
+    write(node, "c", 5, 20, 2);
+    var overwritten = state(node);
+    awaitArchived(node);
+
+    BackupsTest.restore(node, backup);
+    Polling.await(() -> ranges(node).size() == 2);
+    write(node, "c", 0, 2, 3);
+
+    assertThat(ranges(node).getFirst().endReason()).startsWith("gap");
+    long inGap = ranges(node).getFirst().toMillis() + 1;
+    assertThatThrownBy(() -> assertRestores(node, new State(inGap, List.of())))
+        .hasMessageContaining("Restorable are: ");
+    assertRestores(node, state(node));
+    assertRestores(node, overwritten);
+  }
+
+  @Test
+  void retentionKeepsWhatTheRangeNeedsAndFinallyDeletesAll() throws IOException {
+    var node = start(1);
+    var backups = node.node().snapshots().backups();
+    node.create(1, 1, null);
+    write(node, "c", 0, 50, 1);
+    archive(node, 3600);
+    long firstMoment = ranges(node).getFirst().fromMillis();
+    write(node, "c", 0, 10, 2);
+    awaitArchived(node);
+    clockOffsetMillis.addAndGet(Duration.ofMinutes(61).toMillis());
+    Polling.await(() -> get(backups.list()).size() == 2);
+    awaitArchived(node);
+    clockOffsetMillis.addAndGet(Duration.ofMinutes(30).toMillis());
+    delete(node, 3);
+    var retained = state(node);
+    awaitArchived(node);
+    assertThat(ranges(node).getFirst().fromMillis()).isEqualTo(firstMoment);
+    var oldest = get(backups.list()).getFirst().name();
+
+    clockOffsetMillis.addAndGet(Duration.ofMinutes(40).toMillis());
+    Polling.await(
+        () -> get(backups.list()).stream().noneMatch(backup -> backup.name().equals(oldest)));
+
+    assertThat(ranges(node).getFirst().fromMillis()).isBetween(firstMoment + 1, retained.millis());
+    assertThat(storedFiles("archives")).noneMatch(name -> name.startsWith("0000000000_"));
+    assertRestores(node, retained);
+    get(node.node().collections().delete("c", null));
+    get(node.node().collections().delete("r1", null));
+    Polling.await(
+        () ->
+            get(archives(node).list()).stream()
+                .flatMap(archive -> archive.ranges().stream())
+                .allMatch(range -> range.endReason() != null));
+    Polling.await(
+        () -> {
+          clockOffsetMillis.addAndGet(Duration.ofMinutes(5).toMillis());
+          return node.node().catalog().keys().isEmpty();
+        });
+    assertThat(storedFiles("")).isEmpty();
+  }
+
+  @Test
+  void theFeedReadsFromTheArchiveWhatNoWalHas() {
+    var first = start(1, 2, 3);
+    first.create(1, 1, null);
+    archive(first, 3600);
+    var shard = new ShardId(0);
+    var archiving = peer(Objects.requireNonNull(get(archives(first).status()).getFirst().peer()));
+    moveAway(first, shard, archiving);
+    var lost = holder(first, shard);
+    write(first, "c", 0, 20, 0);
+    var cursor = first.node().feed().head(entry(first).uuid(), null);
+    for (int round = 1; round <= 3; round++) {
+      write(first, "c", 0, 20, round);
+      awaitArchived(first);
+    }
+    moveAway(first, shard, archiving);
+    var reader = holder(first, shard);
+    peers.remove(lost);
+    lost.close();
+
+    var ticks = new ArrayList<Long>();
+    while (ticks.size() < 3) {
+      var page = (FeedResult.Page) reader.node().feed().read(cursor, 1, TestNode.PATIENCE);
+      page.logs().forEach(log -> log.operations().forEach(one -> ticks.add(one.stamp().tick())));
+      cursor = page.next();
+    }
+
+    assertThat(ticks).containsExactly(2L, 3L, 4L);
+  }
+
+  private TestNode start(long... ids) {
+    for (long id : ids) {
+      start(id, FreePortAllocator.next(), ResidencySettings.UNLIMITED);
+    }
+    return peers.getFirst();
+  }
+
+  private TestNode start(long id, int port, ResidencySettings residency) {
+    var peer =
+        TestNode.start(
+            folder,
+            id,
+            port,
+            peers.stream().findFirst().map(TestNode::uri),
+            0,
+            Optional.ofNullable(bucket).map(TestBucket::settings),
+            clock,
+            new TestInstruments(),
+            residency);
+    peers.add(peer);
+    get(peer.node().loaded());
+    return peer;
+  }
+
+  private void stopPeers() {
+    peers.reversed().forEach(TestNode::close);
+    peers.clear();
+  }
+
+  private TestNode peer(PeerId id) {
+    return peers.stream().filter(peer -> peer.id().equals(id)).findAny().orElseThrow();
+  }
+
+  private static ArchivesApi archives(TestNode peer) {
+    return peer.node().snapshots().archives();
+  }
+
+  private static List<ArchivesApi.Range> ranges(TestNode peer) {
+    return get(archives(peer).list()).stream()
+        .filter(archive -> archive.collection().equals("c"))
+        .flatMap(archive -> archive.ranges().stream())
+        .toList();
+  }
+
+  /** Switches archiving on, and waits for the first base. */
+  private static void archive(TestNode peer, long retainSec) {
+    var diff =
+        new CollectionDiff(
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            Map.of("sampo_changes", Map.of("retain_sec", retainSec)));
+    get(peer.node().collections().update("c", diff, null));
+    Polling.await(() -> !ranges(peer).isEmpty());
+  }
+
+  /** Waits until the present is restorable, and returns its time. */
+  private long awaitArchived(TestNode peer) {
+    long now = clock.millis();
+    Polling.await(() -> ranges(peer).stream().anyMatch(range -> range.toMillis() > now));
+    return now;
+  }
+
+  /** Returns the present state, and lets its millisecond pass. */
+  private State state(TestNode peer) {
+    var state = new State(clock.millis(), points(peer, "c"));
+    Polling.await(() -> clock.millis() > state.millis());
+    return state;
+  }
+
+  private void assertRestores(TestNode peer, State state) {
+    var name = "r" + ++restores;
+    get(archives(peer).restore("c", Instant.ofEpochMilli(state.millis()).toString(), name));
+    assertThat(points(peer, name)).isEqualTo(state.points());
+  }
+
+  private static void delete(TestNode peer, long id) {
+    var delete = new UpdateRequest.Delete(new PointSelector.Ids(List.of(PointId.num(id))), null);
+    get(peer.node().points().update("c", delete, WriteOptions.WAIT));
+  }
+
+  /** Moves a shard's only replica by its files, to another peer than {@code avoided}. */
+  private void moveAway(TestNode asked, ShardId shard, TestNode avoided) {
+    var from = holder(asked, shard);
+    var to =
+        peers.stream()
+            .filter(peer -> !peer.equals(from) && !peer.equals(avoided))
+            .findAny()
+            .orElseThrow();
+    var route = new ReplicaChangeRequest.TransferRoute(shard, null, from.id(), to.id());
+    get(
+        asked
+            .node()
+            .collections()
+            .changeShards(
+                "c",
+                new ReplicaChangeRequest.Transfer(route, false, TransferMethod.SNAPSHOT),
+                null));
+    Polling.await(() -> entry(asked).stateAt(from.id(), shard).isEmpty());
+  }
+
+  private TestNode holder(TestNode asked, ShardId shard) {
+    return peers.stream()
+        .filter(peer -> entry(asked).stateAt(peer.id(), shard).isPresent())
+        .findAny()
+        .orElseThrow();
+  }
+
+  private List<String> storedFiles(String below) throws IOException {
+    try (var files = Files.walk(folder.resolve("peer-1/snapshots/backups").resolve(below))) {
+      return files
+          .filter(Files::isRegularFile)
+          .map(file -> file.getFileName().toString())
+          .sorted()
+          .toList();
+    }
+  }
+}

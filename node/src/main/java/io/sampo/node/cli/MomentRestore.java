@@ -1,0 +1,121 @@
+package io.sampo.node.cli;
+
+import io.sampo.cluster.operations.snapshot.moment.Moment;
+import io.sampo.cluster.operations.snapshot.moment.MomentParser;
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.AdminException.Kind;
+import io.sampo.node.admin.ArchiveClient;
+import io.sampo.node.admin.RestoreProgressClient;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of {@code sampo restore} that work with archives: ranges, and restores to a moment. */
+record MomentRestore(Session session, LongOperationRunner operation) {
+  private static final String IF_UNFINISHED =
+      "The restore may continue. Check with 'sampo restore --status'.";
+
+  /** Lists the ranges of one collection, or of all if that is null. */
+  CommandExitCode listRanges(@Nullable String collection)
+      throws AdminException, InterruptedException {
+    var archives =
+        new ArchiveClient(session.client())
+            .list().stream()
+                .filter(
+                    archive ->
+                        collection == null
+                            || List.of(archive.collection(), archive.id()).contains(collection))
+                .toList();
+    var table = new Table("COLLECTION", "FROM", "TO", "STATE", "ARCHIVE");
+    for (var archive : archives) {
+      for (var range : archive.ranges()) {
+        var state = archive.active() ? "growing" : "not archived by this cluster";
+        table.add(
+            archive.collection(),
+            range.from(),
+            range.to(),
+            Objects.requireNonNullElse(range.endReason(), state),
+            archive.id());
+      }
+      if (archive.ranges().isEmpty()) {
+        table.add(archive.collection(), "-", "-", "no base backup", archive.id());
+      }
+    }
+    if (archives.isEmpty()) {
+      session
+          .terminal()
+          .note("No archives. A collection is archived once its metadata has sampo_changes.");
+    }
+    session.result(archives, table.lines());
+    return CommandExitCode.OK;
+  }
+
+  CommandExitCode restore(@Nullable String source, String typed, String name)
+      throws CommandFailure, InterruptedException {
+    var at = confirm(typed);
+    var restored = new AtomicReference<ArchiveClient.Restored>();
+    operation.run(
+        session,
+        "Restoring '" + name + "'",
+        IF_UNFINISHED,
+        poller -> {
+          try {
+            new RestoreProgressClient(session.client())
+                .follow(
+                    () ->
+                        restored.set(
+                            new ArchiveClient(session.client())
+                                .restore(source, at, name, operation.timeout())),
+                    restore -> restore.collection().equals(name),
+                    poller);
+          } catch (AdminException e) {
+            if (e.kind() == Kind.REJECTED || e.kind() == Kind.NOT_FOUND) {
+              throw CommandFailure.failed(
+                  e.getMessage(), "'sampo restore --ranges' lists what can be restored.");
+            }
+            throw e;
+          }
+        });
+    var result = Objects.requireNonNull(restored.get());
+    return session.succeed(
+        result,
+        "Restored '%s' as it was at %s into '%s'.".formatted(result.source(), result.at(), name));
+  }
+
+  /** Returns a text with one reading. The server resolves a relative time, on its own clock. */
+  private String confirm(String typed) throws CommandFailure {
+    Moment moment;
+    try {
+      moment = MomentParser.parse(typed, Instant.now(), ZoneId.systemDefault());
+    } catch (RejectedException e) {
+      var text =
+          e.rejection() instanceof Rejection.BadInput(var what) ? what : e.rejection().text();
+      throw CommandFailure.usage(text, "Put a time with spaces in quotes.");
+    }
+    if (!(moment instanceof Moment.Unconfirmed(var reason, var choices))) {
+      return typed;
+    }
+    var terminal = session.terminal();
+    var problem = "The time '%s' %s".formatted(typed, reason);
+    if (terminal.interactive()) {
+      terminal.note(problem + ".");
+      for (var choice : choices) {
+        if (terminal.ask("Do you mean " + choice.label() + "?")) {
+          return choice.text();
+        }
+      }
+    }
+    throw new CommandFailure(
+        CommandExitCode.NOT_CONFIRMED,
+        problem + ", so nothing was changed",
+        choices.stream()
+            .map(choice -> "--at " + choice.label())
+            .collect(Collectors.joining(" or ", "Pass ", ", or add another zone to the time.")));
+  }
+}
