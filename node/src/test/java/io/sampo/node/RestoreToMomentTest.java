@@ -93,6 +93,7 @@ class RestoreToMomentTest {
     assertThat(call("POST /collections/cities/points/count", "{}").path("count").asInt()).isZero();
     assertThat(call("GET /collections/cities_restored/restore", "").toString())
         .contains("\"source\":\"archive\"", "finished");
+    sampo("restore", "--at", moment.toString(), "--as", "again").assertExit(0);
     var metrics = node.send("GET /metrics", "", "api-key", KEY).body();
     assertThat(new String(metrics, UTF_8))
         .contains("sampo_archive_age_seconds{collection=\"cities\"}");

@@ -127,6 +127,7 @@ class ArchivesTest {
     var store = S3SnapshotStore.open(bucket.settings(), HttpConnector.DEFAULT);
     var first = start(1, 2);
     first.create(2, 2, null);
+    configure(first, "sampo_min_in_sync", 2L); // more than the new cluster has
     archive(first, 3600);
     var descriptor = store.list("backups/archives").getFirst().name();
     var chunks = descriptor.replace(".json", "/0");
@@ -376,19 +377,14 @@ class ArchivesTest {
         .toList();
   }
 
+  private static void configure(TestNode peer, String key, Object value) {
+    var diff = new CollectionDiff(null, null, null, null, null, null, null, Map.of(key, value));
+    get(peer.node().collections().update("c", diff, null));
+  }
+
   /** Switches archiving on, and waits for the first base. */
   private static void archive(TestNode peer, long retainSec) {
-    var diff =
-        new CollectionDiff(
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            Map.of("sampo_changes", Map.of("retain_sec", retainSec)));
-    get(peer.node().collections().update("c", diff, null));
+    configure(peer, "sampo_changes", Map.of("retain_sec", retainSec));
     Polling.await(() -> !ranges(peer).isEmpty());
   }
 

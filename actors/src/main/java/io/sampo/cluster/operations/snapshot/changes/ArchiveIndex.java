@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The ranges in the stores of all peers. It selects the one that a request means.
@@ -60,33 +59,44 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
         .toList();
   }
 
-  /** Returns the part for a collection name or an id, or for the only name if that is null. */
-  ArchiveIndex only(@Nullable String source) {
-    var names = ranges.stream().map(StoredRange::name).distinct().toList();
-    if (source == null && names.size() > 1) {
+  /** Returns the only collection whose archive began before a moment, or else the only one. */
+  String soleName(long millis) {
+    var older = names(range -> range.fromMillis() <= millis);
+    var names = older.isEmpty() ? names(_ -> true) : older;
+    if (names.isEmpty()) {
+      throw notFound("There is no archive");
+    }
+    if (names.size() > 1) {
       throw new RejectedException(
           new Rejection.BadInput("Name the collection to restore. Archived are: " + list(names)));
     }
+    return names.getFirst();
+  }
+
+  private List<String> names(Predicate<StoredRange> among) {
+    return ranges.stream().filter(among).map(StoredRange::name).distinct().toList();
+  }
+
+  /** Returns the part for a collection name or an id. */
+  ArchiveIndex only(String source) {
     var own =
         ranges.stream()
             .filter(
                 range ->
-                    source == null
-                        || source.equals(range.name())
-                        || source.equals(range.collection().toString()))
+                    source.equals(range.name()) || source.equals(range.collection().toString()))
             .toList();
     if (own.isEmpty()) {
-      throw new RejectedException(
-          new Rejection.NotFound(
-              (source == null
-                      ? "There is no archive"
-                      : "Collection `" + source + "` has no archive")
-                  + (names.isEmpty()
-                      ? ". Only collections with sampo_changes are archived"
-                      : ". Archived are: " + list(names))
-                  + unreachable()));
+      throw notFound("Collection `" + source + "` has no archive");
     }
     return new ArchiveIndex(own, missing);
+  }
+
+  private RejectedException notFound(String what) {
+    var hint =
+        ranges.isEmpty()
+            ? "Only collections with sampo_changes are archived"
+            : "Archived are: " + list(names(_ -> true));
+    return new RejectedException(new Rejection.NotFound(what + ". " + hint + unreachable()));
   }
 
   boolean covers(long millis) {

@@ -8,15 +8,34 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Reads a shard's operations from this peer's store, for positions that no WAL has. Methods block.
  */
-record ArchiveReader(ArchiveContext node) implements FeedArchive {
+final class ArchiveReader implements FeedArchive {
   /** Bounds one read. Only its first chunk is certain to have operations of the shard. */
   private static final int MAX_CHUNKS = 16;
+
+  private static final int MAX_HINTS = 4096;
+
+  private record Place(UUID chain, ShardLog log) {}
+
+  /** The operations of a shard that one read asks for. */
+  private record Query(
+      ShardLog log, VersionVector known, VersionVector wanted, long maxBytes, long horizonMillis) {}
+
+  private final ArchiveContext node;
+
+  /** The chunk in which the last read of a shard ended. The next one usually starts there. */
+  private final Map<Place, Long> hints = new ConcurrentHashMap<>();
+
+  ArchiveReader(ArchiveContext node) {
+    this.node = node;
+  }
 
   @Override
   public List<FeedOperation> read(
@@ -27,7 +46,7 @@ record ArchiveReader(ArchiveContext node) implements FeedArchive {
       for (var chain : node.repository().chainsOf(collection).reversed()) {
         long horizon =
             ArchivePolicy.horizon(chain.writtenBy(chain.peer(), retention.get()), node.nowMillis());
-        var found = read(chain, horizon, log, known, wanted, maxBytes);
+        var found = read(chain, new Query(log, known, wanted, maxBytes, horizon));
         if (!found.isEmpty()) {
           return found;
         }
@@ -36,43 +55,75 @@ record ArchiveReader(ArchiveContext node) implements FeedArchive {
     return List.of();
   }
 
-  private List<FeedOperation> read(
-      Chain chain,
-      long horizonMillis,
-      ShardLog log,
-      VersionVector known,
-      VersionVector wanted,
-      long maxBytes) {
-    // A base may keep older chunks, but readers get what retain_sec promises and no more.
+  private List<FeedOperation> read(Chain chain, Query query) {
+    var hint = hints.get(new Place(chain.id(), query.log()));
+    var found =
+        hint == null
+            ? List.<FeedOperation>of()
+            : scan(chain, list(chain, hint, hint + MAX_CHUNKS, query), query);
+    if (!found.isEmpty()) {
+      return found;
+    }
+    // The bases divide a long chain into parts that are short enough to list.
+    long from = chain.firstChunk();
+    long to = Long.MAX_VALUE;
+    for (var base : chain.bases().reversed()) {
+      var chunks = node.repository().iterate(chain, base.chunk());
+      if (chunks.hasNext() && isKnown(chunks.next(), query)) {
+        from = base.chunk();
+        break;
+      }
+      to = base.chunk();
+    }
+    var chunks = list(chain, from, to, query);
+    return scan(chain, chunks.subList(firstUnknown(chunks, query), chunks.size()), query);
+  }
+
+  /** A base may keep older chunks, but readers get what retain_sec promises and no more. */
+  private List<ArchiveRepository.StoredChunk> list(Chain chain, long from, long to, Query query) {
     var chunks = new ArrayList<ArchiveRepository.StoredChunk>();
-    node.repository()
-        .iterate(chain, chain.firstChunk())
-        .forEachRemaining(
-            chunk -> {
-              if (chunk.name().has(ChunkName.OPERATIONS)
-                  && isRetained(chunk.name(), horizonMillis)) {
-                chunks.add(chunk);
-              }
-            });
-    int first = firstUnknown(chunks, log, known);
+    for (var all = node.repository().iterate(chain, from); all.hasNext(); ) {
+      var chunk = all.next();
+      if (chunk.name().number() > to) {
+        break;
+      }
+      if (chunk.name().has(ChunkName.OPERATIONS)
+          && isRetained(chunk.name(), query.horizonMillis())) {
+        chunks.add(chunk);
+      }
+    }
+    return chunks;
+  }
+
+  private List<FeedOperation> scan(
+      Chain chain, List<ArchiveRepository.StoredChunk> chunks, Query query) {
     var found = new ArrayList<FeedOperation>();
-    var reached = known;
+    var wanted = query.wanted();
+    var reached = query.known();
     long bytes = 0;
-    for (var chunk : chunks.subList(first, Math.min(chunks.size(), first + MAX_CHUNKS))) {
-      for (var operation : operations(chunk, log)) {
+    for (var chunk : chunks.subList(0, Math.min(chunks.size(), MAX_CHUNKS))) {
+      for (var operation : operations(chunk, query.log())) {
         var stamp = operation.stamp();
         boolean isNext = reached.hasPredecessor(stamp) || !wanted.hasPredecessor(stamp);
         if (isNext && wanted.has(stamp) && !reached.has(stamp)) {
+          remember(new Place(chain.id(), query.log()), chunk);
           found.add(operation);
           reached = reached.with(stamp);
           bytes += ChunkCodec.estimateBytes(operation);
-          if (bytes >= maxBytes || reached.covers(wanted)) {
+          if (bytes >= query.maxBytes() || reached.covers(wanted)) {
             return found;
           }
         }
       }
     }
     return found;
+  }
+
+  private void remember(Place place, ArchiveRepository.StoredChunk chunk) {
+    if (hints.size() >= MAX_HINTS) {
+      hints.clear();
+    }
+    hints.put(place, chunk.name().number());
   }
 
   private static boolean isRetained(ChunkName name, long horizonMillis) {
@@ -88,22 +139,26 @@ record ArchiveReader(ArchiveContext node) implements FeedArchive {
     }
   }
 
-  /** Finds the first chunk that ends beyond {@code known}, by a binary search. */
-  private int firstUnknown(
-      List<ArchiveRepository.StoredChunk> chunks, ShardLog log, VersionVector known) {
+  /** Finds the first chunk that ends beyond what the reader has, by a binary search. */
+  private int firstUnknown(List<ArchiveRepository.StoredChunk> chunks, Query query) {
     int low = 0;
     int high = chunks.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      var cursor = FeedCursor.decode(node.repository().readHeader(chunks.get(middle)).cursor());
-      var position = cursor.positions().get(log);
-      if (position == null ? isCreatedAfter(log, cursor) : known.covers(position)) {
+      if (isKnown(chunks.get(middle), query)) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
     return low;
+  }
+
+  /** Returns true if the reader has all operations of the shard up to the chunk's end. */
+  private boolean isKnown(ArchiveRepository.StoredChunk chunk, Query query) {
+    var cursor = FeedCursor.decode(node.repository().readHeader(chunk).cursor());
+    var position = cursor.positions().get(query.log());
+    return position == null ? isCreatedAfter(query.log(), cursor) : query.known().covers(position);
   }
 
   /** Tells a shard that did not exist yet from a removed one. A removal leaves the key. */

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,9 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, Boolea
 
   private static final String ROOT = "backups/archives";
   private static final String SUFFIX = ".json";
+
+  /** Hides the latency of a bucket with the chains of many collections. */
+  static final int MAX_CONCURRENT_READS = 16;
 
   /** One page of a listing in S3. */
   private static final long CHUNKS_PER_FOLDER = 1000;
@@ -88,7 +92,8 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, Boolea
 
   private List<Chain> read(Stream<StoredFile> files) {
     return files
-        .flatMap(file -> readIfValid(file).stream())
+        .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_READS, this::readIfValid))
+        .flatMap(Optional::stream)
         .sorted(Comparator.comparingLong(Chain::startedMillis))
         .toList();
   }
@@ -124,7 +129,9 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, Boolea
 
   /** Stores a chunk, and returns its size. */
   long add(Chain chain, long number, long completeMillis, Chunk chunk) {
-    requireRoom();
+    if (!chunk.sections().isEmpty()) {
+      requireRoom(); // a chain can always be ended, and then deleted
+    }
     var bytes = ChunkCodec.write(chunk);
     var name = chunk.name(number, completeMillis, ChunkCodec.checksum(bytes));
     store.write(folder(chain, number / CHUNKS_PER_FOLDER) + "/" + name.file(), bytes);

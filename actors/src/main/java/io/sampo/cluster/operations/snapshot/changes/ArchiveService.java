@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import javax.net.ssl.SSLEngineResult.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,12 +67,14 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   private final RestoreService restores;
   private final BackupPeers peers;
   private final Archivers archivers;
+  private final ArchiveReader reader;
 
   private ArchiveService(ArchiveContext node, RestoreService restores) {
     this.node = node;
     this.restores = restores;
     peers = node.backups().peers();
     archivers = new Archivers(node);
+    reader = new ArchiveReader(node);
   }
 
   /** Creates the service, and connects it to backups, metadata changes and the feed. */
@@ -156,7 +159,9 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   }
 
   private List<StoredRange> storedRanges(Set<UUID> known) {
-    return node.repository().chains(known).stream().map(this::range).toList();
+    return node.repository().chains(known).stream()
+        .gather(Gatherers.mapConcurrent(ArchiveRepository.MAX_CONCURRENT_READS, this::range))
+        .toList();
   }
 
   private StoredRange range(Chain chain) {
@@ -269,8 +274,9 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   private record Selection(StoredRange range, BackupRequest.RestoreMoment request) {}
 
   private Selection select(@Nullable String source, OptionalLong moment, String target) {
-    var name = source == null ? null : resolveAlias(source);
-    var index = index(List.of()).only(name);
+    var all = index(List.of());
+    var name = source == null ? all.soleName(moment.orElse(Long.MAX_VALUE)) : resolveAlias(source);
+    var index = all.only(name);
     if (moment.isEmpty() || !index.covers(moment.getAsLong())) {
       var own = index.ranges().stream().map(StoredRange::collection).distinct();
       for (var entry : own.flatMap(collection -> node.archived(collection).stream()).toList()) {
@@ -323,7 +329,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   private List<FeedOperation> read(
       UUID collection, ShardLog log, VersionVector known, VersionVector wanted, long maxBytes) {
     try {
-      var found = new ArchiveReader(node).read(collection, log, known, wanted, maxBytes);
+      var found = reader.read(collection, log, known, wanted, maxBytes);
       var peer = archivers.peerOf(collection).filter(other -> !other.equals(node.self()));
       if (!found.isEmpty() || peer.isEmpty()) {
         return found;
@@ -387,13 +393,12 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   private byte[] readHere(BackupRequest.ReadOperations request) {
     var operations =
-        new ArchiveReader(node)
-            .read(
-                request.collection(),
-                request.log(),
-                VersionVectorCodec.read(request.known()),
-                VersionVectorCodec.read(request.wanted()),
-                request.maxBytes());
+        reader.read(
+            request.collection(),
+            request.log(),
+            VersionVectorCodec.read(request.known()),
+            VersionVectorCodec.read(request.wanted()),
+            request.maxBytes());
     return ChunkCodec.write(
         new Chunk("", List.of(), List.of(new Chunk.Section(request.log(), operations))));
   }

@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.snapshot.changes;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeaderValidator;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
 import io.sampo.cluster.operations.snapshot.backup.BackupSource;
@@ -22,6 +23,8 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionSetting;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.snapshot.BadSnapshotException;
@@ -32,6 +35,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -73,10 +77,43 @@ final class ArchiveSource implements RestoreSource {
     basePlan = base.plans().getFirst();
     inBase = base.versionVectors();
     replay = ReplayPlan.read(node.repository(), chain, origin, basePlan.content());
-    var content = replay.content();
+    var content = fitted(replay.content(), node.members().known().size());
     plan = new RestorePlan(origin.target(), content, 0, content.shards());
     converter = new OperationConverter(content.config().params());
     content.keys().forEach(key -> firstShards.put(key.key(), key.firstShard()));
+  }
+
+  /** Lowers {@code sampo_min_in_sync} in a smaller cluster, which could not apply any operation. */
+  private static Content fitted(Content content, int peers) {
+    var config = content.config();
+    if (config.settings().minInSync() <= peers) {
+      return content;
+    }
+    var lowered =
+        new HashMap<String, @Nullable Object>(
+            Objects.requireNonNullElse(config.metadata(), Map.of()));
+    var key = CollectionSetting.MIN_IN_SYNC.key();
+    lowered.put(key, (long) peers);
+    var changed =
+        new CollectionConfig(
+                config.params(),
+                config.hnsw(),
+                config.optimizers(),
+                config.wal(),
+                config.quantization(),
+                config.strictMode(),
+                lowered,
+                config.rescoring(),
+                config.settings())
+            .withSettingsFrom(Map.of(key, (long) peers));
+    return new Content(
+        content.name(),
+        changed,
+        content.indexes(),
+        content.keys(),
+        content.shardCount(),
+        content.shards(),
+        false);
   }
 
   private static Chain chain(ArchiveContext node, UUID collection, UUID id) {

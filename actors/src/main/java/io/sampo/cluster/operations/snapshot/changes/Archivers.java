@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -148,7 +149,7 @@ final class Archivers {
     }
     for (var collection : List.copyOf(own.keySet())) {
       if (!node.self().equals(next.get(collection))) {
-        own.remove(collection).close();
+        Objects.requireNonNull(own.remove(collection)).close();
       }
     }
     next.forEach(

@@ -64,7 +64,7 @@ final class ChunkCodec {
               .putInt(crc(header, 0, header.length))
               .put(header);
           chunk.operations().forEach(operation -> write(operation, out));
-          out.putInt(crc(out.array(), 0, out.position()));
+          out.putInt(crc(out.slice(0, out.position())));
         });
   }
 
@@ -134,8 +134,12 @@ final class ChunkCodec {
   }
 
   private static int crc(byte[] bytes, int from, int to) {
+    return crc(ByteBuffer.wrap(bytes, from, to - from));
+  }
+
+  private static int crc(ByteBuffer bytes) {
     var crc = new CRC32C();
-    crc.update(bytes, from, to - from);
+    crc.update(bytes);
     return (int) crc.getValue();
   }
 }

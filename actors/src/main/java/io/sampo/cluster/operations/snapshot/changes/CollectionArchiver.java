@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
+import io.sampo.storage.model.RejectedException;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -125,7 +126,7 @@ final class CollectionArchiver {
     if (entry == null || !ArchiveClaims.isArchived(entry)) {
       if (chain != null) {
         if (entry != null) {
-          chain.writer.append(entry);
+          appendLast(chain, entry);
         }
         end(chain, reasonOfEnd());
       }
@@ -150,6 +151,14 @@ final class CollectionArchiver {
       chain.writer.seal();
     }
     upkeep.wake();
+  }
+
+  private static void appendLast(OpenChain chain, CollectionEntry entry) {
+    try {
+      chain.writer.append(entry);
+    } catch (RejectedException e) {
+      LOG.warn("Cannot archive the last writes to collection {}: {}", entry.name(), e.getMessage());
+    }
   }
 
   private String reasonOfEnd() {
