@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * {@code ./dev bench NAME [--data DIR]}: runs one measurement and prints what it found. {@code
- * start}, {@code container}, {@code consensus} and {@code fork} need no data.
+ * start}, {@code container}, {@code consensus}, {@code archive} and {@code fork} need no data.
  */
 public final class Benches {
   /** A benchmark that runs on a data set, with a fresh directory for the server. */
@@ -55,6 +55,10 @@ public final class Benches {
           List.of(arguments).subList(1, arguments.length));
       System.exit(0);
     }
+    if (arguments.length > 0 && arguments[0].equals("archive")) {
+      ArchiveBench.run(Files.createTempDirectory("sampo-bench"), List.of(arguments).subList(1, arguments.length));
+      System.exit(0);
+    }
     if (arguments.length > 0 && arguments[0].equals("fork")) {
       ForkBench.run(
           Files.createTempDirectory("sampo-bench"),
@@ -73,7 +77,7 @@ public final class Benches {
       System.err.println(
           "dev bench start, dev bench container, dev bench tenants PART,"
               + " dev bench consensus [--rounds N] [PART …],"
-              + " dev bench fork [POINTS [PEERS]],"
+              + " dev bench fork [POINTS [PEERS]]," + " dev bench archive [POINTS [INDEXING_THRESHOLD]],"
               + " dev bench transfer --data DIR [PART …],"
               + " or dev bench NAME --data DIR with "
               + BENCHES.keySet());
