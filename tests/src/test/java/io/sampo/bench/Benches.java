@@ -56,7 +56,9 @@ public final class Benches {
       System.exit(0);
     }
     if (arguments.length > 0 && arguments[0].equals("archive")) {
-      ArchiveBench.run(Files.createTempDirectory("sampo-bench"), List.of(arguments).subList(1, arguments.length));
+      ArchiveBench.run(
+          Files.createTempDirectory("sampo-bench"),
+          List.of(arguments).subList(1, arguments.length));
       System.exit(0);
     }
     if (arguments.length > 0 && arguments[0].equals("fork")) {
@@ -77,7 +79,8 @@ public final class Benches {
       System.err.println(
           "dev bench start, dev bench container, dev bench tenants PART,"
               + " dev bench consensus [--rounds N] [PART …],"
-              + " dev bench fork [POINTS [PEERS]]," + " dev bench archive [POINTS [INDEXING_THRESHOLD]],"
+              + " dev bench fork [POINTS [PEERS]],"
+              + " dev bench archive [POINTS [INDEXING_THRESHOLD]],"
               + " dev bench transfer --data DIR [PART …],"
               + " or dev bench NAME --data DIR with "
               + BENCHES.keySet());

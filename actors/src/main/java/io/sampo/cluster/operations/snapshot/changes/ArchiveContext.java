@@ -6,6 +6,7 @@ import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.write.StampedWriter;
 import io.sampo.cluster.data.feed.OperationFeed;
+import io.sampo.cluster.operations.schedule.ArchiveClaims;
 import io.sampo.cluster.operations.snapshot.backup.BackupService;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;

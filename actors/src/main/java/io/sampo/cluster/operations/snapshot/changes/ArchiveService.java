@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.cluster.operations.schedule.ArchiveClaims;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.backup.BackupPeers;

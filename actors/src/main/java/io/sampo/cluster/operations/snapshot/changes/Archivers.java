@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.snapshot.changes;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.operations.schedule.ArchiveClaims;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;

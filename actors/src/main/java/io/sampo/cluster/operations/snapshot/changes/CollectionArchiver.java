@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.snapshot.changes;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.cluster.operations.schedule.ArchiveClaims;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
 import io.sampo.storage.model.RejectedException;

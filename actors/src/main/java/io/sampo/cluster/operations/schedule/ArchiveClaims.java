@@ -1,4 +1,4 @@
-package io.sampo.cluster.operations.snapshot.changes;
+package io.sampo.cluster.operations.schedule;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -27,7 +27,7 @@ public final class ArchiveClaims {
     return key.startsWith(PREFIX);
   }
 
-  static Map<UUID, PeerId> of(CatalogState state) {
+  public static Map<UUID, PeerId> of(CatalogState state) {
     var claims = new HashMap<UUID, PeerId>();
     state
         .keys()
@@ -46,20 +46,20 @@ public final class ArchiveClaims {
     return claims;
   }
 
-  static CatalogCommand set(UUID collection, @Nullable PeerId peer) {
+  public static CatalogCommand set(UUID collection, @Nullable PeerId peer) {
     return new CatalogCommand.SetKey(
         PREFIX + collection, peer == null ? null : Long.toString(peer.value()));
   }
 
   /** Selects the peer that claims a collection next. Collections spread evenly over the peers. */
-  static Optional<PeerId> successor(UUID collection, List<PeerId> candidates) {
+  public static Optional<PeerId> successor(UUID collection, List<PeerId> candidates) {
     return candidates.stream()
         .max(
             Comparator.comparingLong(
                 peer -> SipHash.of(collection.getLeastSignificantBits() ^ peer.value())));
   }
 
-  static boolean isArchived(CollectionEntry entry) {
+  public static boolean isArchived(CollectionEntry entry) {
     return entry.config().settings().changeRetention().isPresent();
   }
 }
