@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.catalog.model;
 
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param comparison where the comparison of all points continues, or {@code null} if none runs
  * @param syncedMillis when the collection last had all of the source's writes, or else when
  *     following began
- * @param localIndex the local catalog index at which the points became trustworthy. A shard with a
- *     later incarnation may have lost some.
+ * @param localIndex the local catalog index at which the cursor was taken. A shard with a later
+ *     incarnation may have lost points.
+ * @param sourceIndex the source's catalog index, before which definitions are outdated
  */
 public record Checkpoint(
     @Nullable String cursor,
@@ -23,54 +23,45 @@ public record Checkpoint(
     @Nullable String comparison,
     long syncedMillis,
     long localIndex,
-    SourceVersion source) {
+    long sourceIndex) {
   /** The position of a comparison that has not compared any point. */
   public static final String FIRST_PAGE = "";
 
-  /**
-   * The version of the source's definition that the collection has.
-   *
-   * @param index the source's catalog index
-   * @param lastShard the highest shard id that the source had given to a shard key
-   */
-  public record SourceVersion(long index, int lastShard) {
-    public static final SourceVersion UNKNOWN = new SourceVersion(0, Integer.MAX_VALUE);
-  }
-
-  public Checkpoint {
-    Objects.requireNonNull(source);
-  }
-
   /** Returns the checkpoint of a collection whose points must all be compared with the source's. */
   public static Checkpoint initial(long nowMillis) {
-    return new Checkpoint(null, 0, Long.MIN_VALUE, FIRST_PAGE, nowMillis, 0, SourceVersion.UNKNOWN);
+    return new Checkpoint(null, 0, Long.MIN_VALUE, FIRST_PAGE, nowMillis, 0, 0);
   }
 
   /** Returns the checkpoint of a former primary, whose stamps are at most {@code latestHlt}. */
   public static Checkpoint after(
       SwitchoverPoint start, long latestHlt, long nowMillis, long localIndex) {
     return new Checkpoint(
-        start.cursor(), latestHlt, Long.MIN_VALUE, null, nowMillis, localIndex, start.version());
+        start.cursor(), latestHlt, Long.MIN_VALUE, null, nowMillis, localIndex, start.index());
   }
 
-  public Checkpoint withCursor(@Nullable String next) {
-    return new Checkpoint(next, floor, purgeBefore, comparison, syncedMillis, localIndex, source);
+  public Checkpoint withCursor(String next) {
+    return new Checkpoint(
+        next, floor, purgeBefore, comparison, syncedMillis, localIndex, sourceIndex);
   }
 
-  public Checkpoint withFloor(long raised, long purged) {
-    return new Checkpoint(cursor, raised, purged, comparison, syncedMillis, localIndex, source);
+  public Checkpoint withFloor(long raised) {
+    return new Checkpoint(
+        cursor, raised, purgeBefore, comparison, syncedMillis, localIndex, sourceIndex);
+  }
+
+  public Checkpoint withPurgeBefore(long hlt) {
+    return new Checkpoint(cursor, floor, hlt, comparison, syncedMillis, localIndex, sourceIndex);
   }
 
   public Checkpoint withComparison(@Nullable String next) {
-    return new Checkpoint(cursor, floor, purgeBefore, next, syncedMillis, localIndex, source);
+    return new Checkpoint(cursor, floor, purgeBefore, next, syncedMillis, localIndex, sourceIndex);
   }
 
   public Checkpoint withSynced(long millis) {
-    return new Checkpoint(cursor, floor, purgeBefore, comparison, millis, localIndex, source);
+    return new Checkpoint(cursor, floor, purgeBefore, comparison, millis, localIndex, sourceIndex);
   }
 
-  public Checkpoint withSource(SourceVersion version) {
-    return new Checkpoint(
-        cursor, floor, purgeBefore, comparison, syncedMillis, localIndex, version);
+  public Checkpoint withIndexes(long local, long source) {
+    return new Checkpoint(cursor, floor, purgeBefore, comparison, syncedMillis, local, source);
   }
 }

@@ -25,9 +25,10 @@ public record StandbyLink(
   /**
    * A primary's promise to accept no writes until a switchover has ended.
    *
+   * @param link the other cluster's link
    * @param since the other cluster's catalog index at which it was running
    */
-  public record Fence(UUID switchover, long since) {}
+  public record Fence(UUID switchover, UUID link, long since) {}
 
   public StandbyLink {
     Objects.requireNonNull(id);
