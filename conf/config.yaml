@@ -324,6 +324,17 @@ cluster:
     # Only reported in telemetry. Use `silence_limit_ms` to tune failure detection.
     tick_period_ms: 100
 
+# Other clusters that this one may follow as a standby, or become the standby of in a switchover.
+# Every peer needs the same sections.
+remotes:
+  # One section for each cluster. Replace `name` with a name of your choice, for `sampo follow`.
+  name:
+    # URLs of its REST port: of a load balancer, or of several peers, which are tried in turn. A
+    # private CA goes in `tls.ca_cert`.
+    urls: null
+    # Its API key. A switchover needs one with full access.
+    api_key: null
+
 # Model servers that embed and rerank texts. Without `address` and `providers`, only the built-in
 # BM25 is available.
 inference:

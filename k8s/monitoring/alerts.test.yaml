@@ -341,3 +341,46 @@ tests:
           - exp_labels: {severity: warning, schedule: hourly}
             exp_annotations:
               summary: Schedule hourly has made no good backup for two intervals.
+
+  - name: an archive and a standby fall behind
+    interval: 1m
+    input_series:
+      - series: sampo_archive_age_seconds{job="sampo", instance="a", collection="c"}
+        values: 5x9 400x30
+      - series: sampo_standby_lag_seconds{job="sampo", instance="a", collection="c"}
+        values: 1x9 90x30
+      - series: sampo_standby_connected{job="sampo", instance="a"}
+        values: 1x9 0x30
+      - series: sampo_standby_collections{job="sampo", instance="a", state="following"}
+        values: 3x40
+      - series: sampo_standby_collections{job="sampo", instance="a", state="stopped"}
+        values: 0x9 1x30
+    alert_rule_test:
+      - {alertname: SampoArchiveOverdue, eval_time: 14m}
+      - {alertname: SampoStandbyLagging, eval_time: 14m}
+      - {alertname: SampoStandbyDisconnected, eval_time: 11m}
+      - {alertname: SampoStandbyNotFollowing, eval_time: 24m}
+      - alertname: SampoArchiveOverdue
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, collection: c}
+            exp_annotations:
+              summary: The last five minutes of c cannot be restored.
+      - alertname: SampoStandbyLagging
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, collection: c}
+            exp_annotations:
+              summary: The standby of c is more than a minute behind.
+      - alertname: SampoStandbyDisconnected
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A standby cannot follow its source.
+      - alertname: SampoStandbyNotFollowing
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: {severity: warning, state: stopped}
+            exp_annotations:
+              summary: A collection of a standby stays in the state stopped.

@@ -193,3 +193,33 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Schedule {{ $labels.schedule }} has made no good backup for two intervals."
+
+      - alert: SampoArchiveOverdue
+        expr: max by (namespace, collection) (sampo_archive_age_seconds{job="sampo"}) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last five minutes of {{ $labels.collection }} cannot be restored."
+
+      - alert: SampoStandbyLagging
+        expr: max by (namespace, collection) (sampo_standby_lag_seconds{job="sampo"}) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby of {{ $labels.collection }} is more than a minute behind."
+
+      - alert: SampoStandbyDisconnected
+        expr: max by (namespace) (sampo_standby_connected{job="sampo"}) == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: A standby cannot follow its source.
+
+      - alert: SampoStandbyNotFollowing
+        expr: |
+          max by (namespace, state)
+            (sampo_standby_collections{job="sampo", state!~"following|copying"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A collection of a standby stays in the state {{ $labels.state }}."

@@ -222,6 +222,29 @@ declare namespace Api {
     schedule?: string;
   }
 
+  interface Standby {
+    role: "primary" | "standby";
+    remote?: string;
+    switching: boolean;
+    error?: string;
+    collections: StandbyCollection[];
+  }
+
+  interface StandbyCollection {
+    name: string;
+    state: string;
+    lag_sec?: number;
+    copied_points: number;
+    error?: string;
+  }
+
+  interface ArchiveStatus {
+    collection: string;
+    age_sec?: number;
+    overdue: boolean;
+    error?: string;
+  }
+
   interface Restore {
     collection: string;
     source: "backup" | "snapshot" | "collection";

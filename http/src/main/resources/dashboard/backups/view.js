@@ -2,6 +2,7 @@ import { can } from "../api/access.js";
 import { div, h } from "../ui/dom.js";
 import { empty, pageHeader } from "../ui/widgets.js";
 import { Backups } from "./backups.js";
+import { ArchivedChanges } from "./changes.js";
 import { Restores } from "./restores.js";
 import { Schedules } from "./schedules.js";
 import { Snapshots } from "./snapshots.js";
@@ -20,6 +21,7 @@ export function BackupsView({ overview, params }) {
     can.readAll() && [
       h(Restores, null),
       h(Schedules, { collections }),
+      h(ArchivedChanges, null),
       h(Backups, { collections }),
     ],
     can.readAll() || collections.length > 0

@@ -1,4 +1,5 @@
 import { routeTo } from "../app/router.js";
+import { archiveProblems, useArchives } from "../backups/changes.js";
 import { useSchedules } from "../backups/schedules.js";
 import { welcome } from "../collections/empty.js";
 import { clusterProblems } from "../health/problems.js";
@@ -11,11 +12,17 @@ import { Events } from "./events.js";
 import { peerName, peersByZone, replicaCondition, replicasOf, voters } from "./model.js";
 import { peerCard } from "./peers.js";
 import { ShardMap } from "./shard-map.js";
+import { Standby, standbyProblems, useStandby } from "./standby.js";
 /** @import { Problem } from "../health/problems.js" */
 
 /** @param {ViewProps} props */
 export function ClusterView({ overview }) {
-  const problems = clusterProblems(overview, useSchedules().data);
+  const standby = useStandby().data;
+  const problems = [
+    ...clusterProblems(overview, useSchedules().data),
+    ...standbyProblems(standby),
+    ...archiveProblems(useArchives().data),
+  ];
   return [
     pageHeader(
       "Cluster",
@@ -25,6 +32,7 @@ export function ClusterView({ overview }) {
       verdict(problems),
     ),
     overview.collections.length === 0 ? welcome() : totals(overview),
+    standby?.role === "standby" && h(Standby, { standby }),
     div(
       "peers",
       peersByZone(overview).map((peer) => peerCard(overview, peer)),

@@ -1,8 +1,10 @@
 import { can } from "../api/access.js";
 import { request } from "../api/client.js";
 import { pretty } from "../api/json.js";
+import { archiveProblems, useArchives } from "../backups/changes.js";
 import { useSchedules } from "../backups/schedules.js";
 import { withPeerNames } from "../cluster/model.js";
+import { standbyProblems, useStandby } from "../cluster/standby.js";
 import { Code } from "../ui/code.js";
 import { ask } from "../ui/dialog.js";
 import { div, h, li, p, ul } from "../ui/dom.js";
@@ -22,7 +24,12 @@ export function Issues({ overview }) {
   const resource = useGet("/issues", 5000);
   const reported = resource.data?.issues.map((issue) => asProblem(overview, issue)) ?? [];
   const schedules = useSchedules().data;
-  const [problems, pages] = usePages([...clusterProblems(overview, schedules), ...reported], 10);
+  const found = [
+    ...clusterProblems(overview, schedules),
+    ...standbyProblems(useStandby().data),
+    ...archiveProblems(useArchives().data),
+  ];
+  const [problems, pages] = usePages([...found, ...reported], 10);
   const items = problems.map(({ tone, title, advice, action }) =>
     li("split", div(`dot ${tone}`, captioned(title, advice)), action),
   );

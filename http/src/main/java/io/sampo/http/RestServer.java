@@ -23,6 +23,7 @@ import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
 import io.sampo.http.routes.ShardRoutes;
 import io.sampo.http.routes.SnapshotRoutes;
+import io.sampo.http.routes.StandbyRoutes;
 import io.sampo.http.routes.TelemetryRoutes;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +80,7 @@ public final class RestServer {
     routes.addAll(RestoreRoutes.of(apis.snapshots()));
     routes.addAll(ArchiveRoutes.of(apis.snapshots()));
     routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));
+    routes.addAll(StandbyRoutes.of(apis.standby()));
     routes.addAll(TelemetryRoutes.of(telemetry, settings.metricsPrefix()));
     routes.addAll(
         DiagnosticRoutes.of(apis.diagnostics(), telemetry.rest().profiler().slowRequests()));

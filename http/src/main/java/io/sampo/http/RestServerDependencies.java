@@ -10,6 +10,7 @@ import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.operations.standby.StandbyApi;
 import java.util.Optional;
 
 /** The dependencies of the REST server: the node's APIs and the dashboard's static files. */
@@ -24,4 +25,5 @@ public record RestServerDependencies(
     QuotaAndIssueServices upkeep,
     DiagnosticsApi diagnostics,
     ClusterOverviewApi overview,
+    StandbyApi standby,
     Optional<StaticAssetProvider> dashboard) {}

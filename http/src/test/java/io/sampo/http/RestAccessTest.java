@@ -15,6 +15,7 @@ import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.operations.standby.StandbyApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
@@ -53,7 +54,8 @@ class RestAccessTest {
   /** Read-only POST routes. Every other non-GET route modifies data. */
   private static final Pattern REQUESTS =
       Pattern.compile(
-          "POST /collections/\\{collection_name}/(facet|changes|points|shards/[^/]+/points.*"
+          "POST /standby/feed|"
+              + "POST /collections/\\{collection_name}/(facet|changes|points|shards/[^/]+/points.*"
               + "|points/(scroll|count|query|search|recommend|discover).*)");
 
   /** GET routes that create a snapshot or expose internals, and so need more than read access. */
@@ -253,6 +255,7 @@ class RestAccessTest {
         UpkeepFixture.upkeep(),
         nothing(DiagnosticsApi.class),
         nothing(ClusterOverviewApi.class),
+        nothing(StandbyApi.class),
         Optional.of(new ClasspathStaticAssetProvider("static-fixture")));
   }
 

@@ -16,6 +16,7 @@ import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.operations.standby.StandbyApi;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
@@ -125,6 +126,7 @@ class RestServerTest {
                     UpkeepFixture.upkeep(),
                     fake(DiagnosticsApi.class, UnsupportedOperationException::new),
                     fake(ClusterOverviewApi.class, UnsupportedOperationException::new),
+                    fake(StandbyApi.class, UnsupportedOperationException::new),
                     Optional.empty()),
                 TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
             .toCompletableFuture()

@@ -11,6 +11,7 @@ import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.operations.standby.StandbyApi;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
@@ -112,6 +113,7 @@ class SlowClientsTest {
                 UpkeepFixture.upkeep(),
                 fake(DiagnosticsApi.class),
                 fake(ClusterOverviewApi.class),
+                fake(StandbyApi.class),
                 Optional.empty()),
             TelemetryFixture.telemetry(cluster, responses, responses))
         .toCompletableFuture()

@@ -53,7 +53,7 @@ final class HealthMetrics {
       List<ArchivesApi.Status> archives,
       TelemetryAnonymizationMode anonymity) {
     for (var status : archives) {
-      var name = anonymity.name(status.collection());
+      var name = ReplicaMetrics.escape(anonymity.name(status.collection()));
       kamon
           .gauge(
               "sampo_archive_age_seconds",

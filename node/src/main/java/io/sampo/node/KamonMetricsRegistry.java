@@ -1,10 +1,12 @@
 package io.sampo.node;
 
 import io.sampo.cluster.operations.diagnostics.NodeHealth;
+import io.sampo.cluster.operations.standby.StandbyStatus;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import io.sampo.node.config.KamonConfig;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import kamon.metric.MetricBuilding;
 import kamon.metric.MetricRegistry;
@@ -64,6 +66,18 @@ final class KamonMetricsRegistry {
     HealthMetrics.archives(samples, health.archives(), anonymity);
     new ReplicaMetrics(samples, anonymity).record(collections, health);
     return text() + format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
+  }
+
+  /** Renders the gauges of a standby, if this peer runs its followers. */
+  String text(Optional<StandbyStatus> standby, TelemetryAnonymizationMode anonymity) {
+    return standby
+        .map(
+            status -> {
+              var samples = new Instruments(KamonConfig.registry());
+              StandbyMetrics.record(samples, status, anonymity);
+              return format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
+            })
+        .orElse("");
   }
 
   /** Renders the node's instruments in Prometheus text format 0.0.4. */

@@ -9,6 +9,10 @@ import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
 import io.sampo.cluster.node.NodeRoleAndLimits;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
+import io.sampo.cluster.operations.standby.StandbyService;
+import io.sampo.cluster.operations.standby.remote.HttpRemote;
+import io.sampo.cluster.operations.standby.remote.Remote;
+import io.sampo.cluster.operations.standby.remote.RemoteSettings;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.telemetry.RequestProfiler;
@@ -44,10 +48,12 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -282,7 +288,8 @@ final class ModuleSettingsFactory {
       KamonMetricsRegistry metrics,
       AuditLog audit,
       RequestHistory history,
-      TraceExporter traces) {
+      TraceExporter traces,
+      StandbyService standby) {
     var clock = InstantSource.system();
     var storage = settings.storage();
     var cluster = settings.cluster();
@@ -327,7 +334,10 @@ final class ModuleSettingsFactory {
             (collections, anonymity) ->
                 node.health()
                     .probe()
-                    .thenApply(health -> metrics.text(process, health, collections, anonymity))));
+                    .thenApply(
+                        health ->
+                            metrics.text(process, health, collections, anonymity)
+                                + metrics.text(standby.ownStatus(), anonymity))));
   }
 
   private static int readThreads(StorageSettings storage) {
@@ -364,5 +374,13 @@ final class ModuleSettingsFactory {
             (int) Math.min(2 * service.maxRequestBytes(), Integer.MAX_VALUE)),
         memory,
         security);
+  }
+
+  /** Returns clients of the other clusters, by name. */
+  static Map<String, Remote> remotes(NodeSettings settings) {
+    var connector = new OutboundConnector(settings.outbound(), System::nanoTime);
+    return settings.remotes().stream()
+        .collect(
+            Collectors.toMap(RemoteSettings::name, remote -> new HttpRemote(remote, connector)));
   }
 }

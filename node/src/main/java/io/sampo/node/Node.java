@@ -175,8 +175,10 @@ final class Node {
         opened.startOverview(
             history, new PeerResourceMeter(settings.storage().storagePath(), history));
     var exporter = startTracing(settings);
+    var standby = opened.startStandby(ModuleSettingsFactory.remotes(settings));
     var telemetry =
-        ModuleSettingsFactory.telemetry(settings, opened, metrics, audit, history, exporter);
+        ModuleSettingsFactory.telemetry(
+            settings, opened, metrics, audit, history, exporter, standby);
     if (settings.storage().warmUp()) {
       warmup =
           new Warmup(
@@ -223,6 +225,7 @@ final class Node {
                     opened.upkeep(),
                     opened.startDiagnostics(audit, Logging.control(settings.log())),
                     overview,
+                    standby,
                     FolderStaticAssetProvider.select(service.dashboard())),
                 telemetry),
             "service.http_port",

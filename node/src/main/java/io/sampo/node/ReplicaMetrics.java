@@ -161,11 +161,11 @@ record ReplicaMetrics(MetricBuilding kamon, TelemetryAnonymizationMode anonymity
   }
 
   private String label(String name) {
+    return escape(anonymity.name(name));
+  }
+
+  static String escape(String name) {
     // A vector's name, unlike a collection's, may contain the placeholder.
-    return anonymity
-        .name(name)
-        .replace(ESCAPE, ' ')
-        .replace("\n", ESCAPE + "n")
-        .replace("\"", ESCAPE + "\"");
+    return name.replace(ESCAPE, ' ').replace("\n", ESCAPE + "n").replace("\"", ESCAPE + "\"");
   }
 }

@@ -14,6 +14,7 @@ import io.sampo.cluster.operations.inference.InferenceMetrics;
 import io.sampo.cluster.operations.schedule.BackupSchedule;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
+import io.sampo.cluster.operations.standby.StandbyStatus;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.cluster.operations.telemetry.HostTelemetry;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
@@ -68,7 +69,20 @@ final class FullScrape {
     memory.refresh();
     new InferenceMetrics(registry.instruments()).register("local");
     return NodeMetricsRenderer.of(view, names, false, "")
-        + registry.text(new ProcessMetrics(folder, folder), health(), view.collections(), names);
+        + registry.text(new ProcessMetrics(folder, folder), health(), view.collections(), names)
+        + registry.text(
+            Optional.of(
+                new StandbyStatus(
+                    "east",
+                    List.of(),
+                    false,
+                    1L,
+                    null,
+                    null,
+                    List.of(
+                        new StandbyStatus.Copy(
+                            "c", StandbyStatus.State.FOLLOWING, 1L, 0, null, null)))),
+            names);
   }
 
   private static NodeTelemetry.View view() {

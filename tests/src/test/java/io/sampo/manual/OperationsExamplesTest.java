@@ -23,6 +23,13 @@ class OperationsExamplesTest {
 
   @Test
   @Tag("long")
+  void disasterRecoveryDrillsWork(@TempDir Path directory) throws Exception {
+    new ExampleRunner(directory, FreePortAllocator.next())
+        .runShell("docs/operations/disaster-recovery.md");
+  }
+
+  @Test
+  @Tag("long")
   void clusterExamplesWork(@TempDir Path directory) throws Exception {
     try (var cluster = LocalCluster.direct(directory, 3)) {
       cluster.start();

@@ -1,6 +1,7 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
@@ -28,6 +29,9 @@ import io.sampo.cluster.operations.overview.PeerResources;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.operations.standby.Site;
+import io.sampo.cluster.operations.standby.StandbyService;
+import io.sampo.cluster.operations.standby.remote.Remote;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryProvider;
@@ -45,6 +49,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -101,6 +106,7 @@ public final class LocalNode {
   private final SharedNodeDependencies context;
   private final DataPlane data;
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+  private final CompletableFuture<Void> stopping = new CompletableFuture<>();
   private final CollectionLoadTimes openings;
   private final QuotaAndIssueServices upkeep;
   private final InferenceApi inference;
@@ -330,6 +336,32 @@ public final class LocalNode {
     return new NodeApiFactory(context, data).overview(apis, cluster, requests, resources);
   }
 
+  /** Starts following a remote whenever the cluster is a standby, and returns the API for that. */
+  public StandbyService startStandby(Map<String, Remote> remotes) {
+    var plane = context.plane();
+    var settings = context.settings();
+    var service =
+        new StandbyService(
+            new Site(
+                self(),
+                context.catalog(),
+                plane.gateway(),
+                plane.peers(),
+                () -> plane.group().view().leader().map(MemberId::peer),
+                apis,
+                feed,
+                data.replication().verifier(),
+                plane.queries(self(), executors().gathers()),
+                settings.clock(),
+                settings.nanoTime(),
+                settings.uuids(),
+                executors().gathers()),
+            remotes);
+    stopping.thenRun(service::stop);
+    loaded.whenComplete((_, _) -> service.start());
+    return service;
+  }
+
   /**
    * Hands Raft leadership and the Pekko cluster singletons over to other peers. Call it before
    * closing the client ports, to avoid a failover delay.
@@ -341,6 +373,7 @@ public final class LocalNode {
 
   /** Flushes and closes all shards. Call it before terminating the actor system. */
   public CompletionStage<Void> stop() {
+    stopping.complete(null);
     return snapshots
         .archives()
         .stop()

@@ -34,7 +34,9 @@ public enum PeerRpcService {
   /** A request for a peer's recent request rates and latencies. */
   REQUEST_HISTORY(15, Lane.BULK),
   /** A request for a peer's part in a backup or restore. */
-  BACKUP(16, Lane.BULK);
+  BACKUP(16, Lane.BULK),
+  /** A request for the state of a standby's followers. */
+  STANDBY(20, Lane.BULK);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -86,7 +88,8 @@ public enum PeerRpcService {
           AUDIT_SEARCH,
           OVERVIEW,
           REQUEST_HISTORY,
-          BACKUP ->
+          BACKUP,
+          STANDBY ->
           false;
     };
   }

@@ -53,6 +53,19 @@ final class ClusterHealthRules {
     return problems;
   }
 
+  static Optional<Problem> overdueArchive(ArchiveClient.Status archive) {
+    return archive.overdue()
+        ? Optional.of(
+            new Problem(
+                Health.DEGRADED,
+                "The archive of '%s' is overdue%s"
+                    .formatted(
+                        archive.collection(),
+                        archive.error() == null ? "" : ": " + archive.error()),
+                "Check the backup store, and that every shard has an active replica"))
+        : Optional.empty();
+  }
+
   /** Returns the problem if a shard has no reachable replica that serves reads. */
   static Optional<Problem> unavailableShards(
       String name, CollectionReplicaPlacement layout, Predicate<Replica> reachable) {

@@ -106,8 +106,18 @@ public final class ClusterInspector {
         .forEach((id, uri) -> peers.add(peer(id, uri, draining.contains(id), collections)));
     peers.sort(Comparator.comparing(ClusterReport.Peer::uri));
     problems.addAll(0, ClusterHealthRules.ofCluster(cluster, peers));
+    var standby = StandbyReport.read(client).map(report -> report.about(named));
+    standby.ifPresent(report -> problems.addAll(report.problems()));
+    var archives =
+        new ArchiveClient(client)
+            .status().stream()
+                .filter(archive -> named.isEmpty() || named.contains(archive.collection()))
+                .toList();
+    archives.forEach(
+        archive -> ClusterHealthRules.overdueArchive(archive).ifPresent(problems::add));
     issues.forEach(issue -> problems.add(recommendation(issue)));
-    return new ClusterReport(Health.worst(problems), peers, collections, problems);
+    return new ClusterReport(
+        Health.worst(problems), peers, collections, problems, standby.orElse(null), archives);
   }
 
   private ClusterReport.Peer peer(

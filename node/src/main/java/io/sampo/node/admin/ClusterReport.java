@@ -1,5 +1,6 @@
 package io.sampo.node.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,9 +9,15 @@ import org.jspecify.annotations.Nullable;
  * status --json} prints, so scripts depend on them.
  *
  * @param peers empty for a standalone node
+ * @param standby {@code null} unless the cluster is one
  */
 public record ClusterReport(
-    Health health, List<Peer> peers, List<CollectionReport> collections, List<Problem> problems) {
+    Health health,
+    List<Peer> peers,
+    List<CollectionReport> collections,
+    List<Problem> problems,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StandbyReport standby,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ArchiveClient.Status> archives) {
   /**
    * A member of the cluster.
    *

@@ -2,11 +2,14 @@ package io.sampo.node.cli;
 
 import io.sampo.node.admin.ClosedReplicas;
 import io.sampo.node.admin.ClusterReport;
+import io.sampo.node.admin.StandbyReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Lays out a cluster report as text. Empty sections are left out. */
 record ClusterStatusFormatter(ClusterReport report) {
@@ -23,7 +26,9 @@ record ClusterStatusFormatter(ClusterReport report) {
   private List<String> lines(List<String> replicas) {
     var lines = new ArrayList<>(List.of(headline()));
 
-    for (var section : List.of(peers(), collections(), replicas, operations(), problems())) {
+    for (var section :
+        List.of(
+            peers(), collections(), replicas, standby(), archives(), operations(), problems())) {
       if (!section.isEmpty()) {
         lines.add("");
         lines.addAll(section);
@@ -91,6 +96,39 @@ record ClusterStatusFormatter(ClusterReport report) {
       }
     }
     return table.lines();
+  }
+
+  private List<String> standby() {
+    var standby = report.standby();
+    if (standby == null) {
+      return List.of();
+    }
+    var lines = new ArrayList<String>();
+    lines.add(
+        (standby.switching() ? "Switching roles with '%s'" : "Standby of '%s'")
+            .formatted(standby.remote()));
+    lines.addAll(standbyTable(standby));
+    return lines;
+  }
+
+  static List<String> standbyTable(StandbyReport standby) {
+    var table = new Table("COLLECTION", "STATE", "LAG").alignRight("LAG");
+    standby
+        .collections()
+        .forEach(copy -> table.add(copy.name(), copy.state(), seconds(copy.lagSec())));
+    return table.lines();
+  }
+
+  private List<String> archives() {
+    var table = new Table("COLLECTION", "ARCHIVE AGE").alignRight("ARCHIVE AGE");
+    report
+        .archives()
+        .forEach(archive -> table.add(archive.collection(), seconds(archive.ageSec())));
+    return table.lines();
+  }
+
+  private static String seconds(@Nullable Double time) {
+    return time == null ? NONE : String.format(Locale.ROOT, "%,.1f s", time);
   }
 
   private List<String> operations() {

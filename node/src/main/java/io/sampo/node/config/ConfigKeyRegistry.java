@@ -32,7 +32,8 @@ final class ConfigKeyRegistry {
   /** The section whose keys stand for those of every model provider, whatever its name. */
   private static final String ANY_PROVIDER = "inference.providers.name";
 
-  private static final Pattern PROVIDER = Pattern.compile("^inference\\.providers\\.[^.]+");
+  /** Matches a section that the operator names. */
+  private static final Pattern NAMED = Pattern.compile("^(inference\\.providers|remotes)\\.[^.]+");
 
   private static final Map<String, ConfigKey> KEYS = new LinkedHashMap<>();
   private static final Map<String, String> OTHER_NAMES = new LinkedHashMap<>();
@@ -405,6 +406,8 @@ final class ConfigKeyRegistry {
     optional(ANY_PROVIDER + ".timeout", seconds, EFFECTIVE);
     optional(ANY_PROVIDER + ".batch_size", batchSize, EFFECTIVE);
     optional(ANY_PROVIDER + ".concurrency", concurrency, EFFECTIVE);
+    optional("remotes.name.urls", new ConfigValueType.TextList(), EFFECTIVE);
+    secret("remotes.name.api_key", EFFECTIVE);
     optional("gpu", new ConfigValueType.Tree(), LATER);
     optional("feature_flags", new ConfigValueType.Tree(), LATER);
   }
@@ -413,14 +416,14 @@ final class ConfigKeyRegistry {
 
   /** Looks up a key by its name or an alias. */
   static Optional<ConfigKey> find(String path) {
-    if (PROVIDER.matcher(path).lookingAt()) {
+    if (NAMED.matcher(path).lookingAt()) {
       return Optional.ofNullable(KEYS.get(registered(path))).map(key -> key.at(path));
     }
     return Optional.ofNullable(KEYS.get(OTHER_NAMES.getOrDefault(path, path)));
   }
 
   private static String registered(String path) {
-    return PROVIDER.matcher(path).replaceFirst(ANY_PROVIDER);
+    return NAMED.matcher(path).replaceFirst("$1.name");
   }
 
   /**
@@ -449,10 +452,11 @@ final class ConfigKeyRegistry {
 
   /** Returns the most similar known key, if one is close enough to suggest. */
   static Optional<String> nearest(String path) {
-    var provider = PROVIDER.matcher(path);
-    var own = provider.lookingAt() ? provider.group() : ANY_PROVIDER;
-    return KeySuggester.nearest(registered(path), KEYS.keySet())
-        .map(key -> key.replace(ANY_PROVIDER, own));
+    var named = NAMED.matcher(path);
+    var nearest = KeySuggester.nearest(registered(path), KEYS.keySet());
+    return named.lookingAt()
+        ? nearest.map(key -> key.replace(named.group(1) + ".name", named.group()))
+        : nearest;
   }
 
   /** Registers the keys of one section again under another section, without default values. */

@@ -66,6 +66,7 @@ public final class ConfigLoader {
     faults.addAll(ApiKeyConfig.faults(merged));
     faults.addAll(TracingConfig.faults(merged));
     faults.addAll(InferenceConfig.faults(merged));
+    faults.addAll(RemotesConfig.faults(merged));
     faults.addAll(CollectionDefaultsReader.faults(merged));
     if (!faults.isEmpty()) {
       return new ConfigLoadResult.Invalid(faults);
@@ -82,6 +83,7 @@ public final class ConfigLoader {
             service(merged, workingFolder),
             cluster(merged, workingFolder),
             InferenceConfig.of(merged),
+            RemotesConfig.of(merged),
             TracingConfig.of(merged),
             new OutboundSettings(
                 ProxyVariables.of(environment),

@@ -1,8 +1,10 @@
 package io.sampo.node.config;
 
 import io.sampo.cluster.operations.inference.InferenceSettings;
+import io.sampo.cluster.operations.standby.remote.RemoteSettings;
 import io.sampo.node.outbound.OutboundSettings;
 import io.sampo.node.tracing.TracingSettings;
+import java.util.List;
 import java.util.Optional;
 
 /** All validated settings of a node. */
@@ -12,5 +14,6 @@ public record NodeSettings(
     ServiceSettings service,
     ClusterSettings cluster,
     InferenceSettings inference,
+    List<RemoteSettings> remotes,
     Optional<TracingSettings> tracing,
     OutboundSettings outbound) {}

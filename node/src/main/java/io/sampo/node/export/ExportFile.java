@@ -36,20 +36,31 @@ public final class ExportFile {
   /** Exports to a file, or to standard output for "-". Returns the number of points. */
   public static long write(Exporter exporter, Exporter.Format format, String name)
       throws DataException, AdminException, InterruptedException {
+    return write(stream -> exporter.writeTo(stream, format), name);
+  }
+
+  /** Writes to a stream, closes it, and returns the number of items. */
+  @FunctionalInterface
+  interface Content {
+    long writeTo(OutputStream stream) throws IOException, AdminException, InterruptedException;
+  }
+
+  static long write(Content content, String name)
+      throws DataException, AdminException, InterruptedException {
     try {
       if (name.equals("-")) {
-        return write(exporter, format, name, new FileOutputStream(FileDescriptor.out));
+        return write(content, name, new FileOutputStream(FileDescriptor.out));
       }
       var path = Path.of(name);
       if (Files.exists(path) && !Files.isRegularFile(path)) {
-        return write(exporter, format, name, Files.newOutputStream(path));
+        return write(content, name, Files.newOutputStream(path));
       }
       var complete = Files.exists(path) ? path.toRealPath() : path;
       var partial =
           complete.resolveSibling(".sampo-export-" + ProcessHandle.current().pid() + ".tmp");
       partial.toFile().deleteOnExit();
       try {
-        long points = write(exporter, format, name, Files.newOutputStream(partial));
+        long points = write(content, name, Files.newOutputStream(partial));
         try (var channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
           channel.force(true);
         }
@@ -66,16 +77,14 @@ public final class ExportFile {
     }
   }
 
-  private static long write(
-      Exporter exporter, Exporter.Format format, String name, OutputStream file)
+  private static long write(Content content, String name, OutputStream file)
       throws IOException, AdminException, InterruptedException {
     try (file) {
       boolean compresses = name.toLowerCase(Locale.ROOT).endsWith(".gz");
-      return exporter.writeTo(
+      return content.writeTo(
           compresses
               ? new GZIPOutputStream(file, BUFFER_BYTES)
-              : new BufferedOutputStream(file, BUFFER_BYTES),
-          format);
+              : new BufferedOutputStream(file, BUFFER_BYTES));
     }
   }
 }

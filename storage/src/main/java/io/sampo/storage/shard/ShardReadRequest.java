@@ -94,7 +94,7 @@ public sealed interface ShardReadRequest<A> {
    * tombstones. The page starts after the id {@code after}. Another replica can catch up by merging
    * all pages.
    *
-   * @param among a filter on ids only; a remote replica supports only that of {@link #of}
+   * @param among a filter on ids only; a peer of 0.2.0 supports none
    */
   record ReadPointStates(@Nullable PointId after, int limit, Filter among)
       implements SingleThreaded<List<ReplicatedPoint>> {

@@ -62,6 +62,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -341,7 +342,16 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   @Override
   public CompletionStage<Boolean> createShardKey(
       String collection, NewShardKey key, @Nullable Duration timeout) {
-    return keys.create(collection, key, timeout);
+    return createShardKey(collection, key, timeout, UnaryOperator.identity());
+  }
+
+  /** Creates a shard key by a command that {@code wrap} makes of the usual one. */
+  public CompletionStage<Boolean> createShardKey(
+      String collection,
+      NewShardKey key,
+      @Nullable Duration timeout,
+      UnaryOperator<CatalogCommand> wrap) {
+    return keys.create(collection, key, timeout, wrap);
   }
 
   @Override

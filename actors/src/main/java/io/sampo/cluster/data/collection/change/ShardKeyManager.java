@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +45,10 @@ record ShardKeyManager(
   private static final Logger LOG = LoggerFactory.getLogger(ShardKeyManager.class);
 
   CompletionStage<Boolean> create(
-      String collection, NewShardKey wanted, @Nullable Duration timeout) {
+      String collection,
+      NewShardKey wanted,
+      @Nullable Duration timeout,
+      UnaryOperator<CatalogCommand> wrap) {
     var allowed = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
     var end = peers.now().plus(allowed);
     Supplier<Duration> left = () -> atLeastOneMilli(Duration.between(peers.now(), end));
@@ -71,7 +75,7 @@ record ShardKeyManager(
     var group = ShardReadinessWaiter.Group.of(entry.uuid(), wanted.key());
     boolean waits = wanted.initial() == null;
     return gateway
-        .execute(command, timeout)
+        .execute(wrap.apply(command), timeout)
         .thenCompose(
             created ->
                 (waits

@@ -128,7 +128,9 @@ record LocalWrite(
                   ? terms.withTag(WriteTag.of(Origin.MIGRATION))
                   : terms);
       case ShardWriteRequest.Mirrored mirrored ->
-          lead.apply(new ReplicaWriteRequest.Resolved(mirrored.decode()), terms);
+          lead.apply(
+              new ReplicaWriteRequest.Resolved(mirrored.decode()),
+              terms.withTag(WriteTag.of(Origin.CLUSTER)));
       case ShardWriteRequest.Receipts(var encoded) ->
           lead.apply(noOp, terms.withTag(new WriteTag(0, ReceiptCodec.read(encoded))));
       case ShardWriteRequest.Barrier _ -> lead.apply(noOp, terms);

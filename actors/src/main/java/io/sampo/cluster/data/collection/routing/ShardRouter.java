@@ -249,7 +249,7 @@ public final class ShardRouter {
   }
 
   /** Returns the reader of one peer's replica. Fails if that is local and does not serve. */
-  ShardReader viewOn(PeerId peer) {
+  public ShardReader viewOn(PeerId peer) {
     if (!peer.equals(dependencies.sets().self())) {
       return selector.view(peer);
     }

@@ -67,7 +67,7 @@ record RemoteShardReader(Sender sender) implements ShardReader {
     return call.responseType().decode(wire);
   }
 
-  private static ReadRequest.States states(ShardReadRequest.ReadPointStates read) {
+  private static ReadRequest<?> states(ShardReadRequest.ReadPointStates read) {
     if (read.among().equals(Filter.ALL)) {
       return new ReadRequest.States(read.after(), read.limit());
     }
@@ -78,7 +78,7 @@ record RemoteShardReader(Sender sender) implements ShardReader {
         && read.equals(ShardReadRequest.ReadPointStates.of(ids))) {
       return new ReadRequest.States(null, 0, List.copyOf(ids));
     }
-    throw new IllegalArgumentException("point states of a remote shard cannot be filtered");
+    return new ReadRequest.StatesAmong(read.after(), read.limit(), read.among());
   }
 
   @Override

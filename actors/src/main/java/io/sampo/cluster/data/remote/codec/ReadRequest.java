@@ -135,6 +135,15 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
     }
   }
 
+  /** Like {@link States}, for the points that match a filter on ids, from a replica that serves. */
+  record StatesAmong(@Nullable PointId after, int limit, Filter among)
+      implements ReadRequest<List<ReplicatedPoint>> {
+    @Override
+    public ShardResponseMapper<List<ReplicatedPoint>> responseType() {
+      return ShardResponseMapper.STATES;
+    }
+  }
+
   /** Requests the digest of all points, to compare replicas. */
   record GetDigest() implements ReadRequest<Digest> {
     @Override

@@ -33,6 +33,7 @@ public final class WireTypeNames {
           Map.entry(ReadRequest.Evaluate.class, "Evaluate"),
           Map.entry(ReadRequest.Facet.class, "Facet"),
           Map.entry(ReadRequest.Count.class, "Count"),
+          Map.entry(ReadRequest.StatesAmong.class, "StatesAmong"),
           Map.entry(ReadRequest.Matching.class, "Resolve"),
           Map.entry(ReadRequest.States.class, "States"),
           Map.entry(ReadRequest.GetDigest.class, "DigestOfAll"),

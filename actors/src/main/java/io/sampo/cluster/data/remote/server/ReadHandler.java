@@ -113,6 +113,12 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
                 .data()
                 .readSync(new ShardReadRequest.ReadPointStates(r.after(), r.limit()), unreserved));
       }
+      case ReadRequest.StatesAmong r ->
+          r.respond(
+              read(
+                  replica,
+                  new ShardReadRequest.ReadPointStates(r.after(), r.limit(), r.among()),
+                  deadline));
       case ReadRequest.GetDigest r ->
           r.respondNow(replica.data().readSync(new ShardReadRequest.ComputeDigest(), deadline));
       case ReadRequest.GetStats r -> r.respondNow(ReplicaStatusAndCounts.of(replica));

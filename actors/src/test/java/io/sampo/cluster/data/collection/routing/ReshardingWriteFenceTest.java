@@ -13,6 +13,10 @@ import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
@@ -23,6 +27,7 @@ import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +73,27 @@ class ReshardingWriteFenceTest {
             .filter(id -> division.moves(id) == moves)
             .limit(1)
             .toList());
+  }
+
+  @Test
+  void aStandbyAdmitsOnlyItsCurrentFollower() {
+    var link = new StandbyLink(new UUID(5, 5), "east", List.of(), 1, null, null);
+    var role = new StandbyRole(link.id(), new UUID(6, 6), StandbyRole.State.FOLLOWING, 1);
+    var merge = new UpdateOperation.MergePoints(List.of());
+    var follower = ShardWriteRequest.Mirrored.of(StandbyRules.term(link, role), 0, merge);
+    agree(StandbyKey.LINK.set(link));
+    agree(StandbyKey.role(COLLECTION_ID).set(role));
+
+    assertThat(gate.admits(SHARD, follower)).isTrue();
+    assertThat(gate.admits(SHARD, ShardWriteRequest.Mirrored.of(0, 0, merge))).isFalse();
+    assertThat(admits(new PointSelector.Matching(Filter.ALL), 0)).isFalse();
+
+    agree(StandbyKey.LINK.set(link.withTerm(2)));
+    assertThat(gate.admits(SHARD, follower)).isFalse();
+
+    agree(StandbyKey.LINK.remove());
+    assertThat(gate.admits(SHARD, follower)).isFalse();
+    assertThat(admits(new PointSelector.Matching(Filter.ALL), 0)).isTrue();
   }
 
   @Test

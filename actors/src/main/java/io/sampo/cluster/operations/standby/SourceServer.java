@@ -1,0 +1,232 @@
+package io.sampo.cluster.operations.standby;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.catalog.model.Checkpoint;
+import io.sampo.cluster.data.feed.FeedCursor;
+import io.sampo.cluster.data.feed.FeedResult;
+import io.sampo.cluster.data.feed.Gap;
+import io.sampo.cluster.operations.standby.core.Floor;
+import io.sampo.cluster.operations.standby.remote.Definition;
+import io.sampo.cluster.operations.standby.remote.Listing;
+import io.sampo.cluster.operations.standby.remote.SourceRequest;
+import io.sampo.cluster.operations.standby.remote.SourceResponse;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.shard.model.Origin;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.operation.OperationCodec;
+import io.sampo.storage.operation.OperationSizeEstimator;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.CollectionSetting;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Responds to standbys. It keeps no state about them. Methods block. Thread-safe. */
+record SourceServer(Site site, PrimaryFence fence) {
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+  private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(2);
+
+  /** The heap for each byte of a page: its objects, their encoding, and the JSON. */
+  private static final int HEAP_PER_BYTE = 5;
+
+  /** What a standby asks to be retained, unless the collection has a setting of its own. */
+  private static final Map<String, Object> DEFAULT_CHANGES =
+      Map.of("retain_sec", Duration.ofDays(1).toSeconds());
+
+  Object respond(SourceRequest<?> request, Reservation memory) {
+    if (!site.metadata().allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
+      throw Site.unavailable("a peer runs an earlier version, or has not been reached yet");
+    }
+    // A minority still accepts writes, so it passes them on, but claims nothing about the rest.
+    if (!isCurrent() && !(request instanceof SourceRequest.Read)) {
+      throw Site.unavailable("this peer does not reach a majority of its cluster");
+    }
+    return switch (request) {
+      case SourceRequest.ListCollections(var known) -> Listing.of(site.state(), known);
+      case SourceRequest.Describe(var collection) -> definition(collection);
+      case SourceRequest.Open(var collection) -> open(collection);
+      case SourceRequest.Read read -> read(read, memory);
+      case SourceRequest.Fetch fetch -> fetch(fetch, memory);
+      case SourceRequest.Compare compare -> compare(compare, memory);
+      case SourceRequest.GetDigest(var collection) ->
+          new StoredPoints(site, collection, null, memory).digest();
+      case SourceRequest.GetHistory(var collection) -> history(collection);
+      case SourceRequest.Retain(var collection) -> retain(site.entry(collection));
+      case SourceRequest.Fence wanted -> fence.raise(wanted);
+    };
+  }
+
+  private boolean isCurrent() {
+    return site.peers().hasQuorum() && !site.peers().mayHaveMissedMetadata();
+  }
+
+  /** The index is read first, so that the entry is at least as new. */
+  private Definition definition(UUID collection) {
+    long index = site.state().index();
+    var entry = site.entry(collection);
+    RestoreRules.unfinished(entry)
+        .ifPresent(
+            _ -> {
+              throw Site.unavailable(
+                  "collection `%s` is being restored, or its restore has failed"
+                      .formatted(entry.name()));
+            });
+    return Definition.of(index, entry);
+  }
+
+  private SourceResponse.Head open(UUID collection) {
+    var head = site.feed().head(collection, null);
+    long latestHlt = new ReplicaVersions(site).awaitLevel(site.entry(collection));
+    return new SourceResponse.Head(
+        head.encode(), Math.max(latestHlt, Floor.hlt(site.clock().millis())), site.state().index());
+  }
+
+  private FeedCursor decode(SourceRequest.Known known) {
+    var cursor = FeedCursor.decode(known.cursor());
+    Site.await(
+        site.catalog()
+            .await(known.index(), CATALOG_TIMEOUT)
+            .exceptionally(
+                _ -> {
+                  throw Site.unavailable(
+                      "this peer's metadata is older than what the standby has seen");
+                }));
+    return cursor;
+  }
+
+  private SourceResponse.Next read(SourceRequest.Read read, Reservation memory) {
+    long startNanos = site.nanoTime().getAsLong();
+    var cursor = decode(read.known());
+    var collection = cursor.collection();
+    var definition = definition(collection);
+    if (!definition.fingerprint().equals(read.known().definition())) {
+      return SourceResponse.Next.of(definition);
+    }
+    var switchover = fence.of(collection);
+    var wait = Duration.ofMillis(Math.clamp(read.waitMillis(), 0, MAX_WAIT.toMillis()));
+    var result = site.feed().read(cursor, StoredPoints.PAGE_BYTES, wait);
+    long waitedMillis = site.elapsedSince(startNanos).toMillis();
+    var after = definition(collection);
+    if (after.index() != definition.index()
+        && !after.fingerprint().equals(read.known().definition())) {
+      return SourceResponse.Next.of(after);
+    }
+    return switch (result) {
+      case Gap gap -> new SourceResponse.Next(null, null, gap.reason(), null);
+      case FeedResult.Page page ->
+          new SourceResponse.Next(
+              null,
+              null,
+              null,
+              new SourceResponse.Operations(
+                  page.deletedKeys(),
+                  encode(page, memory),
+                  page.next().encode(),
+                  page.unavailable().isEmpty() && isCurrent(),
+                  page.pending() > 0,
+                  switchover.orElse(null),
+                  site.clock().millis(),
+                  waitedMillis));
+    };
+  }
+
+  private static List<SourceResponse.Operation> encode(FeedResult.Page page, Reservation memory) {
+    var operations = new ArrayList<SourceResponse.Operation>();
+    for (var log : page.logs()) {
+      for (var one : log.operations()) {
+        if (one.origin() != Origin.MIGRATION) {
+          memory.grow(HEAP_PER_BYTE * OperationSizeEstimator.estimateBytes(one.update()));
+          operations.add(
+              new SourceResponse.Operation(
+                  log.log().key(),
+                  one.origin() == Origin.REPAIR,
+                  OperationCodec.toBytes(one.update(), one.stamp(), 0)));
+        }
+      }
+    }
+    return operations;
+  }
+
+  private StoredPoints points(SourceRequest.Known known, Reservation memory) {
+    var cursor = decode(known);
+    checkDefinition(cursor.collection(), known);
+    memory.grow(HEAP_PER_BYTE * StoredPoints.PAGE_BYTES);
+    return new StoredPoints(site, cursor.collection(), cursor, memory);
+  }
+
+  private void checkDefinition(UUID collection, SourceRequest.Known known) {
+    if (!definition(collection).fingerprint().equals(known.definition())) {
+      throw Site.unavailable("the collection's definition has just changed");
+    }
+  }
+
+  private SourceResponse.Points fetch(SourceRequest.Fetch fetch, Reservation memory) {
+    var points = points(fetch.known(), memory);
+    var alive = points.byId(fetch.key(), fetch.ids());
+    checkDefinition(points.collection(), fetch.known());
+    var absent = new LinkedHashSet<>(fetch.ids());
+    alive.forEach(point -> absent.remove(point.id()));
+    return SourceResponse.Points.of(
+        alive, List.copyOf(absent), null, StoredPoints.nextLimit(fetch.ids().size(), alive));
+  }
+
+  private SourceResponse.Points compare(SourceRequest.Compare compare, Reservation memory) {
+    var points = points(compare.known(), memory);
+    var page = points.page(compare.key(), compare.after(), compare.limit());
+    checkDefinition(points.collection(), compare.known());
+    var last =
+        page.last() != null && StoredPoints.isWithin(page.last(), compare.last())
+            ? page.last()
+            : compare.last();
+    var theirs = new HashMap<PointId, SourceRequest.PointHash>();
+    compare.points().stream()
+        .filter(point -> StoredPoints.isWithin(point.id(), last))
+        .forEach(point -> theirs.put(point.id(), point));
+    var differing = new ArrayList<ReplicatedPoint>();
+    for (var point : page.alive()) {
+      var copy = theirs.remove(point.id());
+      if (StoredPoints.isWithin(point.id(), last)
+          && (copy == null || !copy.equals(SourceRequest.PointHash.of(point)))) {
+        differing.add(point);
+      }
+    }
+    return SourceResponse.Points.of(
+        differing,
+        List.copyOf(theirs.keySet()),
+        last,
+        StoredPoints.nextLimit(compare.limit(), page.alive()));
+  }
+
+  private SourceResponse.History history(UUID collection) {
+    var state = site.state();
+    return new SourceResponse.History(
+        StandbyKey.checkpoint(collection)
+            .get(state)
+            .filter(checkpoint -> checkpoint.comparison() == null)
+            .map(Checkpoint::cursor)
+            .orElse(null),
+        StandbyKey.switchover(collection).get(state).orElse(null));
+  }
+
+  private boolean retain(CollectionEntry entry) {
+    var metadata = new HashMap<String, @Nullable Object>();
+    metadata.put(CollectionSetting.CHANGES.key(), DEFAULT_CHANGES);
+    return entry.config().settings().changeRetention().isPresent()
+        || Site.await(
+            site.apis()
+                .collections()
+                .update(
+                    entry.name(),
+                    new CollectionDiff(null, null, null, null, null, null, null, metadata),
+                    null));
+  }
+}

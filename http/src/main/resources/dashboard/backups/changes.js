@@ -1,0 +1,48 @@
+import { can } from "../api/access.js";
+import { request } from "../api/client.js";
+import { duration } from "../ui/format.js";
+import { useResource } from "../ui/resource.js";
+import { table, usePages } from "../ui/table.js";
+import { badge, card } from "../ui/widgets.js";
+/** @import { Problem } from "../health/problems.js" */
+/** @import { Resource } from "../ui/resource.js" */
+
+/** @returns {Resource<Api.ArchiveStatus[]>} */
+export const useArchives = () =>
+  useResource(
+    (signal) =>
+      can.readAll() ? request("GET", "/archives/status", undefined, signal) : Promise.resolve([]),
+    [],
+    5000,
+  );
+
+/**
+ * @param {Api.ArchiveStatus[]} archives
+ * @returns {Problem[]}
+ */
+export const archiveProblems = (archives = []) =>
+  archives
+    .filter((each) => each.overdue)
+    .map(({ collection, error }) => ({
+      tone: "warn",
+      title: `The archive of ${collection} is overdue`,
+      advice: error ?? "Check the backup store, and that every shard has an active replica.",
+    }));
+
+/** Shows how old the newest restorable moment of each archived collection is. */
+export function ArchivedChanges() {
+  const [rows, pages] = usePages(useArchives().data ?? [], 10);
+  return (
+    rows.length > 0 &&
+    card(
+      "Archived changes",
+      pages,
+      table(rows, (each) => each.collection, [
+        ["Collection", (each) => each.collection],
+        ["State", (each) => (each.overdue ? badge("warn", "overdue") : badge("good", "current"))],
+        ["Age", (each) => (each.age_sec === undefined ? "–" : duration(each.age_sec)), "number"],
+        ["Error", (each) => each.error ?? "–", "wide"],
+      ]),
+    )
+  );
+}

@@ -1,0 +1,36 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.StandbyClient;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** The {@code sampo switchover} command, which swaps the roles of a standby and its source. */
+@Command(
+    name = "switchover",
+    description = "Swap the roles of this standby and its source, losing nothing.")
+final class SwitchoverCommand extends ClientCommand {
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  private record Result(String standby) {}
+
+  @Override
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    var remote = PromoteCommand.requireStandby(session).remote();
+    confirmation.require(
+        session,
+        List.of(
+            "'%s' will reject writes from now on, and this cluster will accept them."
+                .formatted(remote)));
+    try {
+      new StandbyClient(session.client()).switchOver();
+    } catch (AdminException e) {
+      throw CommandFailure.of(
+          e, "The clusters finish or abort it by themselves. 'sampo status' shows their roles.");
+    }
+    return session.succeed(
+        new Result(remote),
+        "This cluster is the primary now, and '%s' its standby.".formatted(remote));
+  }
+}

@@ -1,0 +1,48 @@
+package io.sampo.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.contract.SampoProcess;
+import io.sampo.peers.RequestOutcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what the dashboard shows of a standby and of archives. */
+@Tag("long")
+class DashboardStandbyTest {
+  @Test
+  void showsLagAndArchivesAndALostSource(@TempDir Path folder) throws IOException {
+    try (var browser = new Browser(folder);
+        var source = SampoProcess.start(Files.createDirectory(folder.resolve("source")));
+        var standby =
+            SampoProcess.start(
+                Files.createDirectory(folder.resolve("standby")),
+                Map.of("QDRANT__REMOTES__EAST__URLS", source.url().toString()))) {
+      put(source, "/collections/items", "{\"vectors\": {}}");
+      put(standby, "/standby", "{\"remote\": \"east\"}");
+
+      browser.open(standby.url(), "cluster");
+      browser.page().shows("Standby of east", "following");
+      browser.open(standby.url(), "backups");
+      browser.page().shows("Archived changes", "current");
+      source.kill();
+      browser.open(standby.url(), "health");
+      browser.page().shows("east cannot be followed");
+
+      assertThat(browser.errors()).isEmpty();
+    }
+  }
+
+  private static void put(SampoProcess server, String path, String body) {
+    assertThat(
+            RequestOutcome.to(server.url(), "PUT", path, Optional.of(body), Browser.STARTUP_TIMEOUT)
+                .isOk())
+        .isTrue();
+  }
+}
