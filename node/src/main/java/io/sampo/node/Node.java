@@ -127,6 +127,7 @@ final class Node {
           snapshots);
       JitThreadPriorityAdjuster.lowerPriority();
       PeriodicGcSwitch.start(node.system);
+      HeapHeadroomSwitch.start();
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop();
