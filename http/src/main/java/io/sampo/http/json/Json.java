@@ -68,6 +68,7 @@ public sealed interface Json {
     reader.beginArray();
     while (reader.nextElement()) {
       elements.add(reader.value());
+      reader.addFractions(elements);
     }
     return new Arr(elements);
   }

@@ -4,6 +4,7 @@ import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.Utf8;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -240,6 +241,21 @@ public final class JsonReader {
     } while (text.skipToNumber() || nextElement());
     memory.charge(JsonHeapSizeEstimates.NUMBER + (long) JsonHeapSizeEstimates.FLOAT * count);
     return count == values.length ? values : Arrays.copyOf(values, count);
+  }
+
+  /** Fast path: reads further elements of an array for as long as they look like an embedding's. */
+  void addFractions(List<Json> elements) {
+    while (text.at + 2 < text.end && text.bytes[text.at] == ',') {
+      int comma = text.at;
+      text.at += text.bytes[comma + 1] == ' ' ? 2 : 1;
+      double value = numbers.plainFraction();
+      if (Double.isNaN(value)) {
+        text.at = comma;
+        return;
+      }
+      memory.charge(JsonHeapSizeEstimates.NUMBER);
+      elements.add(new Json.Real(value));
+    }
   }
 
   /** Reads the next value as a tree. */

@@ -69,10 +69,7 @@ final class NumberReader {
 
   /** Reads an integer if the number is written as one and fits, otherwise a double. */
   Json number() {
-    double plain = plainFraction();
-    if (!Double.isNaN(plain)) {
-      return new Json.Real(plain);
-    }
+
     int start = text.at;
     boolean integer = skip();
     if (integer && !isMinusZero(start)) {
@@ -92,9 +89,10 @@ final class NumberReader {
    * Fast path: reads a number with one digit before its point, no exponent and at most 18 digits,
    * as the values of embeddings are written. Otherwise returns NaN and consumes nothing.
    */
-  private double plainFraction() {
+  double plainFraction() {
     var bytes = text.bytes;
-    int sign = bytes[text.at] == '-' ? 1 : 0;
+    // A branch on the sign would be mispredicted for every other value.
+    int sign = ((Byte.toUnsignedInt(bytes[text.at]) ^ '-') - 1) >>> (Integer.SIZE - 1);
     int point = text.at + sign + 1;
     if (point >= text.end || bytes[point] != '.' || !isDigit(bytes[point - 1])) {
       return Double.NaN;

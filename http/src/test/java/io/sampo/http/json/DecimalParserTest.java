@@ -130,9 +130,12 @@ class DecimalParserTest {
           .as("[%s] (seed %d)", text, SEED)
           .isEqualTo(Float.floatToRawIntBits(Float.parseFloat(text)));
       if (text.contains(".")) {
-        assertThat(Json.parse(list))
+        var real = new Json.Real(Double.parseDouble(text));
+        var three =
+            ("[" + text + "," + text + ", " + text + "]").getBytes(StandardCharsets.US_ASCII);
+        assertThat(Json.parse(three))
             .as("[%s] (seed %d)", text, SEED)
-            .isEqualTo(new Json.Arr(List.of(new Json.Real(Double.parseDouble(text)))));
+            .isEqualTo(new Json.Arr(List.of(real, real, real)));
       }
     }
   }

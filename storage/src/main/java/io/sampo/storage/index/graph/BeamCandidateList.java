@@ -12,6 +12,9 @@ import java.util.Arrays;
 final class BeamCandidateList {
   private static final long EXPANDED = 1;
 
+  /** One insertion costs about as much as moving this many entries in a merge. */
+  private static final int MERGE_STEPS_PER_INSERTION = 32;
+
   private long[] entries = new long[0];
   private int capacity;
   private int size;
@@ -114,6 +117,36 @@ final class BeamCandidateList {
     System.arraycopy(all, low, all, low + 1, end - low);
     all[low] = entry;
     next = Math.min(next, low);
+  }
+
+  /** Inserts those of {@code fresh[0..count)} that are among the best so far. Reorders them. */
+  void offerAll(long[] fresh, int count) {
+    if (count * MERGE_STEPS_PER_INSERTION <= size) {
+      for (int i = 0; i < count; i++) {
+        offer(fresh[i]);
+      }
+      return;
+    }
+    if (entries.length < size + count) {
+      entries = Arrays.copyOf(entries, 2 * (size + count));
+    }
+    Arrays.sort(fresh, 0, count);
+    // Merge from the worst to the best, without branches.
+    var all = entries;
+    int old = size - 1;
+    int taken = 0;
+    int to = size + count;
+    while (taken < count && old >= 0) {
+      int keepsOld = isAbove(fresh[taken], all[old]);
+      all[--to] = fresh[taken] ^ ((fresh[taken] ^ all[old]) & keepsOld);
+      old += keepsOld;
+      taken += 1 + keepsOld;
+    }
+    while (taken < count) {
+      all[--to] = fresh[taken++];
+    }
+    size = Math.min(capacity, size + count);
+    next = Math.min(next, to);
   }
 
   /**

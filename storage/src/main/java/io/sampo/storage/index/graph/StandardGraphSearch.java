@@ -24,6 +24,7 @@ final class StandardGraphSearch implements GraphTraversal {
   private int[] slots = new int[0];
   private int[] near = new int[64];
   private float[] scores = new float[64];
+  private long[] fresh = new long[64];
 
   /** The score below which no row is expanded. It only rises during a search. */
   private float expansionFloor;
@@ -63,6 +64,7 @@ final class StandardGraphSearch implements GraphTraversal {
     if (near.length < most) {
       near = new int[most];
       scores = new float[most];
+      fresh = new long[most];
     }
     visited.reset(graph.rows().count());
     query.set(vector);
@@ -182,30 +184,29 @@ final class StandardGraphSearch implements GraphTraversal {
   private void scoreAndOffer(
       int count, int width, int wanted, GraphSearchFilter scope, BeamCandidateList found) {
     comparison.scores(near, count, scores);
-    // A row that would be neither expanded nor returned is not worth an insertion.
-    int kept =
-        found == beam ? keepAbove(Math.min(expansionFloor, beam.scoreAt(wanted)), count) : count;
-    for (int i = 0; i < kept; i++) {
+    if (found == beam) {
+      // A row that would be neither expanded nor returned is not worth an insertion.
+      offerAbove(Math.min(expansionFloor, beam.scoreAt(wanted)), count);
+      return;
+    }
+    for (int i = 0; i < count; i++) {
       if (scores[i] > found.scoreAt(width)) {
         beam.offer(BeamCandidateList.entry(scores[i], near[i]));
       }
-      if (found != beam && scores[i] > found.floor() && scope.has(near[i])) {
+      if (scores[i] > found.floor() && scope.has(near[i])) {
         found.offer(BeamCandidateList.entry(scores[i], near[i]));
       }
     }
   }
 
-  /**
-   * Moves the rows that score above the floor to the front, without branches. Returns their count.
-   */
-  private int keepAbove(float floor, int count) {
+  private void offerAbove(float floor, int count) {
     int kept = 0;
     for (int i = 0; i < count; i++) {
-      float score = scores[i];
-      scores[kept] = score;
-      near[kept] = near[i];
-      kept += Float.floatToRawIntBits(floor - score) >>> (Integer.SIZE - 1);
+      fresh[kept] = BeamCandidateList.entry(scores[i], near[i]);
+      // The sign of the difference avoids a branch that the CPU cannot predict.
+      int isAbove = Float.floatToRawIntBits(floor - scores[i]) >>> (Integer.SIZE - 1);
+      kept += scores[i] > Float.NEGATIVE_INFINITY ? isAbove : 0;
     }
-    return kept;
+    beam.offerAll(fresh, kept);
   }
 }

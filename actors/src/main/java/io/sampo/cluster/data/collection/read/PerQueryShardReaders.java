@@ -126,8 +126,9 @@ record PerQueryShardReaders(CollectionRoutes collection, ScatterGather all, Dead
               .ask(
                   source -> {
                     // Remote shards return payloads and vectors right away, to save a round trip.
-                    var wanted =
-                        source.view().isRemote() ? selection : PayloadAndVectorSelector.NONE;
+                    // So does a sole shard, whose hits all stay in the result.
+                    boolean isEager = source.view().isRemote() || shards.sources().size() == 1;
+                    var wanted = isEager ? selection : PayloadAndVectorSelector.NONE;
                     return nearest.read(
                         filters.apply(source), limit, wanted.payload(), wanted.vectors());
                   },
