@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The change stream: it checks a request, and runs rounds until one has a page. Thread-safe. */
 public final class ChangeStream implements ChangesApi {
-  /** Requests that may run or wait on this peer. */
-  private static final int MAX_READERS = 4096;
+  /** Requests that may run or wait on this peer: a quarter of its REST connections. */
+  private static final int MAX_READERS = 1024;
 
   /** How long a request tries an unavailable shard, even if it does not wait for changes. */
   private static final Duration MIN_PATIENCE = Duration.ofSeconds(2);

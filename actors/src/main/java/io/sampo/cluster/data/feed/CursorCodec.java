@@ -119,8 +119,11 @@ final class CursorCodec {
     }
     var positions = new TreeMap<ShardLog, VersionVector>();
     for (int left = in.readInt(); left > 0; left--) {
-      positions.put(
-          new ShardLog(new ShardId(in.readInt()), in.readLong(), readKey(in)), readVersions(in));
+      var log = new ShardLog(new ShardId(in.readInt()), in.readLong(), readKey(in));
+      if (keys != null && !keys.contains(log.key())) {
+        throw new RejectedException(MALFORMED); // rights are checked against the keys
+      }
+      positions.put(log, readVersions(in));
     }
     return new FeedCursor(collection, index, keys, positions);
   }

@@ -22,6 +22,7 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -30,8 +31,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Serves the feed from this peer's replicas and WAL. */
 public final class LocalFeed implements FeedPeer {
@@ -42,7 +41,7 @@ public final class LocalFeed implements FeedPeer {
   private final Scheduler scheduler;
   private final Executor executor;
 
-  /** The waiting readers by collection. The sets are immutable. */
+  /** The waiting readers by collection. No set is empty. */
   private final Map<UUID, Set<Waiter>> waiters = new ConcurrentHashMap<>();
 
   /** Compared by identity. */
@@ -115,10 +114,13 @@ public final class LocalFeed implements FeedPeer {
   public CompletionStage<Void> awaitChange(
       UUID collection, long index, Map<ShardId, VersionVector> heads) {
     var waiter = new Waiter(catalog.state().collection(collection), heads);
-    waiters.merge(
+    waiters.compute(
         collection,
-        Set.of(waiter),
-        (all, _) -> Stream.concat(all.stream(), Stream.of(waiter)).collect(Collectors.toSet()));
+        (_, all) -> {
+          var waiting = Objects.requireNonNullElseGet(all, ConcurrentHashMap::<Waiter>newKeySet);
+          waiting.add(waiter);
+          return waiting;
+        });
     if (catalog.state().index() > index
         || heads.keySet().stream()
             .anyMatch(shard -> isAhead(new ReplicaId(collection, shard), waiter))) {
@@ -126,20 +128,12 @@ public final class LocalFeed implements FeedPeer {
     }
     return scheduler
         .within(MAX_WAIT, waiter.woken)
-        .handleAsync((_, _) -> remove(collection, waiter), executor)
-        .thenAccept(_ -> {});
-  }
-
-  private boolean remove(UUID collection, Waiter waiter) {
-    return waiters.computeIfPresent(
-            collection,
-            (_, all) ->
-                all.size() == 1
-                    ? null
-                    : all.stream()
-                        .filter(other -> !other.equals(waiter))
-                        .collect(Collectors.toSet()))
-        != null;
+        .exceptionally(_ -> null)
+        .thenRunAsync(
+            () ->
+                waiters.computeIfPresent(
+                    collection, (_, all) -> all.remove(waiter) && all.isEmpty() ? null : all),
+            executor);
   }
 
   private boolean isAhead(ReplicaId id, Waiter waiter) {

@@ -136,7 +136,7 @@ class MetadataChangeLimitsTest {
   }
 
   @Test
-  void expiryWaitsForPeersThatHideExpiredPoints() {
+  void expiryAndTheChangeStreamWaitForPeersThatHaveThem() {
     ProtocolVersionCheck mixed =
         protocol ->
             Optional.of("7 at http://old:6335")
@@ -145,6 +145,9 @@ class MetadataChangeLimitsTest {
 
     assertThat(MetadataChangeLimits.rejection(command, mixed).orElseThrow().text())
         .contains("peer 7", "sampo_expiry");
+    var stream = update(Map.of("sampo_changes", Map.of("retain_sec", 60L)));
+    assertThat(MetadataChangeLimits.rejection(stream, mixed).orElseThrow().text())
+        .contains("peer 7", "sampo_changes");
   }
 
   private static CatalogCommand update(Map<String, @Nullable Object> metadata) {
