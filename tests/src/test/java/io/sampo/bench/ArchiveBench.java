@@ -12,6 +12,7 @@ import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.storage.io.LocalDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,8 +30,8 @@ import java.util.stream.LongStream;
 final class ArchiveBench {
   private static final int DEFAULT_POINTS = 20_000;
   private static final int DIMENSIONS = 384;
-  private static final int BATCH = 50;
-  private static final int WARM_UP_ROUNDS = 3;
+  private static final int BATCH = 200;
+  private static final int WARM_UP_ROUNDS = 2;
   private static final int ROUNDS = 5;
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
@@ -61,6 +62,8 @@ final class ArchiveBench {
             : "{\"indexing_threshold\": " + Long.parseLong(arguments.get(1)) + "}";
     try (var cluster = LocalCluster.direct(folder, 1)) {
       cluster.peer(0).heap(TransferBench.HEAP_MB);
+      cluster.peer(0).set("storage.snapshots_config.archive_interval_sec", "1");
+      cluster.peer(0).addJavaOption("-XX:-UseDynamicNumberOfCompilerThreads");
       cluster.start();
       try (var client =
           new QdrantClient(
@@ -106,20 +109,31 @@ final class ArchiveBench {
     if (isArchived) {
       TransferBench.await(() -> !send("GET", "/archives", "").at("/0/ranges").isEmpty());
     }
-    var start = cpu.total();
+    double start = cpuSeconds();
     batches.forEach(batch -> Futures.getUnchecked(client.upsertAsync("c", batch)));
     // Both wait for one archive interval, so that they include the same flushes and idle time.
     var written = Instant.now();
-    Waits.sleep(Duration.ofMillis(5500));
+    Waits.sleep(Duration.ofMillis(1200));
     TransferBench.await(
         () -> send("GET", "/collections/c", "").path("status").asText().equals("green"));
     TransferBench.await(() -> isArchivedUntil(written) || !isArchived);
-    double seconds = cpu.secondsSince(start);
+    double seconds = cpuSeconds() - start;
     send("DELETE", "/collections/c", "");
     if (isArchived) {
       send("DELETE", "/archives/c", "");
     }
     return seconds;
+  }
+
+  /** Leaves out the JIT compiler, which works for minutes and for both collections. */
+  private double cpuSeconds() {
+    try {
+      return cpu.total().toNanos() / 1e9
+          - cpu.threadSeconds("C1 Compiler")
+          - cpu.threadSeconds("C2 Compiler");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private boolean isArchivedUntil(Instant time) {

@@ -28,11 +28,16 @@ record ServerCpu(ProcessHandle process) {
    * truncates thread names to fifteen characters.
    */
   double backgroundSeconds() throws IOException {
+    return threadSeconds("sampo-backgroun");
+  }
+
+  /** Returns the CPU-seconds of the live threads whose names start with the prefix. */
+  double threadSeconds(String prefix) throws IOException {
     double ticks = 0;
     try (var threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid() + "/task"))) {
       for (var thread : threads) {
-        var stat = Files.readString(thread.resolve("stat"));
-        if (stat.contains("(sampo-backgroun)")) {
+        var stat = readStat(thread);
+        if (stat.contains("(" + prefix)) {
           // utime and stime are the 12th and 13th fields after the name, which may contain spaces.
           var fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
           ticks += Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
@@ -40,5 +45,14 @@ record ServerCpu(ProcessHandle process) {
       }
     }
     return ticks / TICKS_PER_SECOND;
+  }
+
+  /** Returns an empty text for a thread that has just ended. */
+  private static String readStat(Path thread) {
+    try {
+      return Files.readString(thread.resolve("stat"));
+    } catch (IOException _) {
+      return "";
+    }
   }
 }

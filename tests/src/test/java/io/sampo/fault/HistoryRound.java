@@ -52,6 +52,7 @@ final class HistoryRound {
   private final List<ConsistencyViolation> wrong = new ArrayList<>();
   private int restored;
   private int forks;
+  private int moments;
   private Map<String, Integer> changeCounts = Map.of();
 
   /** The action that runs while the clients are active. */
@@ -94,12 +95,15 @@ final class HistoryRound {
     var changes = RoundChanges.enable(round.collection, staying, settings.seed());
     var backups = new RoundBackups(round.collection);
     round.attempt(backups::schedule);
+    var moments = new RoundMoments(round.collection, settings.seed());
+    round.attempt(moments::begin);
     var tenant = IdleTenant.create(cluster, staying, settings.seed());
     return round.run(
         staying,
         () -> round.operate(backups, tenant, changes),
         () -> {
           round.checkChanges(changes, leaving.isPresent());
+          round.moments = moments.restore(round.history, POINTS, round.clocks.jumps() == 0);
           round.restoreEach(backups);
           round.forks = tenant.check();
         });
@@ -198,6 +202,9 @@ final class HistoryRound {
     commands.putAll(changeCounts);
     if (restored > 0) {
       commands.put("restore_backup", restored);
+    }
+    if (moments > 0) {
+      commands.put("restore_moment", moments);
     }
     if (forks > 0) {
       commands.put("fork", forks);
