@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +51,13 @@ public final class MetadataCommandClient {
   private final LongSupplier nanoTime;
   private final Supplier<UUID> ids;
   private final Scheduler scheduler;
-  private volatile Function<CatalogCommand, Optional<CompletionStage<?>>> preparation =
-      _ -> Optional.empty();
+  private volatile Interceptor interceptor = (_, send) -> send.get();
+
+  /** Adds work before or after certain commands. It has to limit its own time. */
+  public interface Interceptor {
+    CompletionStage<Boolean> around(
+        CatalogCommand command, Supplier<CompletionStage<Boolean>> send);
+  }
 
   public MetadataCommandClient(
       RaftGroup group,
@@ -89,15 +93,11 @@ public final class MetadataCommandClient {
       return CompletableFuture.failedStage(new RejectedException(tooLarge.get()));
     }
     var allowed = Objects.requireNonNullElse(timeout, DEFAULT_TIMEOUT);
-    return preparation
-        .apply(command)
-        .map(prepared -> prepared.thenCompose(_ -> submit(command, allowed)))
-        .orElseGet(() -> submit(command, allowed));
+    return interceptor.around(command, () -> submit(command, allowed));
   }
 
-  /** Sets work that must end before certain commands are sent. It has to limit its own time. */
-  public void prepareWith(Function<CatalogCommand, Optional<CompletionStage<?>>> work) {
-    preparation = work;
+  public void intercept(Interceptor value) {
+    interceptor = value;
   }
 
   private CompletionStage<Boolean> submit(CatalogCommand command, Duration allowed) {

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(name = "list_ranges", value = BackupRequest.ListRanges.class),
   @JsonSubTypes.Type(name = "list_archiving", value = BackupRequest.ListArchiving.class),
   @JsonSubTypes.Type(name = "has_chain", value = BackupRequest.HasChain.class),
+  @JsonSubTypes.Type(name = "has_base", value = BackupRequest.HasBase.class),
   @JsonSubTypes.Type(name = "flush", value = BackupRequest.Flush.class),
   @JsonSubTypes.Type(name = "delete_chain", value = BackupRequest.DeleteChain.class),
   @JsonSubTypes.Type(name = "restore_moment", value = BackupRequest.RestoreMoment.class),
@@ -221,6 +222,9 @@ public sealed interface BackupRequest<R> {
 
   /** Asks whether the peer's store has a chain. */
   record HasChain(UUID collection, UUID chain) implements OfArchive<Boolean>, BooleanRequest {}
+
+  /** Asks whether the chain that the peer writes has a base. */
+  record HasBase(UUID collection) implements OfArchive<Boolean>, BooleanRequest {}
 
   /** Archives all acknowledged writes; false if the peer does not archive the collection. */
   record Flush(UUID collection, long untilMillis) implements OfArchive<Boolean>, BooleanRequest {}

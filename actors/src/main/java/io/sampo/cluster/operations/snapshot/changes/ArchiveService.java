@@ -38,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import javax.net.ssl.SSLEngineResult.Status;
@@ -54,6 +55,11 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   /** How long a deletion or a shutdown waits for the last chunk. */
   private static final Duration LAST_CHUNK_TIMEOUT = Duration.ofSeconds(5);
+
+  /** How long the request that switches archiving on waits for the first base. */
+  private static final Duration FIRST_BASE_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration BASE_POLL = Duration.ofMillis(20);
 
   /** How long a restore waits for the writes up to its moment. */
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
@@ -82,7 +88,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   public static ArchiveService open(ArchiveContext node, RestoreService restores) {
     var service = new ArchiveService(node, restores);
     node.backups().useArchives(service);
-    node.commands().prepareWith(service::archiveBefore);
+    node.commands().intercept(service::around);
     node.feed().holdHistory(service.archivers::unarchivedSince);
     node.feed().useArchive(service::read);
     return service;
@@ -103,16 +109,65 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     return new ArchiveSource(node, job, source);
   }
 
+  private CompletionStage<Boolean> around(
+      CatalogCommand command, Supplier<CompletionStage<Boolean>> send) {
+    if (command instanceof CatalogCommand.DeleteCollection(var name)) {
+      return flushBefore(name, send);
+    }
+    if (command instanceof CatalogCommand.DropShardKey(var name, _)) {
+      return flushBefore(name, send);
+    }
+    if (command instanceof CatalogCommand.CreateCollection create) {
+      return awaitBaseAfter(create.name(), send);
+    }
+    return command instanceof CatalogCommand.UpdateCollection(var name, _)
+        ? awaitBaseAfter(name, send)
+        : send.get();
+  }
+
+  private Optional<CollectionEntry> archived(String name) {
+    return node.catalog().state().resolve(name).filter(ArchiveClaims::isArchived);
+  }
+
   /** The last writes to a collection or shard key cannot be read after its deletion. */
-  private Optional<CompletionStage<?>> archiveBefore(CatalogCommand command) {
-    var name =
-        command instanceof CatalogCommand.DeleteCollection(var deleted)
-            ? deleted
-            : command instanceof CatalogCommand.DropShardKey(var keyed, _) ? keyed : null;
-    return Optional.ofNullable(name)
-        .flatMap(node.catalog().state()::resolve)
-        .filter(ArchiveClaims::isArchived)
-        .map(entry -> flush(entry, 0, LAST_CHUNK_TIMEOUT));
+  private CompletionStage<Boolean> flushBefore(
+      String name, Supplier<CompletionStage<Boolean>> send) {
+    return archived(name)
+        .<CompletionStage<Boolean>>map(
+            entry -> flush(entry, 0, LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
+        .orElseGet(send);
+  }
+
+  /** A client that has switched archiving on expects that its next writes can be restored. */
+  private CompletionStage<Boolean> awaitBaseAfter(
+      String name, Supplier<CompletionStage<Boolean>> send) {
+    if (archived(name).isPresent()) {
+      return send.get();
+    }
+    return send.get()
+        .thenCompose(
+            result ->
+                archived(name)
+                    .map(
+                        entry -> node.async(() -> awaitBase(entry.uuid())).handle((_, _) -> result))
+                    .orElseGet(() -> CompletableFuture.completedFuture(result)));
+  }
+
+  /** Gives up soon, because the base of a large collection takes long. */
+  private boolean awaitBase(UUID collection) {
+    long start = node.scheduler().nanoTime();
+    while (node.scheduler().nanoTime() - start < FIRST_BASE_TIMEOUT.toNanos()) {
+      var peer = archivers.peerOf(collection);
+      if (peer.isPresent()
+          && node.scheduler()
+              .within(
+                  FIRST_BASE_TIMEOUT, peers.ask(peer.get(), new BackupRequest.HasBase(collection)))
+              .join()) {
+        return true;
+      }
+      node.scheduler().pause(BASE_POLL).join();
+    }
+    return false;
   }
 
   /** Never fails: the range then ends earlier. */
@@ -371,6 +426,8 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
                   new BackupRequest.ArchivingList(archivers.describe());
               case BackupRequest.HasChain(var collection, var chain) ->
                   node.repository().find(collection, chain).isPresent();
+              case BackupRequest.HasBase(var collection) ->
+                  archivers.find(collection).filter(CollectionArchiver::hasBase).isPresent();
               case BackupRequest.Flush(var collection, var until) -> flushHere(collection, until);
               case BackupRequest.DeleteChain(var collection, var chain) ->
                   deleteHere(collection, chain);

@@ -315,6 +315,11 @@ final class CollectionArchiver {
     }
   }
 
+  boolean hasBase() {
+    var chain = open;
+    return chain != null && !chain.stored.bases().isEmpty();
+  }
+
   private long restorableMillis(OpenChain chain) {
     return chain.stored.bases().isEmpty() ? coveredMillis : chain.writer.completeMillis();
   }
