@@ -104,9 +104,9 @@ class Site:
             **self.settings,
         }
         environment = {f"QDRANT__{key}": str(value) for key, value in settings.items()}
-        command = [HOME / "bin/sampo", "--uri", f"http://127.0.0.1:{7200 + 2 * peer}"]
+        command = [HOME / "bin/sampo", "--uri", f"http://{self.address}:{7200 + 2 * peer}"]
         if peer:
-            command += ["--bootstrap", "http://127.0.0.1:7200"]
+            command += ["--bootstrap", f"http://{self.address}:7200"]
         environment = {"SAMPO_JAVA_OPTS": "-Xmx512m", **os.environ, **environment, "no_proxy": "*"}
         with (folder / "log").open("w") as log:
             return subprocess.Popen(command, cwd=folder, env=environment, stdout=log, stderr=log)
