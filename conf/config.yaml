@@ -87,7 +87,8 @@ tls:
   cert: null
   # The certificate's private key: RSA or EC, unencrypted.
   key: null
-  # The CA that signs the certificates of peers and clients. Also trusted for snapshot URLs and S3.
+  # The CA that signs the certificates of peers and clients. Also trusted for snapshot URLs, S3 and
+  # `remotes`.
   ca_cert: null
   # Seconds after which the files are reloaded. `null` disables reloading.
   cert_ttl: 3600

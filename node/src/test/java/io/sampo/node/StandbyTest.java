@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -319,11 +320,54 @@ class StandbyTest {
 
   @Test
   @Tag("long")
+  void anInterruptedSwitchoverLeavesOnePrimary() throws Exception {
+    start(1, 1);
+    createAndFollow("", 10);
+
+    // The standby has usually not listed this collection yet, and so aborts after the fence.
+    east.call("PUT /collections/new", "{" + VECTORS + "}");
+    west.send("POST /standby/switchover", "", TestSite.KEY);
+    var primary = awaitOnePrimary();
+    var standby = primary.equals(east) ? west : east;
+    upsert(primary, 10, 20);
+    standby.awaitState("new", "following");
+
+    var request =
+        CompletableFuture.runAsync(
+            () -> standby.send("POST /standby/switchover", "", TestSite.KEY),
+            task -> Thread.ofVirtual().start(task));
+    await(() -> request.isDone() || standby.call("GET /standby", "").path("switching").asBoolean());
+    primary.stop(0);
+    standby.stop(0);
+    standby.start(0);
+    primary.start(0);
+
+    var last = awaitOnePrimary();
+    upsert(last, 20, 30);
+    awaitSame(last.equals(east) ? west : east, "c");
+    assertThat(last.points("c")).hasSize(30);
+  }
+
+  private TestSite awaitOnePrimary() {
+    await(
+        () -> {
+          var states = Stream.of(east, west).map(site -> site.call("GET /standby", "")).toList();
+          return states.stream().noneMatch(state -> state.path("switching").asBoolean())
+              && states.stream().filter(state -> state.has("remote")).count() == 1;
+        });
+    return east.call("GET /standby", "").has("remote") ? west : east;
+  }
+
+  @Test
+  @Tag("long")
   void followsReshardingsShardKeysAndFailovers() throws Exception {
     start(3, 3);
     east.call(
         "PUT /collections/k",
-        "{" + VECTORS + ", 'sharding_method': 'custom', 'replication_factor': 2}");
+        "{"
+            + VECTORS
+            + ", 'sharding_method': 'custom', 'replication_factor': 2,"
+            + " 'metadata': {'sampo_consistency': 'linearizable'}}");
     east.call("PUT /collections/k/shards", "{'shard_key': 'a'}");
     east.call("PUT /collections/k/points?wait=true", points(0, 30, ", 'shard_key': 'a'"));
     createAndFollow(", 'shard_number': 2, 'replication_factor': 2", 300);

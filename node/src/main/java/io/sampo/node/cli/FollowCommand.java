@@ -56,6 +56,11 @@ final class FollowCommand extends ClientCommand {
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     var client = new StandbyClient(session.client());
     client.follow(remote, collections);
+    session
+        .terminal()
+        .note(
+            "Followed collections that lack sampo_changes get it on '%s', which also archives them."
+                .formatted(remote));
     var found =
         operation.await(
             session,

@@ -14,8 +14,18 @@ public record FollowerState(
    * The last committed checkpoint.
    *
    * @param agingFloor a floor that has been committed since {@code agingMillis}
+   * @param outdated true if points were merged since. A cursor also changes with the source's
+   *     catalog, which is not worth a commit for each idle collection.
    */
-  public record Saved(Checkpoint checkpoint, long atMillis, long agingFloor, long agingMillis) {}
+  public record Saved(
+      Checkpoint checkpoint, long atMillis, long agingFloor, long agingMillis, boolean outdated) {}
+
+  FollowerState afterMerge() {
+    var unsaved =
+        new Saved(
+            saved.checkpoint(), saved.atMillis(), saved.agingFloor(), saved.agingMillis(), true);
+    return new FollowerState(current, unsaved, action, failures, drained);
+  }
 
   FollowerState with(Checkpoint changed) {
     return new FollowerState(changed, saved, action, failures, drained);

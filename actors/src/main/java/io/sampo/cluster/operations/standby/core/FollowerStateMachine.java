@@ -24,7 +24,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -66,7 +65,7 @@ public final class FollowerStateMachine {
   public static FollowerState start(Checkpoint checkpoint, long nowMillis) {
     return new FollowerState(
         checkpoint,
-        new FollowerState.Saved(checkpoint, nowMillis, checkpoint.floor(), nowMillis),
+        new FollowerState.Saved(checkpoint, nowMillis, checkpoint.floor(), nowMillis, false),
         resume(checkpoint),
         0,
         false);
@@ -85,7 +84,7 @@ public final class FollowerStateMachine {
       case Read _ -> afterRead(state, event, nowMillis);
       case Save save -> afterSave(state, save, nowMillis);
       case Merge(_, Batch batch) -> advance(state, batch, nowMillis);
-      case Merge(_, Page page) -> afterPage(state, page, nowMillis);
+      case Merge(_, Page page) -> afterPage(state.afterMerge(), page, nowMillis);
       case Fetch fetch -> afterFetch(state, fetch, (States) event);
       case Compare _ -> copy(state, (States) event, new Page(((States) event).next()));
     };
@@ -157,7 +156,7 @@ public final class FollowerStateMachine {
 
   private static FollowerState advance(FollowerState state, Batch batch, long nowMillis) {
     if (batch.late().isEmpty()) {
-      return finish(state, batch.end(), Backlog.RECENT, nowMillis);
+      return finish(state.afterMerge(), batch.end(), Backlog.RECENT, nowMillis);
     }
     var fetch =
         new Fetch(
@@ -223,14 +222,10 @@ public final class FollowerStateMachine {
   }
 
   private static boolean isSaveDue(FollowerState state, long nowMillis) {
-    var now = state.current();
-    var saved = state.saved().checkpoint();
-    boolean advanced =
-        !Objects.equals(now.cursor(), saved.cursor())
-            || !Objects.equals(now.comparison(), saved.comparison());
-    return now.floor() != saved.floor()
-        || Math.abs(nowMillis - state.saved().atMillis())
-            >= (advanced ? SAVE_INTERVAL : IDLE_SAVE_INTERVAL).toMillis();
+    var saved = state.saved();
+    var interval = saved.outdated() ? SAVE_INTERVAL : IDLE_SAVE_INTERVAL;
+    return state.current().floor() != saved.checkpoint().floor()
+        || Math.abs(nowMillis - saved.atMillis()) >= interval.toMillis();
   }
 
   private static FollowerState save(FollowerState state, FollowerAction then, long nowMillis) {
@@ -246,9 +241,9 @@ public final class FollowerStateMachine {
     var saved =
         save.checkpoint().purgeBefore() == before.agingFloor() && hasAged(before, nowMillis)
             ? new FollowerState.Saved(
-                save.checkpoint(), nowMillis, save.checkpoint().floor(), nowMillis)
+                save.checkpoint(), nowMillis, save.checkpoint().floor(), nowMillis, false)
             : new FollowerState.Saved(
-                save.checkpoint(), nowMillis, before.agingFloor(), before.agingMillis());
+                save.checkpoint(), nowMillis, before.agingFloor(), before.agingMillis(), false);
     return new FollowerState(
         state.current(), saved, save.then(), state.failures(), state.drained());
   }
