@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
  * bench archive [POINTS [INDEXING_THRESHOLD]]}. The two collections take turns in one server.
  */
 final class ArchiveBench {
-  private static final int DEFAULT_POINTS = 20_000;
+  private static final int DEFAULT_POINTS = 10_000;
   private static final int DIMENSIONS = 384;
   private static final int BATCH = 200;
   private static final int WARM_UP_ROUNDS = 2;
