@@ -404,6 +404,7 @@ class ChangesTest {
   }
 
   @Test
+  @Tag("long")
   void resumesAfterARestartAndOpensNoIdleReplica() {
     var eager = new ResidencySettings(Duration.ofMillis(100), 100);
     var first = start(1, FreePortAllocator.next(), eager);
