@@ -1,6 +1,5 @@
 package io.sampo.cluster.operations.standby.remote;
 
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.ObjectMapper;
