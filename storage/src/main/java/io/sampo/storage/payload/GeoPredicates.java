@@ -10,7 +10,7 @@ import java.util.List;
 /** Geo predicates on {@code {"lon", "lat"}} points in degrees. Boundaries count as outside. */
 public final class GeoPredicates {
   /** Mean radius of the Earth in metres. */
-  private static final double EARTH_RADIUS_METRES = 6_371_008.8;
+  static final double EARTH_RADIUS_METRES = 6_371_008.8;
 
   private static final int MAX_SMALL_POLYGON_VERTICES = 512;
 
@@ -23,28 +23,6 @@ public final class GeoPredicates {
   @FunctionalInterface
   public interface GeoPredicate {
     boolean test(double lon, double lat);
-  }
-
-  /** A band of latitudes, in degrees, that includes its edges. */
-  public record Latitudes(double south, double north) {
-    public static Latitudes of(GeoBoundingBox box) {
-      return new Latitudes(box.bottomRight().lat(), box.topLeft().lat());
-    }
-
-    public static Latitudes of(GeoRadius radius) {
-      double band = Circle.band(radius.radiusMetres());
-      return new Latitudes(
-          Math.nextDown(radius.center().lat() - band), Math.nextUp(radius.center().lat() + band));
-    }
-
-    /** Returns 1 if the latitude is certainly outside, and otherwise 0. Has no branch. */
-    public int excludes(double lat) {
-      // Adding zero turns a negative zero into a positive one.
-      long signs =
-          Double.doubleToRawLongBits(lat - south + 0.0)
-              | Double.doubleToRawLongBits(north - lat + 0.0);
-      return (int) (signs >>> (Long.SIZE - 1));
-    }
   }
 
   public static GeoPredicate box(GeoBoundingBox box) {
@@ -146,15 +124,11 @@ public final class GeoPredicates {
       this.center = center;
       this.metres = metres;
       double angle = metres / EARTH_RADIUS_METRES;
-      band = band(metres);
+      band = Math.toDegrees(angle) * (1 + SLACK);
       limit = Math.pow(Math.sin(Math.min(angle, Math.PI) / 2), 2);
       double lat = Math.abs(center.lat());
       minCosines = cosine(lat) * cosine(Math.min(90, lat + band));
       maxCosines = cosine(lat) * cosine(Math.max(0, lat - band));
-    }
-
-    static double band(double metres) {
-      return Math.toDegrees(metres / EARTH_RADIUS_METRES) * (1 + SLACK);
     }
 
     private static double cosine(double degrees) {

@@ -43,12 +43,13 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
   }
 
   /**
-   * Returns the default ef for a graph, which grows slowly so that a large graph keeps its recall.
+   * Returns the default ef. It grows slowly with a large graph, so that recall stays the same, and
+   * stays ahead of a large limit, whose last hits would otherwise be missed.
    */
-  static long defaultEf(int efConstruct, int linked) {
-    return linked <= LARGE_GRAPH_ROWS
-        ? efConstruct
-        : Math.round(efConstruct * Math.sqrt(Math.sqrt((double) linked / LARGE_GRAPH_ROWS)));
+  static long defaultEf(int efConstruct, int linked, int limit) {
+    double size = Math.max(1, (double) linked / LARGE_GRAPH_ROWS);
+    long ef = Math.round(efConstruct * Math.sqrt(Math.sqrt(size)));
+    return limit <= ef ? ef : limit + (limit - ef) / 2;
   }
 
   private static int clamped(long width) {

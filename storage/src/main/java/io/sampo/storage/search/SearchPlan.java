@@ -422,8 +422,12 @@ public final class SearchPlan {
    * scan, which misses almost nothing. Without one, the graph needs a wider beam to come close.
    */
   private long defaultEf(GraphIndex graph, double accepted) {
-    return (!filter.exact() && accepted < SELECTIVE ? 2L : 1L)
-        * HnswSearchBeamWidth.defaultEf(graph.settings().ef(), graph.linked());
+    long ef =
+        HnswSearchBeamWidth.defaultEf(
+            graph.settings().ef(), graph.linked(), query.search().limit());
+    return !filter.exact() && accepted < SELECTIVE
+        ? Math.max(ef, 2 * HnswSearchBeamWidth.defaultEf(graph.settings().ef(), graph.linked(), 1))
+        : ef;
   }
 
   /** Returns true if the request enables ACORN and the filter's selectivity suits it. */

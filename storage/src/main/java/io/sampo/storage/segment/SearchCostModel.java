@@ -21,7 +21,7 @@ public final class SearchCostModel {
   private static final int ROWS_PER_BLOCK = 32;
 
   /** The 4-bit codes that a scan of 1-bit codes tests for each further hit, and its heaps. */
-  private static final long FURTHER_HIT_NANOS = 1_500;
+  private static final long FURTHER_HIT_NANOS = 3_000;
 
   private SearchCostModel() {}
 

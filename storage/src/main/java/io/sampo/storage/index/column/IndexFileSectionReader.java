@@ -45,6 +45,11 @@ public final class IndexFileSectionReader {
     return Longs.of(next());
   }
 
+  /** Returns the number of sections that have not been read. */
+  public int remaining() {
+    return ends.size() - next;
+  }
+
   /**
    * Returns the file's last section. It is cheap to read, because it lies next to the section
    * directory, which has already been loaded.

@@ -63,8 +63,13 @@ public final class FieldIndexFormat {
           case GEO -> GeoIndex.open(in);
           case TEXT -> TextIndex.open(schema.text(), in);
         };
-    return new FieldIndex(
-        elements, values, RowBitmap.open(in), RowBitmap.open(in), ValuesCountIndex.open(in));
+    var present = RowBitmap.open(in);
+    var nulls = RowBitmap.open(in);
+    var counts = ValuesCountIndex.open(in);
+    if (values instanceof GeoIndex geo && in.remaining() > 1) {
+      values = geo.withCells(in.nextLongs());
+    }
+    return new FieldIndex(elements, values, present, nulls, counts);
   }
 
   /** Merges partial indexes, each covering a range of rows, into one index file. */
@@ -88,6 +93,10 @@ public final class FieldIndexFormat {
     RowBitmap.write(Part.map(parts, FieldIndex::present), out);
     RowBitmap.write(Part.map(parts, index -> index.nulls()), out);
     ValuesCountIndex.write(Part.map(parts, index -> Objects.requireNonNull(index.counts())), out);
+    if (schema.type() == FieldType.GEO) {
+      // 0.2.0 ignores a section in this place.
+      GeoIndex.writeCells(values(parts, GeoIndex.class), out);
+    }
     out.putBytes(definition(field, schema));
     out.endSection();
     out.finish(FORMAT);

@@ -7,23 +7,41 @@ import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.model.Condition;
+import io.sampo.storage.payload.GeoBounds;
 import io.sampo.storage.payload.GeoPredicates;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The geo index: columns of rows and coordinates, scanned without reading payloads.
+ * The geo index: columns of rows and coordinates. A shape that holds few locations is looked up in
+ * the cells, and others are scanned for.
  *
  * @param rows the row of each location, ascending
  * @param coordinates the longitude and latitude of each location, as the bits of doubles
+ * @param cells {@code null} in a growing index, and in a file of 0.2.0
  */
-record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements ValueToRowsIndex {
+record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCells cells)
+    implements ValueToRowsIndex {
   /** Looking up one row costs as much as scanning this many locations. */
   private static final int MIN_LOCATIONS_PER_PROBE = 4;
 
+  /** Reading one location of a cell costs as much as scanning this many. */
+  private static final int LOCATIONS_PER_CELL_ENTRY = 6;
+
+  private record Shape(GeoPredicates.GeoPredicate predicate, GeoBounds bounds) {}
+
   static GeoIndex open(IndexFileSectionReader in) {
-    return new GeoIndex(in.nextInts(), in.nextLongs(), RowBitmap.open(in));
+    return new GeoIndex(in.nextInts(), in.nextLongs(), RowBitmap.open(in), null);
+  }
+
+  GeoIndex withCells(Longs entries) {
+    return new GeoIndex(rows, coordinates, indexed, new GeoCells(entries));
+  }
+
+  static void writeCells(List<Part<GeoIndex>> parts, IndexFileSectionWriter out) {
+    GeoCells.write(parts.stream().map(part -> part.data().coordinates).toList(), out);
   }
 
   static void write(List<Part<GeoIndex>> parts, IndexFileSectionWriter out) {
@@ -47,35 +65,81 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
   @Override
   public @Nullable RoaringBitmap rows(
       Condition.Field condition, int bound, @Nullable RoaringBitmap scope) {
+    var shape = shape(condition);
+    if (shape == null) {
+      return null;
+    }
+    var ranges = cover(shape);
+    if (scope != null && scope.getLongCardinality() <= cost(ranges) / MIN_LOCATIONS_PER_PROBE) {
+      return probe(shape.predicate(), scope);
+    }
+    return ranges == null
+        ? scan(shape.predicate(), shape.bounds(), bound)
+        : lookUp(shape.predicate(), ranges, bound);
+  }
+
+  @Override
+  public long lookupNanos(Condition.Field condition, int bound) {
+    var shape = shape(condition);
+    return cost(shape == null ? null : cover(shape)) * ENTRY_NANOS;
+  }
+
+  /** Returns the condition's shape, or {@code null} if this index cannot evaluate it. */
+  private static @Nullable Shape shape(Condition.Field condition) {
     if (condition.match() != null
         || condition.range() != null
         || condition.datetimeRange() != null) {
       return null;
     }
-    GeoPredicates.GeoPredicate test;
-    GeoPredicates.Latitudes band;
-    if (condition.geoRadius() != null) {
-      test = GeoPredicates.radius(condition.geoRadius());
-      band = GeoPredicates.Latitudes.of(condition.geoRadius());
-    } else if (condition.geoBoundingBox() != null) {
-      test = GeoPredicates.box(condition.geoBoundingBox());
-      band = GeoPredicates.Latitudes.of(condition.geoBoundingBox());
-    } else if (condition.geoPolygon() != null && !GeoPredicates.isLarge(condition.geoPolygon())) {
-      // Only small polygons are tested here, because this scan holds the index lock and cannot time
-      // out. The caller tests large polygons row by row.
-      test = GeoPredicates.polygon(condition.geoPolygon());
-      band = GeoPredicates.Latitudes.of(GeoPredicates.bounds(condition.geoPolygon()));
-    } else {
-      return null;
+    var circle = condition.geoRadius();
+    if (circle != null) {
+      return new Shape(GeoPredicates.radius(circle), GeoBounds.of(circle));
     }
-    return scope == null || scope.getLongCardinality() > rows.size() / MIN_LOCATIONS_PER_PROBE
-        ? scan(test, band, bound)
-        : probe(test, scope);
+    var box = condition.geoBoundingBox();
+    if (box != null) {
+      return new Shape(GeoPredicates.box(box), GeoBounds.of(box));
+    }
+    // Only small polygons are tested here, because a lookup holds the index lock and cannot time
+    // out. The caller tests large polygons row by row.
+    var polygon = condition.geoPolygon();
+    return polygon == null || GeoPredicates.isLarge(polygon)
+        ? null
+        : new Shape(GeoPredicates.polygon(polygon), GeoBounds.of(GeoPredicates.bounds(polygon)));
   }
 
-  @Override
-  public long lookupNanos(Condition.Field condition, int bound) {
-    return rows.size() * ENTRY_NANOS;
+  /** Returns the entries of the cells around a shape, or {@code null} if a scan is cheaper. */
+  private @Nullable List<GeoCells.Range> cover(Shape shape) {
+    var ranges = cells == null ? null : cells.cover(shape.bounds());
+    return cost(ranges) < rows.size() ? ranges : null;
+  }
+
+  /** Returns the cost of reading these entries, or else of a scan, in scanned locations. */
+  private long cost(@Nullable List<GeoCells.Range> ranges) {
+    return ranges == null
+        ? rows.size()
+        : LOCATIONS_PER_CELL_ENTRY
+            * ranges.stream().mapToLong(range -> range.to() - range.from()).sum();
+  }
+
+  private RoaringBitmap lookUp(
+      GeoPredicates.GeoPredicate test, List<GeoCells.Range> ranges, int bound) {
+    var sorted = Objects.requireNonNull(cells);
+    var set = new RowSet(bound);
+    for (var range : ranges) {
+      for (int index = range.from(); index < range.to(); index++) {
+        int location = sorted.location(index);
+        if (isInside(test, location)) {
+          set.add(rows.get(location));
+        }
+      }
+    }
+    return set.toBitmap();
+  }
+
+  private boolean isInside(GeoPredicates.GeoPredicate test, int location) {
+    return test.test(
+        Double.longBitsToDouble(coordinates.get(2 * location)),
+        Double.longBitsToDouble(coordinates.get(2 * location + 1)));
   }
 
   private RoaringBitmap probe(GeoPredicates.GeoPredicate test, RoaringBitmap scope) {
@@ -83,9 +147,7 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
     scope.forEach(
         (int row) -> {
           for (int at = firstLocation(row); at < rows.size() && rows.get(at) == row; at++) {
-            if (test.test(
-                Double.longBitsToDouble(coordinates.get(2 * at)),
-                Double.longBitsToDouble(coordinates.get(2 * at + 1)))) {
+            if (isInside(test, at)) {
               found.add(row);
             }
           }
@@ -100,8 +162,7 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
     return isInPlace ? row : rows.lowerBound(row);
   }
 
-  private RoaringBitmap scan(
-      GeoPredicates.GeoPredicate test, GeoPredicates.Latitudes band, int bound) {
+  private RoaringBitmap scan(GeoPredicates.GeoPredicate test, GeoBounds bounds, int bound) {
     var set = new RowSet(bound);
     var block = new long[2 * Math.min(RowSet.BLOCK, rows.size())];
     var near = new int[block.length / 2];
@@ -111,7 +172,7 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
       int kept = 0;
       for (int i = 0; i < count; i++) {
         near[kept] = i;
-        kept += 1 - band.excludes(Double.longBitsToDouble(block[2 * i + 1]));
+        kept += 1 - bounds.excludesLatitude(Double.longBitsToDouble(block[2 * i + 1]));
       }
       for (int k = 0; k < kept; k++) {
         int i = near[k];
@@ -130,6 +191,9 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
         coordinates.size() == 2L * rows.size() && rows.isWithin(0, bound),
         "the rows of a geo index are invalid");
     indexed.validate(bound);
+    if (cells != null) {
+      cells.validate(rows.size());
+    }
   }
 
   /** A growing geo index on the heap. */
@@ -169,7 +233,7 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
     @Override
     public GeoIndex view() {
       return new GeoIndex(
-          Ints.of(rows, size), Longs.of(coordinates, 2 * size), RowBitmap.of(indexed));
+          Ints.of(rows, size), Longs.of(coordinates, 2 * size), RowBitmap.of(indexed), null);
     }
   }
 }
