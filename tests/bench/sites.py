@@ -19,6 +19,7 @@ import time
 from collections import deque
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -30,6 +31,12 @@ IFF_TUN_WITHOUT_HEADER = 0x0001 | 0x1000
 KEY = "key-of-both-sites"
 ADDRESSES = {"east": "10.99.0.1", "west": "10.99.0.2"}
 START_SECONDS = 300
+# Four servers share the processors with the clients and the link. Their optimizing compilers and
+# warm-ups would take all of them for minutes. The Vector API is slow without that compiler.
+DEFAULTS = {
+    "SAMPO_JAVA_OPTS": "-Xmx512m -XX:TieredStopAtLevel=1 -Dsampo.simd=false",
+    "QDRANT__STORAGE__WARM_UP": "false",
+}
 
 
 def until(condition: Callable[[], object], what: str, seconds: int = START_SECONDS) -> None:
@@ -107,7 +114,7 @@ class Site:
         command = [HOME / "bin/sampo", "--uri", f"http://{self.address}:{7200 + 2 * peer}"]
         if peer:
             command += ["--bootstrap", f"http://{self.address}:7200"]
-        environment = {"SAMPO_JAVA_OPTS": "-Xmx512m", **os.environ, **environment, "no_proxy": "*"}
+        environment = {**DEFAULTS, **os.environ, **environment, "no_proxy": "*"}
         with (folder / "log").open("w") as log:
             return subprocess.Popen(command, cwd=folder, env=environment, stdout=log, stderr=log)
 
@@ -142,6 +149,11 @@ class Site:
         connection.sock = self.tls.wrap_socket(plain, server_hostname=self.address)
         return connection
 
+    def attempt(self, method: str, path: str, body: object = None) -> dict[str, Any] | None:
+        """Returns the result, or None after an error."""
+        status, text = self.send(method, path, body)
+        return json.loads(text)["result"] if status == 200 else None
+
     def call(self, method: str, path: str, body: object = None) -> dict[str, Any]:
         status, text = self.send(method, path, body)
         if status == 0:  # the server has closed an idle connection
@@ -171,6 +183,8 @@ class Link:
         self.process.start()
 
     def _relay(self, targets: dict[int, int], delay: float) -> None:
+        with suppress(PermissionError):
+            os.nice(-10)  # a real link does not wait for a processor
         packets = deque()
         while True:
             timeout = max(0, packets[0][0] - time.monotonic()) if packets else None

@@ -7,6 +7,7 @@ are only printed.
 import argparse
 import itertools
 import json
+import os
 import queue
 import random
 import shutil
@@ -30,7 +31,10 @@ BATCH = 50
 POINTS_PER_SECOND = 1_000
 PROBES = range(0, BATCH, 5)  # enough of a batch to include both shards
 POINTS = "/collections/c/points"
-WARM_UP_SECONDS = 10
+WRITERS = 8  # keeps the rate while a response takes up to 0.4 s
+MAX_PROBED_BATCHES = 20  # the oldest, so that a long lag does not add load
+WARM_UP_SECONDS = 20
+MAX_LAG_SECONDS = 120
 TOMBSTONE_SECONDS = 600
 
 _random = random.Random(1)
@@ -52,13 +56,14 @@ def count(site: Site, ids: Iterable[int]) -> int:
 
 
 def copy(site: Site) -> dict[str, Any]:
-    status = site.call("GET", "/standby")
-    return status["collections"][0] if status["collections"] and "error" not in status else {}
+    status = site.attempt("GET", "/standby") or {}
+    return status["collections"][0] if status.get("collections") and "error" not in status else {}
 
 
 def await_equal(standby: Site) -> None:
     until(lambda: copy(standby).get("state") == "following", "follower")
-    until(lambda: standby.call("GET", "/collections/c/standby/digests")["equal"], "equal digests")
+    path = "/collections/c/standby/digests"
+    until(lambda: (standby.attempt("GET", path) or {}).get("equal"), "equal digests")
 
 
 @contextmanager
@@ -76,7 +81,7 @@ def writing(sites: list[Site], acknowledge: Callable[[tuple[int, float]], None])
                 return
 
     def pace() -> None:
-        with ThreadPoolExecutor(4) as writers:
+        with ThreadPoolExecutor(WRITERS) as writers:
             due = time.monotonic()
             while not stopped.wait(max(0, due - time.monotonic())):
                 writers.submit(write, next(_firsts))
@@ -92,24 +97,46 @@ def writing(sites: list[Site], acknowledge: Callable[[tuple[int, float]], None])
         pacer.join()
 
 
+def idle_seconds() -> float:
+    """Returns how long an average processor of this machine has been idle."""
+    return float(Path("/proc/uptime").read_text().split()[1]) / (os.cpu_count() or 1)
+
+
+def shown(standby: Site, firsts: list[int]) -> set[int]:
+    """Returns the batches whose probes the standby has."""
+    request = {"ids": [first + n for first in firsts for n in PROBES], "with_payload": False}
+    found = {point["id"] for point in standby.attempt("POST", POINTS, request) or ()}
+    return {first for first in firsts if all(first + n in found for n in PROBES)}
+
+
+def watch(standby: Site, acknowledged: queue.SimpleQueue, start: float, end: float) -> list[float]:
+    """Returns the lag of every batch that is acknowledged between two times, however long it is."""
+    waiting, lags = {}, {}
+    while time.monotonic() < end or waiting:
+        while not acknowledged.empty():
+            first, at = acknowledged.get()
+            if at < end:
+                waiting[first] = at
+        if waiting:
+            for first in shown(standby, list(itertools.islice(waiting, MAX_PROBED_BATCHES))):
+                at = waiting.pop(first)
+                lags[at] = time.monotonic() - at
+        if time.monotonic() > end + MAX_LAG_SECONDS:
+            sys.exit(f"the standby is more than {MAX_LAG_SECONDS} s behind")
+        time.sleep(0.02)
+    return [lag for at, lag in sorted(lags.items()) if at >= start]
+
+
 def measure_lag(primary: Site, standby: Site, seconds: int) -> None:
     """The lag of a batch runs from its acknowledgement until the standby shows its probes."""
     acknowledged = queue.SimpleQueue()
-    lags, waiting = [], []
-    start = time.monotonic() + WARM_UP_SECONDS
     with writing([primary], acknowledged.put):
-        while time.monotonic() < start + seconds:
-            while not waiting or not acknowledged.empty():
-                waiting.append(acknowledged.get(timeout=60))
-            ids = [first + n for first, _ in waiting for n in PROBES]
-            found = standby.call("POST", POINTS, {"ids": ids, "with_payload": False})
-            now, shown = time.monotonic(), {point["id"] for point in found}
-            done = [one for one in waiting if all(one[0] + n in shown for n in PROBES)]
-            lags += [now - at for _, at in done if at >= start]
-            waiting = [one for one in waiting if one not in done]
-            time.sleep(0.02)
+        watch(standby, acknowledged, 0, time.monotonic() + WARM_UP_SECONDS)
+        start, idle = time.monotonic(), idle_seconds()
+        lags = watch(standby, acknowledged, start, start + seconds)
+        idle = (idle_seconds() - idle) / (time.monotonic() - start)
     if len(lags) < 3:
-        sys.exit("the standby has shown almost none of the batches")
+        sys.exit("the primary has acknowledged almost none of the batches")
     p99 = statistics.quantiles(lags, n=100, method="inclusive")[98]
     third = len(lags) // 3
     print(
@@ -117,7 +144,8 @@ def measure_lag(primary: Site, standby: Site, seconds: int) -> None:
         f"{1e3 * statistics.median(lags):.0f} ms, p99 {1e3 * p99:.0f} ms "
         f"({p99 / ROUND_TRIP:.1f} round trips); median of the first third "
         f"{1e3 * statistics.median(lags[:third]):.0f} ms, of the last "
-        f"{1e3 * statistics.median(lags[-third:]):.0f} ms"
+        f"{1e3 * statistics.median(lags[-third:]):.0f} ms; processors {idle:.0%} idle",
+        flush=True,
     )
     await_equal(standby)
 
