@@ -379,8 +379,10 @@ final class ModuleSettingsFactory {
   /** Returns clients of the other clusters, by name. */
   static Map<String, Remote> remotes(NodeSettings settings) {
     var connector = new OutboundConnector(settings.outbound(), System::nanoTime);
+    var listings = new OutboundConnector(settings.outbound(), System::nanoTime);
     return settings.remotes().stream()
         .collect(
-            Collectors.toMap(RemoteSettings::name, remote -> new HttpRemote(remote, connector)));
+            Collectors.toMap(
+                RemoteSettings::name, remote -> new HttpRemote(remote, connector, listings)));
   }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two sites in one process, driven by REST and by the commands. In JSON, ' is a double quote. */
 @Timeout(300)
 class StandbyTest {
-  private static final String VECTORS = "'vectors': {'v': {'size': 2, 'distance': 'Cosine'}}";
+  static final String VECTORS = "'vectors': {'v': {'size': 2, 'distance': 'Cosine'}}";
 
   @TempDir Path folder = Path.of(".");
   private TestSite east = new TestSite(folder, 0);
@@ -47,7 +47,7 @@ class StandbyTest {
     east.close();
   }
 
-  private static String points(int from, int to, String more) {
+  static String points(int from, int to, String more) {
     return IntStream.range(from, to)
         .mapToObj(
             id ->
@@ -56,7 +56,7 @@ class StandbyTest {
         .collect(Collectors.joining(", ", "{'points': [", "]" + more + "}"));
   }
 
-  private static void upsert(TestSite site, int from, int to) {
+  static void upsert(TestSite site, int from, int to) {
     site.call("PUT /collections/c/points?wait=true", points(from, to, ""));
   }
 
@@ -101,6 +101,10 @@ class StandbyTest {
         List.of(
             List.of("PUT /collections/c/points", points(0, 1, "")),
             List.of("POST /collections/c/points/delete", "{'filter': {}}"),
+            List.of(
+                "POST /collections/c/points/batch",
+                "{'operations': [{'clear_payload': {'points': [5]}}]}"),
+            List.of("PUT /collections/c/vectors/w", "{'dense': {'size': 1, 'distance': 'Dot'}}"),
             List.of("PUT /collections/c/index", "{'field_name': 'n', 'field_schema': 'integer'}"),
             List.of("DELETE /collections/c/vectors/v", ""),
             List.of("PATCH /collections/c", "{'hnsw_config': {'m': 4}}"),
@@ -217,6 +221,68 @@ class StandbyTest {
     west.sampo("follow", "east", "c").assertExit(0);
     west.awaitState("later", "stopped");
     west.call("DELETE /collections/later", "");
+  }
+
+  @Test
+  @Tag("long")
+  void rejectsRestoresBeforeTheyChangeAnything() throws Exception {
+    start(1, 1);
+    createAndFollow("", 3);
+    west.call("PUT /collections/a", "{" + VECTORS + "}");
+    var backup = west.call("POST /backups", "{}").path("name").asText();
+    var snapshot = west.call("POST /collections/c/shards/0/snapshots", "").path("name").asText();
+    west.call("PUT /collections/a/points?wait=true", points(0, 1, ""));
+
+    assertThat(west.sampo("restore", backup, "--yes").err()).contains("is a standby of `east`");
+    west.expect(
+        403, "PUT /collections/c/shards/0/snapshots/recover", "{'location': '" + snapshot + "'}");
+
+    assertThat(west.points("a")).as("the standby's own collection").hasSize(1);
+  }
+
+  @Test
+  @Tag("long")
+  void aStandbyOfAStandbyFollowsThroughASwitchover() throws Exception {
+    start(1, 1);
+    createAndFollow(", 'shard_number': 2", 20);
+    try (var north = new TestSite(folder.resolve("north"), 1)) {
+      north.addRemote("WEST", west, TestSite.KEY);
+      north.start();
+      north.sampo("follow", "west").assertExit(0);
+      east.call(
+          "PUT /collections/c/vectors/w?wait=true", "{'dense': {'size': 1, 'distance': 'Dot'}}");
+      east.call(
+          "PUT /collections/c/points/vectors?wait=true",
+          "{'points': [{'id': 1, 'vector': {'w': [2]}}]}");
+      east.call("POST /collections/c/points/delete?wait=true", "{'points': [2]}");
+      await(() -> north.points("c").equals(east.points("c")));
+      north.awaitState("c", "following");
+      north.sampo("switchover", "--yes").assertExit(1, "is itself a standby, of `east`");
+
+      west.sampo("switchover", "--yes").assertExit(0);
+      upsert(west, 15, 25);
+      west.call("POST /collections/c/points/delete?wait=true", "{'points': [3]}");
+
+      awaitSame(east, "c");
+      await(() -> north.points("c").equals(west.points("c")));
+      assertThat(north.points("c")).hasSize(23);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void followsMoreCollectionsThanItHasConnections() throws Exception {
+    start(1, 1);
+    var names = IntStream.range(0, 34).mapToObj(number -> "c" + number).toList();
+    names.forEach(name -> east.call("PUT /collections/" + name, "{" + VECTORS + "}"));
+    west.sampo("follow", "east").assertExit(0);
+
+    names.forEach(name -> east.call("PUT /collections/" + name + "/points", points(0, 2, "")));
+    west.sampo("switchover", "--yes").assertExit(0);
+    names.forEach(name -> assertThat(west.points(name)).as(name).hasSize(2));
+
+    names.forEach(name -> west.call("PUT /collections/" + name + "/points", points(2, 3, "")));
+    names.forEach(name -> await(() -> east.points(name).size() == 3));
   }
 
   @Test

@@ -26,12 +26,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One of two in-process clusters that name each other {@code other}. A single peer is a standalone
- * node. In JSON, ' stands for a double quote.
+ * An in-process cluster that can name others as its remotes. A single peer is a standalone node. In
+ * JSON, ' stands for a double quote.
  */
 final class TestSite implements AutoCloseable {
   static final String KEY = "full-access-key";
@@ -67,12 +66,16 @@ final class TestSite implements AutoCloseable {
     settings.put("QDRANT__" + variable, value);
   }
 
+  List<String> urls() {
+    return restPorts.stream().map(port -> "http://127.0.0.1:" + port).toList();
+  }
+
   void addRemote(String name, TestSite other, String key) {
-    set(
-        "REMOTES__" + name + "__URLS",
-        other.restPorts.stream()
-            .map(port -> "http://127.0.0.1:" + port)
-            .collect(Collectors.joining(",")));
+    addRemote(name, other.urls(), key);
+  }
+
+  void addRemote(String name, List<String> urls, String key) {
+    set("REMOTES__" + name + "__URLS", String.join(",", urls));
     set("REMOTES__" + name + "__API_KEY", key);
   }
 

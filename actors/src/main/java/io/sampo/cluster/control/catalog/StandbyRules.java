@@ -5,13 +5,7 @@ import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.schema.CollectionParams;
-import io.sampo.storage.schema.CollectionSetting;
-import io.sampo.storage.schema.CollectionSettings;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,7 +13,6 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Decides a standby's own commands, and keeps all others from changing what it follows. */
 public final class StandbyRules {
@@ -111,82 +104,11 @@ public final class StandbyRules {
     if (entry == null) {
       return TransferRules.gone();
     }
-    var config = mirrored(mirror.source(), entry.config());
+    var config = StandbyConfigs.mirrored(mirror.source(), entry.config());
     return config.equals(entry.config())
         ? CatalogCommandDecision.accept(false)
         : CatalogCommandDecision.accept(
             true, new CatalogEvent.CollectionReconfigured(state.index() + 1, entry.name(), config));
-  }
-
-  /** Returns the configuration for a new copy in a cluster of this many peers. */
-  public static CollectionConfig initialConfig(CollectionConfig source, int peers) {
-    var params = source.params();
-    int replicas = Math.min(params.replicationFactor(), peers);
-    return combine(
-        source,
-        withReplication(
-            params, params, replicas, Math.min(params.writeConsistencyFactor(), replicas)),
-        source.settings().minInSync() > replicas ? replicas : ownMinInSync(source));
-  }
-
-  /** Returns the source's configuration, except for what depends on the size of a cluster. */
-  public static CollectionConfig mirrored(CollectionConfig source, CollectionConfig own) {
-    var params = own.params();
-    return combine(
-        source,
-        withReplication(
-            source.params(), params, params.replicationFactor(), params.writeConsistencyFactor()),
-        ownMinInSync(own));
-  }
-
-  /** Returns 0 unless a client has set it. */
-  private static int ownMinInSync(CollectionConfig config) {
-    return config.settings().values().containsKey(CollectionSetting.MIN_IN_SYNC.key())
-        ? config.settings().minInSync()
-        : 0;
-  }
-
-  private static CollectionParams withReplication(
-      CollectionParams source, CollectionParams own, int replicas, int writeFactor) {
-    return new CollectionParams(
-        source.vectors(),
-        source.sparseVectors(),
-        own.shardNumber(),
-        source.shardingMethod(),
-        replicas,
-        writeFactor,
-        own.readFanOutFactor(),
-        own.readFanOutDelayMs(),
-        source.onDiskPayload(),
-        source.payloadMemory(),
-        source.idTracker(),
-        source.createdMicros());
-  }
-
-  private static CollectionConfig combine(
-      CollectionConfig source, CollectionParams params, int minInSync) {
-    var key = CollectionSetting.MIN_IN_SYNC.key();
-    var settings = new HashMap<>(source.settings().values());
-    var metadata = new LinkedHashMap<String, @Nullable Object>();
-    if (source.metadata() != null) {
-      metadata.putAll(source.metadata());
-    }
-    if (minInSync > 0) {
-      settings.put(key, minInSync);
-      metadata.put(key, (long) minInSync);
-    } else if (settings.remove(key) != null) {
-      metadata.remove(key);
-    }
-    return new CollectionConfig(
-        params,
-        source.hnsw(),
-        source.optimizers(),
-        source.wal(),
-        source.quantization(),
-        source.strictMode(),
-        metadata.isEmpty() && source.metadata() == null ? null : metadata,
-        source.rescoring(),
-        new CollectionSettings(settings));
   }
 
   /** Rejects a client's change of a read-only collection, and drops the keys of a deleted one. */
@@ -197,7 +119,8 @@ public final class StandbyRules {
       var rejection =
           targets(state, command, decision)
               .flatMap(entry -> readOnly(state, entry).stream())
-              .findFirst();
+              .findFirst()
+              .or(() -> createsBehindFence(state, decision));
       if (rejection.isPresent()) {
         return CatalogCommandDecision.reject(rejection.get());
       }
@@ -214,6 +137,26 @@ public final class StandbyRules {
       }
     }
     return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  /** Such a collection would take writes that never reach the new primary. */
+  private static Optional<Rejection> createsBehindFence(
+      CatalogState state, CatalogCommandDecision decision) {
+    return StandbyKey.LINK
+        .get(state)
+        .filter(
+            link ->
+                link.fence() != null
+                    && decision.events().stream()
+                        .anyMatch(
+                            event ->
+                                event instanceof CatalogEvent.CollectionCreated(_, var entry)
+                                    && link.covers(entry.name())))
+        .map(
+            link ->
+                new Rejection.Locked(
+                    "no collection can be created during a switchover with `%s`"
+                        .formatted(link.remote())));
   }
 
   /** Returns the collections in which the command changes what only their source may change. */
@@ -241,7 +184,8 @@ public final class StandbyRules {
                       .anyMatch(
                           event ->
                               event instanceof CatalogEvent.CollectionReconfigured(_, _, var config)
-                                  && !mirrored(entry.config(), config).equals(config)));
+                                  && !StandbyConfigs.mirrored(entry.config(), config)
+                                      .equals(config)));
     }
     return named(command)
         .flatMap(state::resolve)

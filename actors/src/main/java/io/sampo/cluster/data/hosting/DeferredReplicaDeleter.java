@@ -2,6 +2,7 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * Delays the deletion of a moved or dropped local replica until another replica has all its
  * operations, because it may hold the only copy of a write. Meanwhile the replica stays open in the
  * Dead state and accepts no writes. This also covers replicas that were removed while the process
- * was down. A replica of an earlier incarnation of its shard is deleted at once. Thread-safe.
+ * was down. A replica of an earlier incarnation of its shard, or of a standby, is deleted at once.
+ * Thread-safe.
  */
 public final class DeferredReplicaDeleter {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredReplicaDeleter.class);
@@ -101,7 +103,9 @@ public final class DeferredReplicaDeleter {
     leaving.keySet().removeIf(id -> now.stateAt(self, id).isPresent() || complete(id).isEmpty());
     for (var gone : unassigned) {
       var id = gone.id();
-      if (!complete(id).isEmpty() && !peers.isRemoved()) {
+      // A write that only this replica of a standby has is a failed merge, which may be outdated.
+      boolean follows = StandbyRules.writerTerm(now, id.collection()) != 0;
+      if (!complete(id).isEmpty() && !peers.isRemoved() && !follows) {
 
         var dead =
             new LocalReplicaAssignment(id, gone.folder(), gone.config(), ReplicaState.DEAD, false);

@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.standby;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
-import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.operations.standby.remote.Definition;
 import io.sampo.storage.model.JsonPath;
@@ -43,7 +43,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
     var entry = site.entry(collection);
     var commands = new ArrayList<CatalogCommand>();
     changeVectors(NewVector.of(entry.config().params()), NewVector.of(source.config().params()));
-    if (!StandbyRules.mirrored(source.config(), entry.config()).equals(entry.config())) {
+    if (!StandbyConfigs.mirrored(source.config(), entry.config()).equals(entry.config())) {
       commands.add(new CatalogCommand.MirrorConfig(collection, source.config()));
     }
     changeIndexes(entry, source.indexes(), commands);

@@ -14,12 +14,14 @@ import io.sampo.cluster.operations.standby.remote.SourceResponse;
 import io.sampo.storage.engine.OperationConverter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.NewVector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,11 @@ final class Follower implements Runnable {
   private @Nullable UUID readFor;
   private int pageLimit = StoredPoints.FIRST_PAGE_POINTS;
   private long lastReadNanos;
+
+  /**
+   * True while a failed merge, or one of an earlier follower, may have reached only one replica.
+   */
+  private boolean mergeInDoubt = true;
 
   Follower(
       Site site,
@@ -108,6 +115,9 @@ final class Follower implements Runnable {
             name,
             copiedPoints);
       }
+      if (before.current().syncedMillis() != next.current().syncedMillis()) {
+        mergeInDoubt = false; // all that was read before has been merged again
+      }
       state = next;
       drainedFor =
           next.drained()
@@ -124,6 +134,7 @@ final class Follower implements Runnable {
     try {
       return perform(action);
     } catch (RuntimeException e) {
+      mergeInDoubt |= action instanceof FollowerAction.Merge;
       // Failovers and changes of the definition cause single failures.
       if (state.failures() > 0 && !stopped) {
         if (error == null) {
@@ -180,9 +191,15 @@ final class Follower implements Runnable {
   }
 
   private FollowerEvent open() {
+    var head = source.call(new SourceRequest.Open(sourceId));
+    var absent = new AbsentReplicas(site, collection);
+    var renewed = mergeInDoubt ? absent.exclude() : Set.<ShardId>of();
     long index = site.state().index();
     long localHlt = new ReplicaVersions(site).awaitLevel(site.entry(collection));
-    var head = source.call(new SourceRequest.Open(sourceId));
+    if (mergeInDoubt) {
+      absent.checkExcluded(renewed);
+      mergeInDoubt = false;
+    }
     return new FollowerEvent.Opened(
         head.cursor(), Math.max(localHlt, head.latestHlt()), index, head.index());
   }

@@ -245,6 +245,7 @@ final class LinkDriver implements Runnable {
           new Follower(
               site, channel, entry, role.source(), StandbyRules.term(link, role), checkpoint);
       followers.put(entry.uuid(), follower);
+      channel.setFollowers(followers.size());
       site.threads().execute(follower);
     }
   }

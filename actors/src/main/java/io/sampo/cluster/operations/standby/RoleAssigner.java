@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.standby;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
@@ -120,7 +121,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
             .collections()
             .creation(
                 source.name(),
-                StandbyRules.initialConfig(definition.config(), site.peers().known().size()));
+                StandbyConfigs.initial(definition.config(), site.peers().known().size()));
     site.commit(
         link,
         creation,

@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.standby;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.FeedResult;
@@ -132,11 +133,21 @@ record SourceServer(Site site, PrimaryFence fence) {
                   encode(page, memory),
                   page.next().encode(),
                   page.unavailable().isEmpty() && isCurrent(),
-                  page.pending() > 0,
+                  page.pending() > 0 || isBeingCopied(collection),
                   switchover.orElse(null),
                   site.clock().millis(),
                   waitedMillis));
     };
+  }
+
+  /** A standby of a standby must not count as complete before its source is. */
+  private boolean isBeingCopied(UUID collection) {
+    var state = site.state();
+    return StandbyRules.writerTerm(state, collection) != 0
+        && StandbyKey.checkpoint(collection)
+            .get(state)
+            .filter(checkpoint -> checkpoint.comparison() != null)
+            .isPresent();
   }
 
   private static List<SourceResponse.Operation> encode(FeedResult.Page page, Reservation memory) {
@@ -218,15 +229,22 @@ record SourceServer(Site site, PrimaryFence fence) {
   }
 
   private boolean retain(CollectionEntry entry) {
+    if (entry.config().settings().changeRetention().isPresent()) {
+      return true;
+    }
+    if (StandbyRules.role(site.state(), entry.uuid()).isPresent()) {
+      throw Site.rejected(
+          "collection `%s` is itself a read-only copy; set sampo_changes on its primary"
+              .formatted(entry.name()));
+    }
     var metadata = new HashMap<String, @Nullable Object>();
     metadata.put(CollectionSetting.CHANGES.key(), DEFAULT_CHANGES);
-    return entry.config().settings().changeRetention().isPresent()
-        || Site.await(
-            site.apis()
-                .collections()
-                .update(
-                    entry.name(),
-                    new CollectionDiff(null, null, null, null, null, null, null, metadata),
-                    null));
+    return Site.await(
+        site.apis()
+            .collections()
+            .update(
+                entry.name(),
+                new CollectionDiff(null, null, null, null, null, null, null, metadata),
+                null));
   }
 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -67,9 +68,10 @@ record Takeover(
             own ->
                 StandbyRules.role(site.state(), own)
                     .ifPresent(role -> copies.put(role.source(), own)));
+    var request = new SourceRequest.Fence(id, link.id(), link.collections(), copies);
     while (true) {
       try {
-        return remote.call(new SourceRequest.Fence(id, link.id(), link.collections(), copies));
+        return callInTime(request, startNanos);
       } catch (RejectedException e) {
         if (!e.rejection().isTransient() || isOver(startNanos)) {
           throw e;
@@ -77,6 +79,20 @@ record Takeover(
         Site.pause(RETRY_DELAY);
       }
     }
+  }
+
+  /** A request waits for each of the remote's URLs in turn, which would outlast the timeout. */
+  private Listing callInTime(SourceRequest.Fence request, long startNanos) {
+    var response = CompletableFuture.supplyAsync(() -> remote.call(request), site.threads());
+    while (!response.isDone()) {
+      if (isOver(startNanos)) {
+        throw Site.unavailable(
+            "remote `%s` has not confirmed within %d s that it rejects writes"
+                .formatted(link.remote(), TIMEOUT.toSeconds()));
+      }
+      Site.pause(POLL);
+    }
+    return Site.await(response);
   }
 
   /** A collection may have been created just before the fence. */

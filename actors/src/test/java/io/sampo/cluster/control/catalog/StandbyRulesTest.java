@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionDiff;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +69,26 @@ class StandbyRulesTest {
   }
 
   @Test
+  void aFencedPrimaryCreatesNoCollectionThatItsSuccessorWouldLack() {
+    var fence = new StandbyLink.Fence(new UUID(7, 7), new UUID(8, 8), 1);
+    var link = new StandbyLink(LINK.id(), "west", List.of("c", "new"), 1, null, fence);
+    var fenced = CatalogFixtures.after(primary, change(null, StandbyKey.LINK.set(link)));
+
+    assertThat(accepts(fenced, creation("new"))).isFalse();
+    assertThat(accepts(fenced, creation("unselected"))).isTrue();
+    assertThat(accepts(standby, creation("new"))).isTrue();
+  }
+
+  private CatalogCommand creation(String name) {
+    return new CatalogCommand.CreateCollection(
+        name,
+        new UUID(9, 9),
+        CatalogFixtures.entry(primary).config(),
+        Map.of(new ShardId(0), List.of(new PeerId(1))),
+        ReplicaState.ACTIVE);
+  }
+
+  @Test
   void anAbortedSwitchoverCannotPromote() {
     var switching = LINK.withTakeover(new UUID(7, 7));
 
@@ -101,7 +125,7 @@ class StandbyRulesTest {
                 CatalogFixtures.after(primary, new CatalogCommand.UpdateCollection("c", diff)))
             .config();
 
-    var small = StandbyRules.initialConfig(large, 1);
+    var small = StandbyConfigs.initial(large, 1);
 
     assertThat(
             List.of(
@@ -109,7 +133,7 @@ class StandbyRulesTest {
                 small.params().writeConsistencyFactor(),
                 small.settings().minInSync()))
         .containsOnly(1);
-    assertThat(StandbyRules.mirrored(large, small)).isEqualTo(small);
-    assertThat(StandbyRules.mirrored(small, large)).isEqualTo(large);
+    assertThat(StandbyConfigs.mirrored(large, small)).isEqualTo(small);
+    assertThat(StandbyConfigs.mirrored(small, large)).isEqualTo(large);
   }
 }

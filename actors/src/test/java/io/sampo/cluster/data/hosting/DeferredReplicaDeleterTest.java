@@ -7,7 +7,12 @@ import static io.sampo.shard.model.ReplicaState.DEAD;
 import static io.sampo.shard.model.ReplicaState.PARTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -21,6 +26,7 @@ import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests the removal of replicas from peer 1, with no background tasks running. */
@@ -64,6 +70,19 @@ class DeferredReplicaDeleterTest {
   void whatIsDeletedOrWasNeverCompleteElsewhereGoesAtOnce() {
     assertThat(farewells.retain(List.of(REPLICA), CatalogState.EMPTY, () -> {})).isEmpty();
     assertThat(retain(List.of(REPLICA), Map.of(2L, DEAD))).isEmpty();
+  }
+
+  @Test
+  void aReplicaOfAStandbyHandsNothingOver() {
+    var link = new StandbyLink(new UUID(5, 5), "east", List.of(), 1, null, null);
+    var role = new StandbyRole(link.id(), new UUID(6, 6), StandbyRole.State.FOLLOWING, 1);
+    var follow = List.of(StandbyKey.LINK.set(link), StandbyKey.role(COLLECTION_ID).set(role));
+    var standby =
+        CatalogFixtures.after(
+            with(List.of(Map.of(2L, ACTIVE)), List.of()),
+            new CatalogCommand.ChangeStandby(null, null, 0, follow));
+
+    assertThat(farewells.retain(List.of(REPLICA), standby, () -> {})).isEmpty();
   }
 
   private List<LocalReplicaAssignment> retain(

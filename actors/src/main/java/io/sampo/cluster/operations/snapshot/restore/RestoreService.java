@@ -8,6 +8,7 @@ import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreOutcome;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.RestoreStage;
+import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
@@ -160,6 +161,10 @@ public final class RestoreService {
       var entry = node.catalog().state().resolve(plan.collection()).orElse(null);
       if (entry == null) {
         continue;
+      }
+      var readOnly = StandbyRules.readOnly(node.catalog().state(), entry);
+      if (readOnly.isPresent()) {
+        throw new RejectedException(readOnly.get());
       }
       if (!queues(source) && entry.runningRestore().isPresent()) {
         throw new RejectedException(RestoreRules.unfinished(entry).orElseThrow());

@@ -38,9 +38,17 @@ public final class HttpRemote implements Remote {
 
   private final RemoteSettings settings;
   private final HttpConnector connector;
+  private final HttpConnector listings;
   private final AtomicInteger turn = new AtomicInteger();
 
-  public HttpRemote(RemoteSettings settings, HttpConnector connector) {
+  /**
+   * Creates a client.
+   *
+   * @param listings has TLS connections of its own. In one pool, the listing of each second would
+   *     often leave a follower with a connection whose congestion window has shrunk.
+   */
+  public HttpRemote(RemoteSettings settings, HttpConnector connector, HttpConnector listings) {
+    this.listings = listings;
     this.settings = settings;
     this.connector = connector;
   }
@@ -84,8 +92,9 @@ public final class HttpRemote implements Remote {
   }
 
   private byte[] exchange(URI url, SourceRequest<?> request) throws IOException {
+    var pool = request instanceof SourceRequest.ListCollections ? listings : connector;
     var connection =
-        connector.open(
+        pool.open(
             LenientUrlParser.below(
                 url,
                 request instanceof SourceRequest.Control ? "/standby/control" : "/standby/feed"));

@@ -42,7 +42,7 @@ public final class SourceResponse {
    *
    * @param deletedKeys shard keys that have lost their points before these operations
    * @param complete false if the responding peer cannot reach a shard or a majority
-   * @param more true if the size limit has ended the read
+   * @param more true if the size limit has ended the read, or the source is still copying its own
    * @param fence the switchover for which the collection was read-only before the read
    * @param millis the source's clock
    * @param waitedMillis how long the source took to respond
