@@ -467,6 +467,8 @@ class StandbyTest {
     assertThat(west.call("GET /standby", "").path("peer_id").asInt()).isNotEqualTo(follower);
     await(() -> !west.call("GET /standby", "").has("error"));
     west.sampo("switchover", "--yes").assertExit(1, "is not active");
+    // The primary may have raised its fence before it noticed the lost peer.
+    await(() -> !east.call("GET /standby", "").has("remote"));
     upsert(east, 320, 321);
   }
 }
