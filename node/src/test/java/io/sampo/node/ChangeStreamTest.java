@@ -141,6 +141,52 @@ class ChangeStreamTest {
   }
 
   @Test
+  void deliversThePointsAgainAfterAVectorNameIsDeleted(@TempDir Path directory) throws Exception {
+    var whole = directory.resolve("whole").toString();
+    var bare = directory.resolve("bare").toString();
+    send(
+        200,
+        "PUT /collections/named",
+        "{'vectors': {'a': %1$s, 'b': %1$s}, 'shard_number': 2, 'metadata': {'sampo_changes': %2$s}}"
+            .formatted("{'size': 1, 'distance': 'Dot'}", HOUR));
+    send(
+        200,
+        "PUT /collections/named/points?wait=true",
+        "{'points': [{'id': 1, 'vector': {'a': [1], 'b': [2]}}]}");
+    changes("named", "--cursor-file", whole).assertExit(0);
+    changes("named", "--cursor-file", bare).assertExit(0);
+
+    send(200, "DELETE /collections/named/vectors/b?wait=true", "");
+
+    assertThat(
+            changes("named", "--cursor-file", whole).assertExit(0).out().replace('"', '\'').lines())
+        .containsExactly("{'op':'upsert','id':1,'payload':{},'vector':{'a':[1.0]}}");
+    assertThat(changes("named", "--cursor-file", whole).assertExit(0).out()).isEmpty();
+    assertThat(changes("named", "--no-vectors", "--cursor-file", bare).assertExit(0).out())
+        .isEmpty();
+  }
+
+  @Test
+  void appliesTheLimitsOfStrictMode() throws Exception {
+    var route = "POST /collections/limited/changes";
+    send(200, "PUT /collections/limited", CREATE.formatted(HOUR));
+    for (int id = 0; id < 3; id++) {
+      upsert("limited", id, "{}");
+    }
+    var strict = "{'strict_mode_config': {'enabled': true, %s}}";
+    send(200, "PATCH /collections/limited", strict.formatted("'max_query_limit': 2"));
+
+    assertThat(send(400, route, "{'limit': 3}").toString()).contains("Limit exceeded 3 > 2");
+    assertThat(send(200, route, "{'start': 'scan'}").at("/result/changes")).hasSize(2);
+    assertThat(changes("limited", "--scan").assertExit(0).out().lines()).hasSize(3);
+
+    send(200, "PATCH /collections/limited", strict.formatted("'read_rate_limit': 1"));
+    send(200, route, "{}");
+    send(429, route, "{}");
+    send(429, "POST /collections/limited/points/scroll", "{}");
+  }
+
+  @Test
   void theCommandLeavesAnotherFileAlone(@TempDir Path directory) throws Exception {
     var notes = Files.writeString(directory.resolve("notes"), "buy milk");
 

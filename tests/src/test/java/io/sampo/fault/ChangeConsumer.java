@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A reader of the change stream, which keeps a copy of the collection and asks any peer. */
 final class ChangeConsumer implements AutoCloseable {
@@ -27,8 +28,11 @@ final class ChangeConsumer implements AutoCloseable {
   private final Thread thread = new Thread(this::work, "consumer");
   private final Map<Long, ExpectedPoint> copy = new TreeMap<>();
 
-  /** The states that it has received of each point, in order. */
+  /** The states that it has received of each point since its last gap, in order. */
   private final Map<Long, List<RecordedRead>> received = new HashMap<>();
+
+  private final List<List<RecordedRead>> beforeGaps = new ArrayList<>();
+  private final List<ConsistencyViolation> violations = new ArrayList<>();
 
   private final List<String> gaps = new ArrayList<>();
   private Optional<String> cursor = Optional.empty();
@@ -56,6 +60,8 @@ final class ChangeConsumer implements AutoCloseable {
       do {
         var _ = read();
       } while (!over.await(random.nextInt(MAX_PAUSE_MILLIS), TimeUnit.MILLISECONDS));
+    } catch (AssertionError | RuntimeException e) {
+      violations.add(ConsistencyViolation.of(Kind.NOT_WELL, "the consumer failed: " + e));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -79,6 +85,7 @@ final class ChangeConsumer implements AutoCloseable {
         gaps.add(text);
         cursor = Optional.empty();
         copy.clear();
+        beforeGaps.addAll(received.values());
         received.clear();
       }
       return false;
@@ -104,7 +111,6 @@ final class ChangeConsumer implements AutoCloseable {
    * @param mayLoseHistory whether a peer has left with its WAL, which permits a gap
    */
   List<ConsistencyViolation> check(History history, boolean mayLoseHistory) {
-    var violations = new ArrayList<ConsistencyViolation>();
     try {
       collection.cluster().awaitTrue("an equal copy", HistoryRound.HANG_LIMIT, this::isEqual);
     } catch (AssertionError _) {
@@ -117,7 +123,7 @@ final class ChangeConsumer implements AutoCloseable {
     if (!mayLoseHistory) {
       gaps.forEach(text -> violations.add(ConsistencyViolation.of(Kind.GAP, text)));
     }
-    received.values().forEach(states -> history.findRegression(states).ifPresent(violations::add));
+    sequences().forEach(states -> history.findRegression(states).ifPresent(violations::add));
     return violations;
   }
 
@@ -134,8 +140,23 @@ final class ChangeConsumer implements AutoCloseable {
     return PointReads.scrolled(peers.getFirst().process().url(), collection.name(), LIMIT);
   }
 
+  private Stream<List<RecordedRead>> sequences() {
+    return Stream.concat(beforeGaps.stream(), received.values().stream());
+  }
+
   int countChanges() {
-    return received.values().stream().mapToInt(List::size).sum();
+    return sequences().mapToInt(List::size).sum();
+  }
+
+  /** Returns the number of points from this id on that it has received and then seen deleted. */
+  int countDeleted(long firstId) {
+    return (int)
+        sequences()
+            .filter(states -> states.getFirst().point() >= firstId)
+            .filter(
+                states ->
+                    states.getFirst().found().isPresent() && states.getLast().found().isEmpty())
+            .count();
   }
 
   int countGaps() {

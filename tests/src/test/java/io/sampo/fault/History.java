@@ -90,8 +90,8 @@ final class History {
 
   /**
    * Checks the states of one point that a consumer has received, in their order. No field may get a
-   * value whose write had ended before that of an earlier value began, and a deleted version that
-   * was complete when it was first seen may not return.
+   * value whose write had ended before that of an earlier value began, a deleted version that was
+   * complete when it was first seen may not return, and only a deletion may remove a point.
    */
   Optional<ConsistencyViolation> findRegression(List<RecordedRead> states) {
     var byValue = new HashMap<Long, RecordedWrite>();
@@ -103,6 +103,10 @@ final class History {
       long version = PointField.VECTOR.in(state.found());
       if (state.found().isEmpty()) {
         deleted.addAll(complete);
+        var upsert = latest.get(PointField.VECTOR);
+        if (upsert != null && !mayBeDeleted(upsert, state)) {
+          return Optional.of(found(Kind.REGRESSED, state, "nothing deleted " + line(upsert)));
+        }
       } else if (deleted.contains(version)) {
         return Optional.of(found(Kind.REGRESSED, state, "it was deleted before"));
       } else if (byValue.containsKey(version)
@@ -121,6 +125,20 @@ final class History {
       }
     }
     return Optional.empty();
+  }
+
+  private boolean mayBeDeleted(RecordedWrite upsert, RecordedRead state) {
+    return writes.stream()
+        .filter(
+            write ->
+                write.kind() == RecordedWrite.Kind.DELETE
+                    || write.kind() == RecordedWrite.Kind.DELETE_IF)
+        .anyMatch(
+            write ->
+                write.mayTakeEffect()
+                    && write.points().contains(state.point())
+                    && write.placedBefore() >= upsert.begin()
+                    && write.begin() <= state.end());
   }
 
   /** Returns, for each value, the earliest end of a read that returned it. */

@@ -35,6 +35,11 @@ class HistoryCheckerTest {
     write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
     write(RecordedWrite.Kind.UPSERT, 3, 25, 35, ObservedOutcome.APPLIED);
 
+    write(RecordedWrite.Kind.DELETE, 4, 12, 15, ObservedOutcome.APPLIED);
+    assertThat(regression(1, 0, 2)).isEmpty();
+    assertThat(regression(2, 0)).as("no later deletion").isPresent();
+
+    write(RecordedWrite.Kind.DELETE, 5, 40, 50, ObservedOutcome.APPLIED);
     assertThat(regression(1, 1, 3, 2, 0)).isEmpty();
     assertThat(regression(2, 1)).isPresent();
     assertThat(regression(2, 0, 1)).isPresent();

@@ -103,7 +103,9 @@ final class HistoryRound {
         () -> round.operate(backups, tenant, changes),
         () -> {
           round.checkChanges(changes, leaving.isPresent());
-          round.moments = moments.restore(round.history, POINTS, round.clocks.jumps() == 0);
+          round.moments =
+              moments.restore(
+                  round.history, POINTS, round.clocks.jumps() == 0, leaving.isPresent());
           round.restoreEach(backups);
           round.forks = tenant.check();
         });
@@ -204,7 +206,7 @@ final class HistoryRound {
       commands.put("restore_backup", restored);
     }
     if (moments > 0) {
-      commands.put("restore_moment", moments);
+      commands.put(clocks.jumps() == 0 ? "restore_moment" : "restore_untimed_moment", moments);
     }
     if (forks > 0) {
       commands.put("fork", forks);

@@ -82,11 +82,13 @@ final class RoundChanges implements AutoCloseable {
         .toList();
   }
 
-  /** Returns the numbers of changes and gaps that the consumers have received. */
+  /** Returns the numbers of changes, gaps and expiries that the consumers have received. */
   Map<String, Integer> counts() {
     return Map.of(
         "change",
         steady.countChanges() + late.countChanges(),
+        "change_expiry",
+        steady.countDeleted(FIRST_EXPIRED_ID),
         "change_gap",
         steady.countGaps() + late.countGaps());
   }

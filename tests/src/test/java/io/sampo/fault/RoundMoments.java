@@ -47,8 +47,9 @@ final class RoundMoments {
    * Adds the points of each moment to the history, and returns the number of moments.
    *
    * @param isTimed false if clocks were skewed, so that a moment may be any time of the round
+   * @param mayLoseHistory whether a peer has left with its WAL, which permits a gap
    */
-  int restore(History history, List<Long> points, boolean isTimed) {
+  int restore(History history, List<Long> points, boolean isTimed, boolean mayLoseHistory) {
     compareClocks();
     long lastWrite = history.writes().stream().mapToLong(RecordedWrite::begin).max().orElseThrow();
     long endMillis = TimeUnit.NANOSECONDS.toMillis(lastWrite - clockOffset.getMax());
@@ -60,7 +61,11 @@ final class RoundMoments {
                 Optional.of(ranges())
                     .filter(all -> all.stream().anyMatch(range -> range.toMillis() > endMillis)));
     if (ranges.size() > 1) {
-      System.out.println("the archive has gaps: " + request("GET", "/archives", ""));
+      var gaps = "the archive has gaps: " + request("GET", "/archives", "");
+      if (isTimed && !mayLoseHistory) {
+        throw new AssertionError(gaps);
+      }
+      System.out.println(gaps);
     }
     var moments =
         random

@@ -130,7 +130,8 @@ public final class LocalNode {
     apis = factory.collectionsAndPoints(upkeep, inference);
     var localFeed = factory.localFeed(system, apis);
     feed = factory.feed(system, localFeed);
-    changes = new ChangeStream(context.catalog(), feed, context.executors().gathers());
+    changes =
+        new ChangeStream(context.catalog(), feed, apis.rates(), context.executors().gathers());
     servePeers(moving, localFeed);
     cluster = factory.cluster(loaded.thenCompose(_ -> warm));
     openings = new CollectionLoadTimes(context.settings().nanoTime());

@@ -471,13 +471,14 @@ class ChangesTest {
   @Tag("long")
   void operationsThatNoPeerRetainsAreAGapUnlessAnArchiveHasThem() throws IOException {
     TestNode.startAll(folder, 2, peers);
-    create(1, 1, null);
-    drain();
+    peers
+        .getFirst()
+        .create(1, 1, null); // without the setting, neither a WAL nor an archive is kept
     var feed = peers.getFirst().node().feed();
     var before = feed.head(entry().uuid(), null);
+    cursor = ChangeStream.cursorOf("c", before);
     churn(0);
     var archived = readFeed(before);
-    configure("sampo_changes", Map.of());
     moveAway(0, TransferMethod.SNAPSHOT);
     configure("sampo_changes", Map.of("retain_sec", 3600));
     churn(50);
@@ -494,6 +495,30 @@ class ChangesTest {
     }
     drain();
     assertCopyIsEqual();
+  }
+
+  @Test
+  @Tag("long")
+  void deliversMovedPointsWhileAReshardingWaitsForADownPeer() throws IOException {
+    TestNode.startAll(folder, 3, peers);
+    create(3, 2, null);
+    upsert(0, 200, null);
+    churn(0);
+    peers.removeLast().close();
+    churn(50);
+    drain();
+
+    get(collections().reshard("c", ReshardingControlRequest.Start.to(4, null), PATIENCE));
+    Polling.await(() -> entry().ring() != 0);
+    churn(100);
+    drain();
+    assertCopyIsEqual();
+    cursor = null;
+    copy.clear();
+    drain();
+
+    assertCopyIsEqual();
+    assertThat(entry().resharding()).isNotNull();
   }
 
   private List<FeedOperation> readFeed(FeedCursor from) {

@@ -277,9 +277,7 @@ public final class ReshardingRules {
       return now;
     }
     var left = now.withoutShards(last.shards(), last.key());
-    if (entry.config().settings().changeRetention().isEmpty()) {
-      return left;
-    }
+
     var retired = new ArrayList<RetiredShard>();
     for (var shard : last.shards()) {
       var epochs = entry.epochsOf(shard);
@@ -291,7 +289,17 @@ public final class ReshardingRules {
               index,
               last.up() ? "" : versions.get(shard.value())));
     }
-    return left.withEpochs(
-        shards(left, last.key()).getFirst().value(), epochs -> epochs.withRetired(retired));
+    // Without a change stream, one shard shows the gap to a reader that never saw any of them.
+    var recorded =
+        entry.config().settings().changeRetention().isPresent()
+            ? retired
+            : retired.stream()
+                .filter(shard -> !last.up() && shard.incarnation() > 0)
+                .limit(1)
+                .toList();
+    return recorded.isEmpty()
+        ? left
+        : left.withEpochs(
+            shards(left, last.key()).getFirst().value(), epochs -> epochs.withRetired(recorded));
   }
 }

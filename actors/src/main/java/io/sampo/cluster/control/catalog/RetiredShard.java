@@ -3,8 +3,7 @@ package io.sampo.cluster.control.catalog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard that a resharding has removed from a collection with a change stream. Readers that are
- * behind still need its operations.
+ * A shard that a resharding has removed. Readers of changes that are behind need its operations.
  *
  * @param replaced as in {@link ShardEpochs}
  * @param index the index of the event that removed it

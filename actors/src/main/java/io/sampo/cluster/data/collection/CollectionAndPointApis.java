@@ -55,6 +55,7 @@ public record CollectionAndPointApis(
     InternalWriteService updates,
     RestoredPointWriter restoration,
     StampedWriter stamped,
+    RateLimits rates,
     Supplier<List<PeerReadLatencyReport>> readLatencies) {
 
   /**
@@ -164,6 +165,7 @@ public record CollectionAndPointApis(
         dependencies.maxConcurrentUpdates().stream()
             .mapToObj(limit -> new UpdateSemaphore(limit, dependencies.begins()))
             .findFirst();
+    var rates = new RateLimits(dependencies.nanoTime());
     return new CollectionAndPointApis(
         routes,
         collections,
@@ -171,7 +173,7 @@ public record CollectionAndPointApis(
             points,
             new StrictModePointsApi.Dependencies(
                 dependencies.catalog(),
-                new RateLimits(dependencies.nanoTime()),
+                rates,
                 new CollectionSizeCache(infos::sizes),
                 new WriteVisibilityWaiter(routes, SystemClockScheduler.INSTANCE),
                 dependencies.upkeep(),
@@ -182,6 +184,7 @@ public record CollectionAndPointApis(
         updates,
         new RestoredPointWriter(collections, routes),
         new StampedWriter(dependencies.catalog(), routes),
+        rates,
         routes::readLatencies);
   }
 }

@@ -34,11 +34,15 @@ public interface ChangesApi {
   record Request(
       @Nullable String cursor,
       Start start,
-      int limit,
+      @Nullable Integer givenLimit,
       Duration timeout,
       PayloadSelector payload,
       VectorSelector vectors,
-      @Nullable List<ShardKey> keys) {}
+      @Nullable List<ShardKey> keys) {
+    public int limit() {
+      return givenLimit == null ? DEFAULT_LIMIT : givenLimit;
+    }
+  }
 
   /**
    * The next changes.

@@ -3,13 +3,10 @@ package io.sampo.cluster.data.feed;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.operation.OperationSizeEstimator;
 import io.sampo.storage.shard.Deadline;
@@ -18,24 +15,18 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The feed, on top of the catalog and the peers. Thread-safe. */
 public final class ClusterFeed implements OperationFeed {
-  /** How soon a waiting reader tries an unavailable shard again. */
-  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
   /** Each further attempt at a round needs another change of the collection's shards. */
   private static final int MAX_ATTEMPTS = 5;
@@ -46,14 +37,9 @@ public final class ClusterFeed implements OperationFeed {
   private final Catalog catalog;
   private final FeedPeers peers;
   private final HistoryFetcher fetcher;
+  private final FeedWaiter waiter;
   private final HistoryRetention retention;
   private final Executor executor;
-
-  /** Readers that wait for the same share a request, so abandoned ones do not pile up. */
-  private final Map<Wait, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
-
-  private record Wait(
-      PeerId peer, UUID collection, long index, Map<ShardId, VersionVector> heads) {}
 
   /** Creates the feed; {@code executor} runs tasks that block. */
   public ClusterFeed(
@@ -65,6 +51,7 @@ public final class ClusterFeed implements OperationFeed {
     this.catalog = catalog;
     this.peers = peers;
     this.fetcher = new HistoryFetcher(peers, clock);
+    this.waiter = new FeedWaiter(peers);
     this.retention = retention;
     this.executor = executor;
   }
@@ -103,7 +90,7 @@ public final class ClusterFeed implements OperationFeed {
         return result;
       }
       from = page.next();
-      await(round, !page.unavailable().isEmpty(), deadline);
+      waiter.await(round, !page.unavailable().isEmpty(), deadline);
     }
   }
 
@@ -159,33 +146,6 @@ public final class ClusterFeed implements OperationFeed {
   }
 
   @Override
-  public LogResult read(UUID collection, ShardLog log, VersionVector known, long maxBytes) {
-    var round =
-        begin(
-            log.incarnation(),
-            state -> FeedPlan.of(log, known, entry(state, collection), state.index()),
-            _ -> VersionVector.NONE);
-    var gap = round.plan().gap();
-    if (gap != null) {
-      return gap;
-    }
-    if (!round.unavailable().isEmpty()) {
-      throw LocalFeed.unavailable(noReplica(log));
-    }
-    return round.behind().isEmpty()
-        ? new LogResult.Operations(log, List.of(), known, 0)
-        : fetch(round, log, maxBytes, Integer.MAX_VALUE);
-  }
-
-  @Override
-  public List<ShardLog> logs(UUID collection) {
-    var entry = entry(catalog.state(), collection);
-    return Stream.concat(
-            FeedPlan.current(entry, null).stream(), FeedPlan.retired(entry, null).keySet().stream())
-        .toList();
-  }
-
-  @Override
   public void useArchive(FeedArchive archive) {
     fetcher.use(archive);
   }
@@ -199,34 +159,30 @@ public final class ClusterFeed implements OperationFeed {
     return peers;
   }
 
+  FeedWaiter waiter() {
+    return waiter;
+  }
+
   LogResult fetch(FeedRound round, ShardLog log, long maxBytes, int maxPoints) {
     return fetcher.fetch(round, log, maxBytes, maxPoints);
   }
 
-  /** Starts a round whose sources have the required operations. */
+  /**
+   * Starts a round whose sources have the required operations. A source that knows a later catalog
+   * may serve other logs, so the plan must hold there too.
+   */
   FeedRound begin(FeedCursor cursor, Function<ShardLog, VersionVector> required) {
-    return begin(
-        cursor.index(),
-        state -> FeedPlan.of(cursor, entry(state, cursor.collection()), state.index()),
-        required);
-  }
-
-  /** A source that knows a later catalog may serve other logs, so the plan must hold there too. */
-  private FeedRound begin(
-      long index,
-      Function<CatalogState, FeedPlan> planner,
-      Function<ShardLog, VersionVector> required) {
     if (peers.membership().isRemoved()) {
       throw LocalFeed.unavailable("this peer was removed from its cluster");
     }
-    var plan = planner.apply(stateAt(index));
+    var plan = plan(cursor, stateAt(cursor.index()));
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       if (plan.gap() != null) {
-        return new FeedRound(plan, new FeedPeers.Sources(Map.of(), Set.of(), index));
+        return new FeedRound(plan, new FeedPeers.Sources(Map.of(), Set.of(), cursor.index()));
       }
       var sources = peers.choose(plan, required);
       var state = stateAt(sources.index());
-      var latest = state.index() == plan.cursor().index() ? plan : planner.apply(state);
+      var latest = state.index() == plan.cursor().index() ? plan : plan(cursor, state);
       if (latest.equals(plan) || plan.matches(latest)) {
         return new FeedRound(latest, sources);
       }
@@ -235,68 +191,27 @@ public final class ClusterFeed implements OperationFeed {
     throw LocalFeed.unavailable("the shards of the collection are changing");
   }
 
-  /** Returns the catalog once this peer has applied the index. */
-  CatalogState stateAt(long index) {
-    FeedPeers.join(
-        catalog
-            .await(index, FeedPeer.CATALOG_TIMEOUT)
-            .exceptionally(
-                _ -> {
-                  throw LocalFeed.unavailable("this peer lacks current metadata");
-                }));
+  private static FeedPlan plan(FeedCursor cursor, CatalogState state) {
+    return FeedPlan.of(cursor, entry(state, cursor.collection()), state.index());
+  }
+
+  private CatalogState stateAt(long index) {
+    if (!awaitIndex(catalog, index)) {
+      throw LocalFeed.unavailable("this peer lacks current metadata");
+    }
     return catalog.state();
   }
 
-  /** Waits until another round may find more, or until the deadline. */
-  void await(FeedRound round, boolean retries, Deadline deadline) {
-    var cursor = round.plan().cursor();
-    var byPeer = new HashMap<PeerId, Map<ShardId, VersionVector>>();
-    byPeer.put(peers.self(), new HashMap<>()); // for changes of the catalog
-    round
-        .sources()
-        .byLog()
-        .forEach(
-            (log, source) ->
-                byPeer
-                    .computeIfAbsent(source.peer(), _ -> new HashMap<>())
-                    .put(log.shard(), source.head().versions()));
-    var requests =
-        byPeer.entrySet().stream()
-            .map(
-                heads ->
-                    request(
-                        new Wait(
-                            heads.getKey(), cursor.collection(), cursor.index(), heads.getValue())))
-            .toArray(CompletableFuture<?>[]::new);
-    long nanos =
-        Math.min(deadline.remainingNanos(), (retries ? RETRY_DELAY : FeedPeer.MAX_WAIT).toNanos());
-    CompletableFuture.anyOf(requests).completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS).join();
-  }
-
-  void wakeAll() {
-    waits.forEach(
-        (wait, request) -> {
-          waits.remove(wait, request);
-          request.complete(null);
-        });
-  }
-
-  private CompletableFuture<Void> request(Wait wait) {
-    var fresh = new CompletableFuture<Void>();
-    var running = waits.putIfAbsent(wait, fresh);
-    if (running != null) {
-      return running;
-    }
-    peers
-        .of(wait.peer())
-        .awaitChange(wait.collection(), wait.index(), wait.heads())
-        .exceptionallyCompose(_ -> SystemClockScheduler.INSTANCE.pause(RETRY_DELAY))
-        .whenComplete(
-            (_, _) -> {
-              waits.remove(wait, fresh);
-              fresh.complete(null);
-            });
-    return fresh;
+  /**
+   * Returns false if this peer does not apply the index in time. A cursor's index may never come,
+   * so it waits for a condition, which leaves nothing behind.
+   */
+  static boolean awaitIndex(Catalog catalog, long index) {
+    return catalog.state().index() >= index
+        || FeedPeers.join(
+            catalog
+                .await(state -> state.index() >= index, FeedPeer.CATALOG_TIMEOUT)
+                .handle((_, failure) -> failure == null));
   }
 
   private static CollectionEntry entry(CatalogState state, UUID collection) {

@@ -3,15 +3,19 @@ package io.sampo.cluster.data.feed;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.data.collection.routing.ShardKeyHashRing;
+import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointWriteTimestamps;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.VectorSelector;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +67,12 @@ final class CurrentPoints {
     var found = new HashMap<PointId, PointRecord>();
     for (var owned : ids.stream().collect(Collectors.groupingBy(ring::owner)).entrySet()) {
       var log = FeedPlan.logOf(entry, owned.getKey());
+      resharding
+          .filter(
+              rings ->
+                  rings.change().stage().readsUseNewRing()
+                      && rings.targetShards().contains(log.shard()))
+          .ifPresent(rings -> checkMigrated(rings, log, owned.getValue()));
       var read =
           read(
               log,
@@ -83,21 +93,47 @@ final class CurrentPoints {
         .toList();
   }
 
-  private FeedPeer.Points read(ShardLog log, FeedPeer.Selection selection) {
-    // The reader may have seen a write that only an isolated replica of a point's old shard has.
-    resharding
-        .filter(
-            rings ->
-                rings.change().stage().readsUseNewRing()
-                    && rings.targetShards().contains(log.shard()))
-        .ifPresent(
-            rings -> rings.sourceShards().forEach(shard -> source(FeedPlan.logOf(entry, shard))));
-    var source = source(log);
-    var query =
-        new FeedPeer.PointQuery(
-            log.incarnation(), FeedPlan.readRing(entry), source.head().versions(), selection);
+  /**
+   * Throws if the new owner lacks a write that a point's old shard has. The reader may have seen it
+   * on a replica that was isolated during the handover, and the resharding forwards it later.
+   */
+  private void checkMigrated(ReshardingHashRings rings, ShardLog owner, List<PointId> ids) {
+    var left = new ArrayList<ReplicatedPoint>();
+    ids.stream()
+        .filter(rings::moves)
+        .collect(Collectors.groupingBy(rings::previous))
+        .forEach((shard, moved) -> left.addAll(readStamps(FeedPlan.logOf(entry, shard), moved)));
+    if (left.isEmpty()) {
+      return;
+    }
+    var arrived = new HashMap<PointId, PointWriteTimestamps>();
+    readStamps(owner, left.stream().map(ReplicatedPoint::id).toList())
+        .forEach(state -> arrived.put(state.id(), state.stamps()));
+    for (var state : left) {
+      var stamps = arrived.getOrDefault(state.id(), PointWriteTimestamps.UNKNOWN);
+      if (!MigratedPointVersionAdjuster.isMigrated(state, stamps, rings.change().number())) {
+        throw LocalFeed.unavailable(
+            "the resharding has not forwarded all writes to shard " + owner.shard());
+      }
+    }
+  }
+
+  private List<ReplicatedPoint> readStamps(ShardLog log, List<PointId> ids) {
+    var query = query(log, FeedPeer.Selection.bare(ids));
     return FeedPeers.join(
-        peers.of(source.peer()).points(entry.replica(log.shard()), query, memory));
+        peers.of(source(log).peer()).stamps(entry.replica(log.shard()), query, memory));
+  }
+
+  private FeedPeer.Points read(ShardLog log, FeedPeer.Selection selection) {
+    return FeedPeers.join(
+        peers
+            .of(source(log).peer())
+            .points(entry.replica(log.shard()), query(log, selection), memory));
+  }
+
+  private FeedPeer.PointQuery query(ShardLog log, FeedPeer.Selection selection) {
+    return new FeedPeer.PointQuery(
+        log.incarnation(), FeedPlan.readRing(entry), source(log).head().versions(), selection);
   }
 
   private FeedPeers.Source source(ShardLog log) {

@@ -32,6 +32,9 @@ final class CursorCodec {
   static final Rejection MALFORMED =
       new Rejection.BadRequest("the cursor is malformed; pass it exactly as a response gave it");
 
+  /** Enough for 10,000 restarts of a shard's peers. */
+  private static final int MAX_VERSIONS_BYTES = 256 << 10;
+
   private static final byte ABSENT = 0;
   private static final byte NUMBER = 1;
   private static final byte NAME = 2;
@@ -133,7 +136,11 @@ final class CursorCodec {
   }
 
   static VersionVector readVersions(DataInputStream in) throws IOException {
-    return VersionVectorCodec.read(readBytes(in));
+    var bytes = readBytes(in);
+    if (bytes.length > MAX_VERSIONS_BYTES) {
+      throw new RejectedException(MALFORMED);
+    }
+    return VersionVectorCodec.read(bytes);
   }
 
   static void writeText(String text, DataOutputStream out) throws IOException {

@@ -7,6 +7,7 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.VectorSelector;
@@ -57,7 +58,11 @@ public interface FeedPeer {
       @Nullable PointId from,
       int limit,
       PayloadSelector payload,
-      VectorSelector vectors) {}
+      VectorSelector vectors) {
+    public static Selection bare(List<PointId> ids) {
+      return new Selection(ids, null, 0, PayloadSelector.NONE, VectorSelector.NONE);
+    }
+  }
 
   /** Points that reflect no operation outside of {@code versions}. */
   record Points(List<PointRecord> points, VersionVector versions) {}
@@ -79,4 +84,9 @@ public interface FeedPeer {
 
   /** Reads points from an in-sync replica, which opens it. */
   CompletionStage<Points> points(ReplicaId id, PointQuery query, Reservation memory);
+
+  /**
+   * Reads the stamps of the selected ids in the same way. It includes tombstones, and no content.
+   */
+  CompletionStage<List<ReplicatedPoint>> stamps(ReplicaId id, PointQuery query, Reservation memory);
 }

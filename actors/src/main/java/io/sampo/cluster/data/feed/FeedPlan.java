@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,13 @@ record FeedPlan(
           && retired.getFirst().index() > cursor.index()) {
         gaps.add(new Gap(first, "more shards were removed than the catalog remembers"));
       }
+      // The catalog records no removal of a key's original shards unless there is a change stream.
+      if (first.key() != null
+          && !cursor.positions().containsKey(first)
+          && entry.ring() > cursor.index()
+          && entry.config().settings().changeRetention().isEmpty()) {
+        gaps.add(new Gap(first, "a new shard key may have been resharded"));
+      }
     }
     var deleted = new LinkedHashSet<ShardKey>();
     for (var log : unmatched.keySet()) {
@@ -88,20 +96,6 @@ record FeedPlan(
         ends,
         List.copyOf(deleted),
         gaps.isEmpty() ? null : gaps.getFirst());
-  }
-
-  /** Returns the plan for reading only one log. */
-  static FeedPlan of(ShardLog log, VersionVector known, CollectionEntry entry, long index) {
-    var keys = log.key() == null ? null : Set.of(log.key());
-    var end = Optional.ofNullable(retired(entry, keys).get(log)).flatMap(FeedPlan::lastVersions);
-    return new FeedPlan(
-        entry,
-        new FeedCursor(entry.uuid(), index, keys, new TreeMap<>(Map.of(log, known))),
-        end.map(last -> Map.of(log, last)).orElse(Map.of()),
-        List.of(),
-        end.isPresent() || (entry.hasShard(log.shard()) && log.equals(logOf(entry, log.shard())))
-            ? null
-            : missing(entry, log));
   }
 
   /** Returns the plan of a reader that has no operation of the current shards. */
@@ -179,6 +173,22 @@ record FeedPlan(
     return change != null && change.stage().readsUseNewRing() ? change.number() : entry.ring();
   }
 
+  /** Returns a removed shard that has ended without some of these operations. */
+  Optional<ShardLog> findLoss(Function<ShardLog, VersionVector> required) {
+    return retired(entry, cursor.keys()).entrySet().stream()
+        .filter(
+            shard ->
+                required.apply(shard.getKey()).size() > 0
+                    && !"".equals(shard.getValue().versions()))
+        .filter(
+            shard ->
+                lastVersions(shard.getValue())
+                    .filter(end -> !end.covers(required.apply(shard.getKey())))
+                    .isPresent())
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
   /** Returns the logs to read from replicas. That omits new shards which are still being filled. */
   List<ShardLog> live() {
     return cursor.positions().keySet().stream().filter(this::isLive).toList();
@@ -187,9 +197,14 @@ record FeedPlan(
   private boolean isLive(ShardLog log) {
     return cursor.positions().containsKey(log)
         && !ends.containsKey(log)
-        && (cursor.known(log).size() > 0
-            || entry.shards().getOrDefault(log.shard().value(), Map.of()).values().stream()
-                .anyMatch(ReplicaState::mayLeadWrites));
+        && (cursor.known(log).size() > 0 || !isBeingFilled(log.shard()));
+  }
+
+  /** A shard that has lost its replicas is not empty, but unavailable. */
+  private boolean isBeingFilled(ShardId shard) {
+    var states = entry.shards().getOrDefault(shard.value(), Map.of()).values();
+    return states.stream().noneMatch(ReplicaState::mayLeadWrites)
+        && !states.stream().allMatch(ReplicaState.DEAD::equals);
   }
 
   /** Returns the first live log with at least this shard id that begins a hash ring. */

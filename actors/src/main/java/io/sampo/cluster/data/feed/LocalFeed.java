@@ -16,6 +16,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.Deadline;
@@ -175,17 +176,32 @@ public final class LocalFeed implements FeedPeer {
 
   @Override
   public CompletionStage<Points> points(ReplicaId id, PointQuery query, Reservation memory) {
-    var deadline = Deadline.in("Changes", READ_TIMEOUT).reserving(memory);
-    return CompletableFuture.completedFuture(id)
-        .thenCompose(_ -> serving(id, query).settled())
-        .thenComposeAsync(
-            _ -> serving(id, query).data().stored().read(request(query.selection()), deadline),
-            executor)
+    return read(id, query, request(query.selection()), memory)
         .thenCompose(
             points -> {
               var versions = serving(id, query).versionVector();
               return awaitCommitted(id).thenApply(_ -> new Points(points, versions));
             });
+  }
+
+  @Override
+  public CompletionStage<List<ReplicatedPoint>> stamps(
+      ReplicaId id, PointQuery query, Reservation memory) {
+    return read(id, query, ShardReadRequest.ReadPointStates.of(query.selection().ids()), memory)
+        .thenApply(
+            states ->
+                states.stream()
+                    .map(state -> ReplicatedPoint.of(state.id(), state.stamps()))
+                    .toList());
+  }
+
+  private <A> CompletionStage<A> read(
+      ReplicaId id, PointQuery query, ShardReadRequest<A> request, Reservation memory) {
+    var deadline = Deadline.in("Changes", READ_TIMEOUT).reserving(memory);
+    return CompletableFuture.completedFuture(id)
+        .thenCompose(_ -> serving(id, query).settled())
+        .thenComposeAsync(
+            _ -> serving(id, query).data().stored().read(request, deadline), executor);
   }
 
   private static ShardReadRequest<List<PointRecord>> request(Selection selection) {

@@ -1,12 +1,10 @@
 package io.sampo.cluster.data.feed;
 
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardKey;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -27,12 +25,6 @@ public interface OperationFeed {
 
   /** Reads about {@code maxBytes} of what the cursor lacks, and waits while it lacks nothing. */
   FeedResult read(FeedCursor cursor, long maxBytes, Duration wait);
-
-  /** Reads about {@code maxBytes} of the operations in one log that are not in {@code known}. */
-  LogResult read(UUID collection, ShardLog log, VersionVector known, long maxBytes);
-
-  /** Returns the logs of the collection's shards, and of those that a resharding has removed. */
-  List<ShardLog> logs(UUID collection);
 
   /** Sets the source of operations that no WAL has any more. */
   void useArchive(FeedArchive archive);

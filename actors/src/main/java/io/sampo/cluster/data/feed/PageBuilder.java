@@ -4,10 +4,13 @@ import io.sampo.shard.core.UpdatedPointIdExtractor;
 import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.time.Duration;
@@ -29,8 +32,10 @@ final class PageBuilder {
 
   private static final long FETCH_BYTES = 2L << 20;
 
-  /** The points of the first read, which shows how many fit the page. */
+  /** The points of the first read. Later reads grow by a factor, while their points are small. */
   private static final int FIRST_READ_POINTS = 16;
+
+  private static final int READ_GROWTH = 4;
 
   /** A smaller share of a page is not worth a log's requests. */
   private static final int MIN_SHARE = 64;
@@ -50,9 +55,10 @@ final class PageBuilder {
   private final List<Change> changes = new ArrayList<>();
   private final Set<Delivered> delivered = new HashSet<>();
   private final Map<ShardLog, VersionVector> advanced = new HashMap<>();
-  private final Map<ShardLog, StreamCursor.Cut> cuts;
+  private final Map<ShardLog, List<StreamCursor.Cut>> cuts;
   private StreamCursor.@Nullable Scan scan;
   private long bytes;
+  private long largestPointBytes = 1;
   private @Nullable Rejection failure;
 
   /**
@@ -121,7 +127,9 @@ final class PageBuilder {
       step.run();
       return true;
     } catch (RejectedException e) {
-      if (!e.rejection().isTransient()) {
+      // The next page starts with a smaller read.
+      boolean endsPage = e.rejection() instanceof Rejection.TooLarge && !changes.isEmpty();
+      if (!e.rejection().isTransient() && !endsPage) {
         throw e;
       }
       failure = e.rejection();
@@ -130,14 +138,13 @@ final class PageBuilder {
   }
 
   private void readLog(ShardLog log, int share) {
-    var cut = cuts.get(log);
     memory.grow(FETCH_BYTES);
     try {
       switch (feed.fetch(round, log, FETCH_BYTES, share)) {
         case Gap gap -> throw ChangeStream.gone(gap.reason());
         case LogResult.Operations read -> {
           var operations = read.operations();
-          var ids = operations.stream().map(operation -> undelivered(operation, cut)).toList();
+          var ids = operations.stream().map(operation -> undelivered(log, operation)).toList();
           int taken = deliver(log.key(), ids.stream().flatMap(List::stream).toList(), share, true);
           advance(log, operations, ids, taken);
         }
@@ -147,41 +154,55 @@ final class PageBuilder {
     }
   }
 
-  private static List<PointId> undelivered(
-      FeedOperation operation, StreamCursor.@Nullable Cut cut) {
+  private List<PointId> undelivered(ShardLog log, FeedOperation operation) {
     var ids =
         operation.origin() == Origin.MIGRATION
             ? List.<PointId>of()
             : UpdatedPointIdExtractor.of(operation.update());
-    return ids.subList(Math.min(ids.size(), countDelivered(operation, cut)), ids.size());
+    return ids.subList(Math.min(ids.size(), countDelivered(log, operation)), ids.size());
   }
 
-  private static int countDelivered(FeedOperation operation, StreamCursor.@Nullable Cut cut) {
-    return cut != null && cut.stamp().equals(operation.stamp()) ? cut.points() : 0;
+  private int countDelivered(ShardLog log, FeedOperation operation) {
+    return cuts.getOrDefault(log, List.of()).stream()
+        .filter(cut -> cut.stamp().equals(operation.stamp()))
+        .mapToInt(StreamCursor.Cut::points)
+        .max()
+        .orElse(0);
   }
 
   /** Moves the log's position past the operations whose ids are among the first {@code taken}. */
   private void advance(
       ShardLog log, List<FeedOperation> operations, List<List<PointId>> ids, int taken) {
     var known = round.plan().cursor().known(log);
-    var cut = cuts.get(log);
+    var begun = new ArrayList<>(cuts.getOrDefault(log, List.of()));
     int left = taken;
     for (int i = 0; i < operations.size(); i++) {
       var operation = operations.get(i);
+      int count = countDelivered(log, operation) + left;
+      begun.removeIf(cut -> cut.stamp().equals(operation.stamp()));
       if (ids.get(i).size() > left) {
-        if (left > 0) {
-          cuts.put(
-              log, new StreamCursor.Cut(operation.stamp(), countDelivered(operation, cut) + left));
+        if (count > 0) {
+          begun.addFirst(new StreamCursor.Cut(operation.stamp(), count));
         }
         break;
       }
       left -= ids.get(i).size();
       known = known.with(operation.stamp());
+      if (operation.update() instanceof UpdateOperation.DeleteVectorName(var vector)
+          && selects(vector)) {
+        scan = StreamCursor.Scan.START; // it has changed all points, and names none
+      }
     }
-    if (cut != null && known.has(cut.stamp())) {
-      cuts.remove(log, cut);
-    }
+    cuts.put(log, begun.stream().limit(StreamCursor.MAX_CUTS).toList());
     advanced.put(log, known);
+  }
+
+  private boolean selects(String vector) {
+    return switch (request.vectors()) {
+      case VectorSelector.All _ -> true;
+      case VectorSelector.None _ -> false;
+      case VectorSelector.Named(var names) -> names.contains(vector);
+    };
   }
 
   /**
@@ -192,7 +213,9 @@ final class PageBuilder {
     int passed = 0;
     while (passed < ids.size() && changes.size() < limit && bytes < MAX_PAGE_BYTES) {
       long fitting =
-          bytes == 0 ? FIRST_READ_POINTS : 1 + (MAX_PAGE_BYTES - bytes) * delivered.size() / bytes;
+          Math.min(
+              1 + (MAX_PAGE_BYTES - bytes) / largestPointBytes,
+              Math.max(FIRST_READ_POINTS, (long) READ_GROWTH * delivered.size()));
       long wanted = Math.min(fitting, limit - changes.size());
       var batch = new LinkedHashSet<PointId>();
       int end = passed;
@@ -202,27 +225,31 @@ final class PageBuilder {
           batch.add(id);
         }
       }
-      if (!attempt(() -> add(key, batch, reportsMissing))) {
+      var found = new HashMap<PointId, PointRecord>();
+      if (!attempt(() -> found.putAll(points.read(key, batch, request)))) {
         break;
       }
-      passed = end;
+      for (; passed < end && bytes < MAX_PAGE_BYTES; passed++) {
+        var id = ids.get(passed);
+        if (delivered.add(new Delivered(key, id))) {
+          add(key, id, found.get(id), reportsMissing);
+        }
+      }
     }
     return passed;
   }
 
-  private void add(@Nullable ShardKey key, Set<PointId> ids, boolean reportsMissing) {
-    var found = points.read(key, ids, request);
-    for (var id : ids) {
-      var point = found.get(id);
-      if (point != null) {
-        changes.add(new Change.Upsert(point));
-      } else if (reportsMissing) {
-        changes.add(new Change.Delete(id, key));
-      }
-      delivered.add(new Delivered(key, id));
-      bytes +=
-          point == null ? ResultHeapSizeEstimator.HIT_BYTES : ResultHeapSizeEstimator.of(point);
+  private void add(
+      @Nullable ShardKey key, PointId id, @Nullable PointRecord point, boolean reportsMissing) {
+    if (point != null) {
+      changes.add(new Change.Upsert(point));
+    } else if (reportsMissing) {
+      changes.add(new Change.Delete(id, key));
     }
+    long size =
+        point == null ? ResultHeapSizeEstimator.HIT_BYTES : ResultHeapSizeEstimator.of(point);
+    bytes += size;
+    largestPointBytes = Math.max(largestPointBytes, size);
   }
 
   /** Scans the next points of one hash ring in id order, which no resharding changes. */

@@ -3,11 +3,14 @@ package io.sampo.cluster.data.feed;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Stamp;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -16,16 +19,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the collection's name, which tells a re-created collection from another one
  * @param seen by log, the operations that the delivered points may reflect
- * @param cuts by log, an operation of whose points only some are delivered
+ * @param cuts by log, the operations of whose points only some are delivered. Replicas log
+ *     concurrent writes in different orders, so each may begin another.
  * @param scan the progress of the initial scan, or {@code null} if there is none left to do
  */
 record StreamCursor(
     String name,
     FeedCursor feed,
     Map<ShardLog, VersionVector> seen,
-    Map<ShardLog, Cut> cuts,
+    Map<ShardLog, List<Cut>> cuts,
     @Nullable Scan scan) {
+  /** More than a shard has replicas. A cut that is forgotten only repeats changes. */
+  static final int MAX_CUTS = 16;
+
   private static final byte FORMAT = 2;
+
+  /** Far more holes than a replica has. Comparing version vectors is quadratic in them. */
+  private static final int MAX_HOLES = 1024;
 
   /** The first {@code points} points of the operation with this stamp are delivered. */
   record Cut(Stamp stamp, int points) {}
@@ -60,9 +70,9 @@ record StreamCursor(
       if (isAhead) {
         CursorCodec.writeVersions(required(log), out);
       }
-      var cut = cuts.get(log);
-      out.writeBoolean(cut != null);
-      if (cut != null) {
+      var begun = cuts.getOrDefault(log, List.of());
+      out.writeByte(begun.size());
+      for (var cut : begun) {
         out.writeLong(cut.stamp().peer().value());
         out.writeInt(cut.stamp().clock());
         out.writeLong(cut.stamp().tick());
@@ -81,18 +91,29 @@ record StreamCursor(
     var name = CursorCodec.readText(in);
     var feed = CursorCodec.readCursor(in);
     var seen = new HashMap<ShardLog, VersionVector>();
-    var cuts = new HashMap<ShardLog, Cut>();
+    var cuts = new HashMap<ShardLog, List<Cut>>();
     for (var log : feed.positions().keySet()) {
+      checkHoles(feed.known(log));
       if (in.readBoolean()) {
-        seen.put(log, CursorCodec.readVersions(in));
+        seen.put(log, checkHoles(CursorCodec.readVersions(in)));
       }
-      if (in.readBoolean()) {
+      var begun = new ArrayList<Cut>();
+      for (int left = in.readByte(); left > 0; left--) {
         var stamp =
             new Stamp(new PeerId(in.readLong()), in.readInt(), in.readLong(), in.readLong());
-        cuts.put(log, new Cut(stamp, Math.max(0, in.readInt())));
+        begun.add(new Cut(stamp, Math.max(0, in.readInt())));
       }
+      cuts.put(log, List.copyOf(begun));
     }
     var scan = in.readBoolean() ? new Scan(in.readInt(), CursorCodec.readId(in)) : null;
     return new StreamCursor(name, feed, seen, cuts, scan);
+  }
+
+  private static VersionVector checkHoles(VersionVector versions) {
+    if (versions.clocks().values().stream().mapToInt(ticks -> ticks.beyond().size()).sum()
+        > MAX_HOLES) {
+      throw new RejectedException(CursorCodec.MALFORMED);
+    }
+    return versions;
   }
 }

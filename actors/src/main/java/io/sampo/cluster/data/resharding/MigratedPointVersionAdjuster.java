@@ -40,6 +40,13 @@ public final class MigratedPointVersionAdjuster {
         state.vectors());
   }
 
+  /** Returns true if migrating the source's state to a target with these stamps changes nothing. */
+  public static boolean isMigrated(
+      ReplicatedPoint source, PointWriteTimestamps target, long resharding) {
+    var sent = given(source, resharding).stamps();
+    return (!sent.alive() && !target.alive()) || target.joined(sent).equals(target.joined(target));
+  }
+
   /** Returns the tombstone that deletes a migrated point from its old shard only. */
   public static ReplicatedPoint forgotten(ReplicatedPoint state) {
     return ReplicatedPoint.of(

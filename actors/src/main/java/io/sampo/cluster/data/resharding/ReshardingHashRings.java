@@ -85,6 +85,11 @@ public final class ReshardingHashRings {
     return !old.owner(id).equals(newRing.owner(id));
   }
 
+  /** Returns the point's owner in the old ring. */
+  public ShardId previous(PointId id) {
+    return old.owner(id);
+  }
+
   /** Returns the point's owner in the new ring. */
   public ShardId next(PointId id) {
     return newRing.owner(id);

@@ -22,6 +22,7 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.StrictModeConfig;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +99,21 @@ public final class StrictMode {
     }
     read(scroll.filter());
     filters.checkTenant(scroll.filter());
+  }
+
+  /** Returns the size of a page of changes. It rejects an explicit limit, and lowers a default. */
+  public int limitPage(int limit, boolean isExplicit) {
+    var max = limits.maxQueryLimit();
+    if (isExplicit) {
+      atMost(max, limit, "limit");
+    }
+    return max == null ? limit : Math.clamp(max, 1, limit);
+  }
+
+  /** Returns how long a request may wait for changes. */
+  public Duration limitWait(Duration wait) {
+    var max = limits.maxTimeout();
+    return max == null || wait.toSeconds() <= max ? wait : Duration.ofSeconds(max);
   }
 
   public void check(ReadRequest.Count count) {

@@ -52,7 +52,7 @@ public final class ChangesRequestReader {
             "start",
             start -> JsonValueConverters.enumValue(start, ChangesApi.Start.class),
             ChangesApi.Start.NOW),
-        limit == null ? ChangesApi.DEFAULT_LIMIT : limit.intValue(),
+        limit == null ? null : limit.intValue(),
         timeout == null ? defaultTimeout : Duration.ofSeconds(timeout),
         PayloadVectorSelectorReader.payload(fields, PayloadSelector.ALL),
         PayloadVectorSelectorReader.vectors(fields, VectorSelector.ALL),

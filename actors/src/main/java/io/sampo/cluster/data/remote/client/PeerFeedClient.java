@@ -12,6 +12,7 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
@@ -82,6 +83,18 @@ public record PeerFeedClient(PeerShardRequestClient requests, PeerId peer) imple
                 memory
                     .growAsync(read.points().stream().mapToLong(ResultHeapSizeEstimator::of).sum())
                     .thenApply(_ -> read));
+  }
+
+  @Override
+  public CompletionStage<List<ReplicatedPoint>> stamps(
+      ReplicaId id, PointQuery query, Reservation memory) {
+    var request =
+        new FeedRequest.ReadStamps(
+            query.incarnation(),
+            query.ring(),
+            VersionVectorCodec.write(query.required()),
+            query.selection().ids());
+    return ask(id, request, READ_TIMEOUT);
   }
 
   private <R> CompletionStage<R> ask(ReplicaId id, FeedRequest<R> request, Duration timeout) {

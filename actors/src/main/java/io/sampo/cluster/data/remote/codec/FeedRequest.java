@@ -1,6 +1,8 @@
 package io.sampo.cluster.data.remote.codec;
 
 import io.sampo.cluster.data.feed.FeedPeer;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,15 @@ public sealed interface FeedRequest<R> extends ShardRequest<R> {
     @Override
     public ShardResponseMapper<FeedPeer.Points> responseType() {
       return ShardResponseMapper.VERSIONED_RECORDS;
+    }
+  }
+
+  /** Reads the stamps of points and tombstones. */
+  record ReadStamps(long incarnation, long ring, byte[] required, List<PointId> ids)
+      implements FeedRequest<List<ReplicatedPoint>> {
+    @Override
+    public ShardResponseMapper<List<ReplicatedPoint>> responseType() {
+      return ShardResponseMapper.STATES;
     }
   }
 }

@@ -63,6 +63,7 @@ public final class WireTypeNames {
           Map.entry(FeedRequest.AwaitCommitted.class, "AwaitCommitted"),
           Map.entry(FeedRequest.SearchHistory.class, "SearchHistory"),
           Map.entry(FeedRequest.ReadPoints.class, "ReadPoints"),
+          Map.entry(FeedRequest.ReadStamps.class, "ReadFeedStamps"),
           Map.entry(PayloadSelector.All.class, "All"),
           Map.entry(PayloadSelector.None.class, "None"),
           Map.entry(PayloadSelector.Include.class, "Include"),

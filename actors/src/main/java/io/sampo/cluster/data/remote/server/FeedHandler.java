@@ -27,6 +27,16 @@ record FeedHandler(FeedPeer feed, PeerId self) {
       }
       case FeedRequest.AwaitCommitted r -> r.respond(feed.awaitCommitted(id));
       case FeedRequest.SearchHistory r -> r.respond(search(id, r));
+      case FeedRequest.ReadStamps r ->
+          r.respond(
+              feed.stamps(
+                  id,
+                  new FeedPeer.PointQuery(
+                      r.incarnation(),
+                      r.ring(),
+                      VersionVectorCodec.read(r.required()),
+                      FeedPeer.Selection.bare(r.ids())),
+                  memory));
       case FeedRequest.ReadPoints r ->
           r.respond(
               feed.points(

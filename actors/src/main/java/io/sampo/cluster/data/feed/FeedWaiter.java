@@ -1,0 +1,84 @@
+package io.sampo.cluster.data.feed;
+
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.Deadline;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** Lets readers wait at the peers from which they read. Thread-safe. */
+final class FeedWaiter {
+  /** How soon a waiting reader tries an unavailable shard again. */
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
+  private final FeedPeers peers;
+
+  /** Readers that wait for the same share a request, so abandoned ones do not pile up. */
+  private final Map<Wait, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
+
+  private record Wait(
+      PeerId peer, UUID collection, long index, Map<ShardId, VersionVector> heads) {}
+
+  FeedWaiter(FeedPeers peers) {
+    this.peers = peers;
+  }
+
+  /** Waits until another round may find more, or until the deadline. */
+  void await(FeedRound round, boolean retries, Deadline deadline) {
+    var cursor = round.plan().cursor();
+    var byPeer = new HashMap<PeerId, Map<ShardId, VersionVector>>();
+    byPeer.put(peers.self(), new HashMap<>()); // for changes of the catalog
+    round
+        .sources()
+        .byLog()
+        .forEach(
+            (log, source) ->
+                byPeer
+                    .computeIfAbsent(source.peer(), _ -> new HashMap<>())
+                    .put(log.shard(), source.head().versions()));
+    var requests =
+        byPeer.entrySet().stream()
+            .map(
+                heads ->
+                    request(
+                        new Wait(
+                            heads.getKey(), cursor.collection(), cursor.index(), heads.getValue())))
+            .toArray(CompletableFuture<?>[]::new);
+    long nanos =
+        Math.min(deadline.remainingNanos(), (retries ? RETRY_DELAY : FeedPeer.MAX_WAIT).toNanos());
+    CompletableFuture.anyOf(requests).completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS).join();
+  }
+
+  void wakeAll() {
+    waits.forEach(
+        (wait, request) -> {
+          waits.remove(wait, request);
+          request.complete(null);
+        });
+  }
+
+  private CompletableFuture<Void> request(Wait wait) {
+    var fresh = new CompletableFuture<Void>();
+    var running = waits.putIfAbsent(wait, fresh);
+    if (running != null) {
+      return running;
+    }
+    peers
+        .of(wait.peer())
+        .awaitChange(wait.collection(), wait.index(), wait.heads())
+        .exceptionallyCompose(_ -> SystemClockScheduler.INSTANCE.pause(RETRY_DELAY))
+        .whenComplete(
+            (_, _) -> {
+              waits.remove(wait, fresh);
+              fresh.complete(null);
+            });
+    return fresh;
+  }
+}
