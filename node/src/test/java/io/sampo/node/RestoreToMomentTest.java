@@ -97,6 +97,13 @@ class RestoreToMomentTest {
     var metrics = node.send("GET /metrics", "", "api-key", KEY).body();
     assertThat(new String(metrics, UTF_8))
         .contains("sampo_archive_age_seconds{collection=\"cities\"}");
+
+    call("DELETE /collections/cities", "");
+    call(
+        "POST /collections/aliases",
+        "{'actions': [{'create_alias': {'collection_name': 'cities_restored', 'alias_name': 'cities'}}]}");
+    sampo("restore", "cities", "--at", moment.toString(), "--as", "by_old_name").assertExit(0);
+    assertThat(describe("by_old_name")).isEqualTo(before);
   }
 
   @Test

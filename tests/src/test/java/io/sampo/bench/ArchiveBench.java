@@ -33,6 +33,7 @@ final class ArchiveBench {
   private static final int BATCH = 200;
   private static final int WARM_UP_ROUNDS = 2;
   private static final int ROUNDS = 5;
+  private static final int AGE_SAMPLES = 200;
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private final Peer peer;
@@ -94,10 +95,22 @@ final class ArchiveBench {
     System.out.printf(
         "archiving takes %.2f times the CPU (median; %.2f to %.2f; limit 1.15)%n",
         ratios[ROUNDS / 2], ratios[0], ratios[ROUNDS - 1]);
+    System.out.printf("the archive is at most %.2f s behind (limit 2 s)%n", maxAgeSeconds());
   }
 
-  /** Returns the server's CPU-seconds until the points are stored, indexed and archived. */
-  private double write(boolean isArchived) {
+  /** Returns what the loss of all disks would cost at the worst moment of steady writes. */
+  private double maxAgeSeconds() {
+    create(true);
+    double max = 0;
+    for (int i = 0; i < AGE_SAMPLES; i++) {
+      Futures.getUnchecked(client.upsertAsync("c", batches.getFirst().subList(0, 1)));
+      max = Math.max(max, send("GET", "/archives/status", "").at("/0/age_sec").asDouble());
+      Waits.sleep(Duration.ofMillis(20));
+    }
+    return max;
+  }
+
+  private void create(boolean isArchived) {
     send(
         "PUT",
         "/collections/c",
@@ -109,6 +122,11 @@ final class ArchiveBench {
     if (isArchived) {
       TransferBench.await(() -> !send("GET", "/archives", "").at("/0/ranges").isEmpty());
     }
+  }
+
+  /** Returns the server's CPU-seconds until the points are stored, indexed and archived. */
+  private double write(boolean isArchived) {
+    create(isArchived);
     double start = cpuSeconds();
     batches.forEach(batch -> Futures.getUnchecked(client.upsertAsync("c", batch)));
     // Both wait for one archive interval, so that they include the same flushes and idle time.

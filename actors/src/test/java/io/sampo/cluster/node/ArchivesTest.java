@@ -4,15 +4,20 @@ import static io.sampo.cluster.node.BackupsTest.entry;
 import static io.sampo.cluster.node.BackupsTest.points;
 import static io.sampo.cluster.node.BackupsTest.write;
 import static io.sampo.cluster.node.TestNode.get;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.cluster.data.feed.FeedResult;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
+import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
+import io.sampo.cluster.operations.snapshot.backup.BackupService;
 import io.sampo.cluster.operations.snapshot.download.HttpConnector;
+import io.sampo.cluster.operations.snapshot.store.FolderSnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.S3SnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.TestBucket;
@@ -20,6 +25,7 @@ import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
@@ -39,9 +45,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -62,6 +71,7 @@ class ArchivesTest {
   private final AtomicLong clockOffsetMillis = new AtomicLong();
   private final InstantSource clock = () -> Instant.now().plusMillis(clockOffsetMillis.get());
   private @Nullable TestBucket bucket;
+  private TestNode.DiskLimits disk = TestNode.DiskLimits.DEFAULTS;
   private int restores;
 
   /** The points of collection {@code c} at a time. */
@@ -121,8 +131,9 @@ class ArchivesTest {
     assertThat(other.node().catalog().resolve("r2").orElseThrow().shards()).hasSize(4);
   }
 
+  /** {@code RepeatedTaskTest} shows that rounds are one interval apart. */
   @Test
-  void losingAllDisksLosesAtMostTwoIntervals() throws Exception {
+  void losingAllDisksKeepsWhatWasAcknowledgedBeforeTheSecondToLastChunk() throws Exception {
     bucket = TestBucket.start();
     var store = S3SnapshotStore.open(bucket.settings(), HttpConnector.DEFAULT);
     var first = start(1, 2);
@@ -131,31 +142,33 @@ class ArchivesTest {
     archive(first, 3600);
     var descriptor = store.list("backups/archives").getFirst().name();
     var chunks = descriptor.replace(".json", "/0");
-    var acknowledged = new ConcurrentSkipListMap<Long, Long>();
+    var acknowledged = new AtomicInteger();
     var ends = new AtomicBoolean();
     var writes =
         CompletableFuture.runAsync(
             () -> {
-              for (long id = 0; !ends.get(); id++) {
-                write(first, "c", id, id + 1, 1);
-                acknowledged.put(clock.millis(), id + 1);
+              for (int id = 0; !ends.get(); id++) {
+                write(first, "c", id, id + 1L, 1);
+                acknowledged.set(id + 1);
                 LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
               }
             },
             Thread::startVirtualThread);
-    // The worst moment is just before the next chunk. A busy machine may delay some of them.
-    long limit = 2 * TestNode.ARCHIVE_INTERVAL.toMillis();
-    List<SnapshotStore.StoredFile> surviving;
-    long lossMillis;
-    do {
-      var before = store.list(chunks);
-      Polling.await(() -> store.list(chunks).size() > before.size());
-      lossMillis = clock.millis();
-      surviving = before;
-    } while (surviving.size() < 6 || lossMillis - completeMillis(surviving.getLast()) > limit);
+    // By number of chunks: the writes that were acknowledged while the bucket had no more.
+    var written = new TreeMap<Integer, Integer>();
+    var surviving = new ArrayList<SnapshotStore.StoredFile>();
+    Polling.await(
+        () -> {
+          int points = acknowledged.get();
+          surviving.clear();
+          surviving.addAll(store.list(chunks));
+          written.put(surviving.size(), points);
+          return surviving.size() >= written.firstKey() + 5;
+        });
     ends.set(true);
     writes.join();
     stopPeers();
+    // An orderly stop stores the rest, which lost disks would not.
     for (var file : store.list(chunks)) {
       if (!surviving.contains(file)) {
         store.remove(file.name());
@@ -163,24 +176,168 @@ class ArchivesTest {
     }
 
     var fresh = start(7);
-    var restored = get(archives(fresh).restore(null, "latest", "again"));
+    get(archives(fresh).restore(null, "latest", "again"));
 
-    System.out.printf("lost %d ms of writes%n", lossMillis - restored.atMillis());
-    int required = Math.toIntExact(acknowledged.floorEntry(lossMillis - limit).getValue());
+    int required = written.floorEntry(surviving.size() - 2).getValue();
     assertThat(points(fresh, "again"))
         .containsAll(
             IntStream.range(0, required).mapToObj(id -> id + " 1.0 " + id + ".0").toList());
     assertThat(required).isPositive();
   }
 
-  private static long completeMillis(SnapshotStore.StoredFile chunk) {
-    return Long.parseLong(chunk.shortName().split("_", -1)[1]);
+  @Test
+  void aFullDiskStopsTheArchiveAndAnOverflowOfTheWalEndsItsRange() {
+    var room = new AtomicLong(Long.MAX_VALUE);
+    disk =
+        new TestNode.DiskLimits(Map.of("history-bytes", 0L, "changes-bytes", 0L), _ -> room.get());
+    var node = start(1, FreePortAllocator.next(), new ResidencySettings(Duration.ofSeconds(2), 10));
+    node.create(1, 1, null);
+    write(node, "c", 0, 10, 1);
+    archive(node, 3600);
+    var before = state(node);
+    awaitArchived(node);
+
+    room.set(0);
+    write(node, "c", 5, 20, 2);
+    var lost = state(node);
+    Polling.await(() -> hasError(node, "nearly full"));
+    // The idle replica flushes, and its WAL has no room for history.
+    Polling.await(() -> ranges(node).getFirst().endReason() != null);
+    write(node, "c", 15, 30, 3);
+    room.set(Long.MAX_VALUE);
+    Polling.await(() -> ranges(node).size() == 2);
+
+    assertThat(ranges(node).getFirst().endReason()).contains("gap", "no longer retained");
+    assertThatThrownBy(() -> assertRestores(node, lost)).hasMessageContaining("Restorable are: ");
+    assertRestores(node, before);
+    assertRestores(node, state(node));
+  }
+
+  @Test
+  void aBaseWaitsForRoomForTheShardsOfOtherPeers() {
+    var room = new AtomicLong(1);
+    disk = new TestNode.DiskLimits(Map.of(), _ -> room.get());
+    var first = start(1, 2);
+    first.create(2, 1, null);
+    write(first, "c", 0, 100, 1);
+
+    configure(first, "sampo_changes", Map.of("retain_sec", 3600L));
+    Polling.await(() -> hasError(first, "nearly full") || !ranges(first).isEmpty());
+    assertThat(get(first.node().snapshots().backups().list())).isEmpty();
+
+    room.set(Long.MAX_VALUE);
+    awaitArchived(first);
+    assertRestores(first, state(first));
+  }
+
+  private static boolean hasError(TestNode peer, String text) {
+    return get(archives(peer).status()).stream()
+        .anyMatch(status -> String.valueOf(status.error()).contains(text));
+  }
+
+  @Test
+  void theReplayOfALongChainCanBeAbortedAndGoesOnAfterARestart() throws IOException {
+    var node = start(1);
+    node.create(2, 1, null);
+    write(node, "c", 0, 50, 1);
+    archive(node, 3600);
+    write(node, "c", 40, 80, 2);
+    delete(node, 7);
+    var flush = new BackupRequest.Flush(entry(node).uuid(), 0);
+    for (int chunk = 0; chunk < 1010; chunk++) {
+      clockOffsetMillis.incrementAndGet();
+      get(((BackupService.Archives) archives(node)).handle(flush));
+    }
+    write(node, "c", 70, 90, 3);
+    delete(node, 45);
+    var last = state(node);
+    awaitArchived(node);
+    var late = lastChunkWithOperations();
+    var aside = folder.resolve("aside");
+
+    var aborted = startStalledReplay(node, late, aside);
+    assertThat(get(node.node().snapshots().restores().abort("r", TestNode.PATIENCE))).isTrue();
+    assertThatThrownBy(() -> get(aborted)).hasMessageContaining("was aborted");
+    assertThat(node.node().catalog().resolve("r")).isEmpty();
+
+    Files.move(aside, late);
+    var _ = startStalledReplay(node, late, aside);
+    stopPeers();
+    Files.move(aside, late);
+    var restarted = start(1, node.port(), ResidencySettings.UNLIMITED);
+    var progress = restarted.node().snapshots().restores();
+    Polling.await(() -> progress.list().isEmpty());
+
+    assertThat(progress.get("r").restore().stage()).isEqualTo(RestoreStage.FINISHED);
+    assertThat(points(restarted, "r")).isEqualTo(last.points());
+    write(restarted, "c", 0, 5, 4);
+    assertRestores(restarted, state(restarted));
+    assertThat(ranges(restarted)).hasSize(1);
+  }
+
+  private Path lastChunkWithOperations() throws IOException {
+    try (var files = Files.walk(folder.resolve("peer-1/snapshots/backups/archives"))) {
+      return files
+          .filter(file -> file.toString().matches(".*_od?_\\w+\\.chunk"))
+          .max(Path::compareTo)
+          .orElseThrow();
+    }
+  }
+
+  /** Restores the latest moment as {@code r}, until its second step misses the chunk. */
+  private static CompletionStage<?> startStalledReplay(TestNode node, Path chunk, Path aside)
+      throws IOException {
+    var restores = node.node().snapshots().restores();
+    var downloads = (ThreadPoolExecutor) node.node().executors().backups();
+    var release = new CompletableFuture<Void>();
+    for (int i = 0; i < downloads.getCorePoolSize(); i++) {
+      var _ = downloads.submit(() -> release.get());
+    }
+    var call = archives(node).restore("c", "latest", "r");
+    try {
+      Polling.await(() -> !restores.list().isEmpty());
+      Files.move(chunk, aside);
+    } finally {
+      release.complete(null);
+    }
+    Polling.await(() -> restores.get("r").restore().error() != null);
+    var step = restores.get("r").restore().step();
+    assertThat(step.stage()).isEqualTo(RestoreStage.REPLAYING);
+    assertThat(step.done()).isEqualTo(1000);
+    return call;
+  }
+
+  @Test
+  void aLongerRetentionAlsoKeepsTheRangesThatHaveEnded() throws IOException {
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 3600);
+    write(node, "c", 0, 10, 1);
+    var early = state(node);
+    configure(node, "sampo_changes", Map.of());
+    Polling.await(() -> ranges(node).getFirst().endReason() != null);
+    assertThat(hasRangeRetainedForAnHour()).isTrue();
+
+    configure(node, "sampo_changes", Map.of("retain_sec", 86_400L));
+    clockOffsetMillis.addAndGet(Duration.ofHours(2).toMillis());
+    Polling.await(() -> !hasRangeRetainedForAnHour());
+
+    assertRestores(node, early);
+  }
+
+  private boolean hasRangeRetainedForAnHour() {
+    var store = FolderSnapshotStore.open(folder.resolve("peer-1/snapshots"));
+    return store.list("backups/archives").stream()
+        .filter(file -> file.name().endsWith(".json"))
+        .map(file -> LocalDisk.INSTANCE.read(store.folder().resolve(file.name())))
+        .anyMatch(bytes -> new String(bytes, UTF_8).matches("(?s).*retain\\w+\": ?3600\\b.*"));
   }
 
   @Test
   void anyPeerServesTheArchiveInTheFolderOfAnother() {
     var first = start(1, 2);
     first.create(2, 2, null);
+    configure(first, "sampo_min_in_sync", 2L); // so that the replay needs the rebuilt replicas
     archive(first, 3600);
     write(first, "c", 0, 100, 1);
     var before = state(first);
@@ -351,7 +508,8 @@ class ArchivesTest {
             Optional.ofNullable(bucket).map(TestBucket::settings),
             clock,
             new TestInstruments(),
-            residency);
+            residency,
+            disk);
     peers.add(peer);
     get(peer.node().loaded());
     return peer;

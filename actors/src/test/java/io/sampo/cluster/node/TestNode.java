@@ -32,6 +32,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -181,17 +182,51 @@ record TestNode(
       InstantSource clock,
       TestInstruments instruments,
       ResidencySettings residency) {
+    return start(
+        folder,
+        id,
+        port,
+        bootstrap,
+        bytesPerSecond,
+        bucket,
+        clock,
+        instruments,
+        residency,
+        DiskLimits.DEFAULTS);
+  }
+
+  /**
+   * The space for the history of a peer's WAL, and for its archives.
+   *
+   * @param journal settings below {@code sampo.journal}
+   */
+  record DiskLimits(Map<String, Long> journal, ToLongFunction<Path> archiveRoom) {
+    static final DiskLimits DEFAULTS = new DiskLimits(Map.of(), SnapshotSettings.FREE_SPACE);
+  }
+
+  static TestNode start(
+      Path folder,
+      long id,
+      int port,
+      Optional<String> bootstrap,
+      long bytesPerSecond,
+      Optional<S3BucketSettings> bucket,
+      InstantSource clock,
+      TestInstruments instruments,
+      ResidencySettings residency,
+      DiskLimits disk) {
     var normal = NodeRoleAndLimits.NORMAL;
     var storage = folder.resolve("peer-" + id);
     var uri = "http://127.0.0.1:" + port;
     var system =
         TestPeer.system(
             ConfigFactory.parseMap(
-                Map.of(
-                    "pekko.persistence.journal.plugin",
-                    "sampo.journal",
-                    "sampo.journal.dir",
-                    storage.resolve("journal").toString())));
+                    Map.of(
+                        "pekko.persistence.journal.plugin",
+                        "sampo.journal",
+                        "sampo.journal.dir",
+                        storage.resolve("journal").toString()))
+                .withFallback(ConfigFactory.parseMap(disk.journal()).atPath("sampo.journal")));
     var control = new AtomicReference<ActorSystem<Void>>();
     var setup =
         new DistributedModeSettings(
@@ -220,7 +255,8 @@ record TestNode(
                         bucket,
                         false,
                         HttpConnector.DEFAULT,
-                        ARCHIVE_INTERVAL),
+                        ARCHIVE_INTERVAL,
+                        disk.archiveRoom()),
                     InferenceSettings.NONE,
                     CollectionDefaults.BUILT_IN,
                     Long.MAX_VALUE,

@@ -97,20 +97,25 @@ public final class LocalDisk implements Disk {
 
   @Override
   public void replace(Path file, byte[] content) {
+    replace(file, ByteBuffer.wrap(content));
+  }
+
+  /** Atomically and durably replaces a file's content with the remaining bytes of a buffer. */
+  public void replace(Path file, ByteBuffer content) {
     put(file, content, true);
     forceFolder(parent(file));
   }
 
   @Override
   public void replaceWithoutSync(Path file, byte[] content) {
-    put(file, content, false);
+    put(file, ByteBuffer.wrap(content), false);
   }
 
-  private void put(Path file, byte[] content, boolean force) {
+  private void put(Path file, ByteBuffer content, boolean force) {
     var temporary =
         PortableFileNames.resolve(file.resolveSibling(""), PortableFileNames.name(file) + ".new");
     try (var to = create(temporary)) {
-      to.write(ByteBuffer.wrap(content), 0);
+      to.write(content, 0);
       if (force) {
         to.force();
       }

@@ -18,8 +18,8 @@ final class WalHistoryReader {
   /** Index entries fetched per lookup, so that the index is not locked for long. */
   private static final int CHUNK = 256;
 
-  /** Maximum size of one read of adjacent events. */
-  private static final int WINDOW_BYTES = 1 << 20;
+  /** Maximum size of one read of adjacent events. G1 treats twice this as a humongous object. */
+  private static final int WINDOW_BYTES = 256 << 10;
 
   private final WalIndexHolder indexes;
   private final WalSegmentStore files;

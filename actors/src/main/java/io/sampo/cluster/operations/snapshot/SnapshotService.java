@@ -51,7 +51,6 @@ import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileSystemSpaceProbe;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -95,9 +94,6 @@ public final class SnapshotService implements SnapshotsApi {
       new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null);
   private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(1);
   private static final Disk DISK = LocalDisk.INSTANCE;
-
-  /** Archives leave this much of their disk free, or a twentieth of a smaller one. */
-  private static final long ARCHIVE_RESERVE_BYTES = 1L << 30;
 
   /**
    * The collaborators of the snapshot service.
@@ -225,7 +221,7 @@ public final class SnapshotService implements SnapshotsApi {
             dependencies.cluster().members(),
             dependencies.feed(),
             dependencies.stamped(),
-            new ArchiveRepository(store, dependencies.memory(), this::hasRoomForArchives),
+            new ArchiveRepository(store, dependencies.memory(), this::roomForArchives),
             backups,
             dependencies.settings().archiveInterval(),
             dependencies.clock(),
@@ -235,12 +231,11 @@ public final class SnapshotService implements SnapshotsApi {
         restores);
   }
 
-  private boolean hasRoomForArchives() {
-    if (dependencies.settings().bucket().isPresent()) {
-      return true;
-    }
-    var space = FileSystemSpaceProbe.of(temporary.folder());
-    return space.usableBytes() > Math.min(ARCHIVE_RESERVE_BYTES, space.totalBytes() / 20);
+  private long roomForArchives() {
+    var settings = dependencies.settings();
+    return settings.bucket().isPresent()
+        ? Long.MAX_VALUE
+        : settings.archiveRoom().applyAsLong(temporary.folder());
   }
 
   @Override

@@ -2,9 +2,11 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.operations.snapshot.download.HttpConnector;
 import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
+import io.sampo.storage.io.FileSystemSpaceProbe;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * The snapshot configuration.
@@ -15,6 +17,7 @@ import java.util.Optional;
  * @param linked true to create folders of hard links instead of archives; incompatible with a
  *     bucket
  * @param archiveInterval the time between two chunks of archived operations
+ * @param archiveRoom returns the bytes that archives may still add to the disk of a folder
  */
 public record SnapshotSettings(
     Path folder,
@@ -22,8 +25,18 @@ public record SnapshotSettings(
     Optional<S3BucketSettings> bucket,
     boolean linked,
     HttpConnector connector,
-    Duration archiveInterval) {
+    Duration archiveInterval,
+    ToLongFunction<Path> archiveRoom) {
   public static final Duration DEFAULT_ARCHIVE_INTERVAL = Duration.ofSeconds(5);
+
+  /** Archives leave this much of their disk free, or a twentieth of a smaller one. */
+  private static final long ARCHIVE_RESERVE_BYTES = 1L << 30;
+
+  public static final ToLongFunction<Path> FREE_SPACE =
+      folder -> {
+        var space = FileSystemSpaceProbe.of(folder);
+        return space.usableBytes() - Math.min(ARCHIVE_RESERVE_BYTES, space.totalBytes() / 20);
+      };
 
   public SnapshotSettings(
       Path folder, boolean urlRecoveryEnabled, Optional<S3BucketSettings> bucket, boolean linked) {
@@ -33,7 +46,8 @@ public record SnapshotSettings(
         bucket,
         linked,
         HttpConnector.DEFAULT,
-        DEFAULT_ARCHIVE_INTERVAL);
+        DEFAULT_ARCHIVE_INTERVAL,
+        FREE_SPACE);
   }
 
   public SnapshotSettings(Path folder, boolean urlRecoveryEnabled) {

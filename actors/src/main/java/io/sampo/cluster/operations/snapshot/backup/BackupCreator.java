@@ -37,7 +37,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -73,30 +75,43 @@ record BackupCreator(
 
   /** Backs up the named collections, or all if none is named. */
   BackupsApi.Backup create(List<String> named, Optional<StoredBackupSchedule> schedule) {
-    return create(named, schedule, null, _ -> {});
+    return create(named, schedule, null, (_, _) -> {});
   }
 
-  /**
-   * Backs up one collection for its archive; {@code check} can reject it before a file is stored.
-   */
-  BackupsApi.Backup createBase(CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check) {
+  /** Backs up one collection for its archive; the checks can reject it before a file is stored. */
+  BackupsApi.Backup createBase(
+      CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
     return create(
         List.of(entry.name()),
         Optional.empty(),
         entry.uuid(),
-        descriptor -> {
+        (descriptor, shards) -> {
           if (catalog.state().collection(entry.uuid()).isEmpty()) {
             throw new RejectedException(Rejection.NotFound.collection(entry.name()));
           }
           check.accept(descriptor.collections().getFirst().versionVectors());
+          room.accept(newRemoteBytes(shards));
         });
+  }
+
+  /** Leaves out this peer's files, which are linked if the store is on the same disk. */
+  private long newRemoteBytes(List<PinnedShard> shards) {
+    var remote =
+        shards.stream()
+            .filter(shard -> shard.files() instanceof PinnedReplicaFiles.Remote)
+            .toList();
+    if (remote.isEmpty()) {
+      return 0;
+    }
+    var reusable = repository.reusable(repository.damagedKeys());
+    return bytes(remote.stream().flatMap(BackupCreator::files).filter(reusable.negate()));
   }
 
   private BackupsApi.Backup create(
       List<String> named,
       Optional<StoredBackupSchedule> schedule,
       @Nullable UUID archive,
-      Consumer<BackupDescriptor> check) {
+      BiConsumer<BackupDescriptor, List<PinnedShard>> check) {
 
     long started = clock.millis();
     var pinned = pin(named);
@@ -110,7 +125,7 @@ record BackupCreator(
               archive);
 
       var descriptor = describe(pinned, origin);
-      check.accept(descriptor);
+      check.accept(descriptor, pinned.shards());
       var keys =
           pinned.shards().stream()
               .flatMap(BackupCreator::files)

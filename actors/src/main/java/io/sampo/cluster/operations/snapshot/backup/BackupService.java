@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -198,9 +199,15 @@ public final class BackupService implements BackupsApi {
     return peers;
   }
 
-  /** Backs up a collection for its archive, if {@code check} accepts its shards. Blocks. */
-  public Backup createBase(CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check) {
-    return exclusively(() -> creator.createBase(entry, check)).toCompletableFuture().join();
+  /**
+   * Backs up a collection for its archive. Blocks.
+   *
+   * @param check may reject the shards
+   * @param room may reject the bytes that other peers would add to this peer's store
+   */
+  public Backup createBase(
+      CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
+    return exclusively(() -> creator.createBase(entry, check, room)).toCompletableFuture().join();
   }
 
   /** Opens a base for a restore into a new collection. Blocks. */

@@ -103,6 +103,10 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     return ranges.stream().anyMatch(range -> covers(range, millis));
   }
 
+  boolean covers(String name, long millis) {
+    return ranges.stream().anyMatch(range -> range.name().equals(name) && covers(range, millis));
+  }
+
   private static boolean covers(StoredRange range, long millis) {
     return range.fromMillis() <= millis && millis <= range.toMillis();
   }

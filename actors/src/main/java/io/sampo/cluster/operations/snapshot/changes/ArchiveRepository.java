@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * The chains in this peer's store. Chunks lie in numbered folders, so that the end of a long chain
  * is found without listing all of it. Methods block.
  *
- * @param hasRoom false while the store is a disk that is nearly full
+ * @param roomBytes how much more the store may take
  */
-public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, BooleanSupplier hasRoom) {
+public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSupplier roomBytes) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveRepository.class);
 
   private static final String ROOT = "backups/archives";
@@ -119,23 +119,24 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, Boolea
     store.write(descriptor(chain.collection(), chain.id()), CatalogCodec.write(chain, Chain.class));
   }
 
-  /** Throws if more data in the store could leave no room for the collections beside it. */
-  void requireRoom() {
-    if (!hasRoom.getAsBoolean()) {
+  /** Throws if so many more bytes could leave no room for the collections beside the store. */
+  void requireRoom(long bytes) {
+    if (roomBytes.getAsLong() <= bytes) {
       throw new RejectedException(
           new Rejection.InsufficientStorage("the disk of storage.snapshots_path is nearly full"));
     }
   }
 
   /** Stores a chunk, and returns its size. */
-  long add(Chain chain, long number, long completeMillis, Chunk chunk) {
+  long add(Chain chain, long number, long completeMillis, Chunk chunk, ChunkBuffer buffer) {
+    var bytes = buffer.encode(chunk);
+    int size = bytes.remaining();
     if (!chunk.sections().isEmpty()) {
-      requireRoom(); // a chain can always be ended, and then deleted
+      requireRoom(size); // a chain can always be ended, and then deleted
     }
-    var bytes = ChunkCodec.write(chunk);
     var name = chunk.name(number, completeMillis, ChunkCodec.checksum(bytes));
     store.write(folder(chain, number / CHUNKS_PER_FOLDER) + "/" + name.file(), bytes);
-    return bytes.length;
+    return size;
   }
 
   /** Lists the chunks from a number on, in order. Each folder is listed when it is reached. */
@@ -167,7 +168,18 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, Boolea
 
   /** Reads a chunk, whose heap {@code reserved} then covers. */
   Chunk read(StoredChunk chunk, Reservation reserved) {
-    reserved.grow(DECODED_FACTOR * chunk.sizeBytes());
+    return read(List.of(chunk), reserved).getFirst();
+  }
+
+  /** Reads chunks concurrently, and returns them in their order. */
+  List<Chunk> read(List<StoredChunk> chunks, Reservation reserved) {
+    reserved.grow(DECODED_FACTOR * chunks.stream().mapToLong(StoredChunk::sizeBytes).sum());
+    return chunks.stream()
+        .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_READS, this::decode))
+        .toList();
+  }
+
+  private Chunk decode(StoredChunk chunk) {
     try {
       var bytes = bytes(chunk.path(), store.read(chunk.path()));
       var decoded = ChunkCodec.read(bytes);

@@ -1,11 +1,9 @@
 package io.sampo.cluster.operations.snapshot.changes;
 
-import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
-import io.sampo.cluster.operations.schedule.ArchiveClaims;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.backup.BackupPeers;
@@ -31,14 +29,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import javax.net.ssl.SSLEngineResult.Status;
@@ -53,14 +48,6 @@ import org.slf4j.LoggerFactory;
 public final class ArchiveService implements ArchivesApi, BackupService.Archives {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveService.class);
 
-  /** How long a deletion or a shutdown waits for the last chunk. */
-  private static final Duration LAST_CHUNK_TIMEOUT = Duration.ofSeconds(5);
-
-  /** How long the request that switches archiving on waits for the first base. */
-  private static final Duration FIRST_BASE_TIMEOUT = Duration.ofSeconds(3);
-
-  private static final Duration BASE_POLL = Duration.ofMillis(20);
-
   /** How long a restore waits for the writes up to its moment. */
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
 
@@ -74,6 +61,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   private final RestoreService restores;
   private final BackupPeers peers;
   private final Archivers archivers;
+  private final ArchiverClient client;
   private final ArchiveReader reader;
 
   private ArchiveService(ArchiveContext node, RestoreService restores) {
@@ -81,6 +69,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     this.restores = restores;
     peers = node.backups().peers();
     archivers = new Archivers(node);
+    client = new ArchiverClient(node, archivers, peers);
     reader = new ArchiveReader(node);
   }
 
@@ -88,7 +77,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   public static ArchiveService open(ArchiveContext node, RestoreService restores) {
     var service = new ArchiveService(node, restores);
     node.backups().useArchives(service);
-    node.commands().intercept(service::around);
+    node.commands().intercept(service.client::around);
     node.feed().holdHistory(service.archivers::unarchivedSince);
     node.feed().useArchive(service::read);
     return service;
@@ -101,94 +90,14 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   /** Stores what is pending, for a limited time. */
   public CompletionStage<Void> stop() {
-    return node.scheduler().within(LAST_CHUNK_TIMEOUT, archivers.stop()).exceptionally(_ -> null);
+    return node.scheduler()
+        .within(ArchiverClient.LAST_CHUNK_TIMEOUT, archivers.stop())
+        .exceptionally(_ -> null);
   }
 
   /** Opens the source of a restore that this peer takes up. Blocks. */
   public RestoreSource open(UUID job, RestoreEntry.Source.Archive source) {
     return new ArchiveSource(node, job, source);
-  }
-
-  private CompletionStage<Boolean> around(
-      CatalogCommand command, Supplier<CompletionStage<Boolean>> send) {
-    if (command instanceof CatalogCommand.DeleteCollection(var name)) {
-      return flushBefore(name, send);
-    }
-    if (command instanceof CatalogCommand.DropShardKey(var name, _)) {
-      return flushBefore(name, send);
-    }
-    if (command instanceof CatalogCommand.CreateCollection create) {
-      return awaitBaseAfter(create.name(), send);
-    }
-    return command instanceof CatalogCommand.UpdateCollection(var name, _)
-        ? awaitBaseAfter(name, send)
-        : send.get();
-  }
-
-  private Optional<CollectionEntry> archived(String name) {
-    return node.catalog().state().resolve(name).filter(ArchiveClaims::isArchived);
-  }
-
-  /** The last writes to a collection or shard key cannot be read after its deletion. */
-  private CompletionStage<Boolean> flushBefore(
-      String name, Supplier<CompletionStage<Boolean>> send) {
-    return archived(name)
-        .<CompletionStage<Boolean>>map(
-            entry -> flush(entry, 0, LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
-        .orElseGet(send);
-  }
-
-  /** A client that has switched archiving on expects that its next writes can be restored. */
-  private CompletionStage<Boolean> awaitBaseAfter(
-      String name, Supplier<CompletionStage<Boolean>> send) {
-    if (archived(name).isPresent()) {
-      return send.get();
-    }
-    return send.get()
-        .thenCompose(
-            result ->
-                archived(name)
-                    .map(
-                        entry -> node.async(() -> awaitBase(entry.uuid())).handle((_, _) -> result))
-                    .orElseGet(() -> CompletableFuture.completedFuture(result)));
-  }
-
-  /** Gives up soon, because the base of a large collection takes long. */
-  private boolean awaitBase(UUID collection) {
-    long start = node.scheduler().nanoTime();
-    while (node.scheduler().nanoTime() - start < FIRST_BASE_TIMEOUT.toNanos()) {
-      var peer = archivers.peerOf(collection);
-      if (peer.isPresent()
-          && node.scheduler()
-              .within(
-                  FIRST_BASE_TIMEOUT, peers.ask(peer.get(), new BackupRequest.HasBase(collection)))
-              .join()) {
-        return true;
-      }
-      node.scheduler().pause(BASE_POLL).join();
-    }
-    return false;
-  }
-
-  /** Never fails: the range then ends earlier. */
-  private CompletableFuture<Boolean> flush(
-      CollectionEntry entry, long untilMillis, Duration limit) {
-    var flushed =
-        archivers
-            .peerOf(entry.uuid())
-            .filter(peers::canAsk)
-            .map(peer -> peers.ask(peer, new BackupRequest.Flush(entry.uuid(), untilMillis)))
-            .orElseGet(() -> CompletableFuture.completedFuture(false));
-    return node.scheduler()
-        .within(limit, flushed)
-        .exceptionally(
-            failure -> {
-              LOG.warn(
-                  "Cannot archive the last writes to collection {}: {}",
-                  entry.name(),
-                  FutureExceptionUnwrapper.cause(failure).toString());
-              return false;
-            });
   }
 
   @Override
@@ -331,12 +240,13 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   private Selection select(@Nullable String source, OptionalLong moment, String target) {
     var all = index(List.of());
-    var name = source == null ? all.soleName(moment.orElse(Long.MAX_VALUE)) : resolveAlias(source);
+    var name =
+        source == null ? all.soleName(moment.orElse(Long.MAX_VALUE)) : resolve(source, moment, all);
     var index = all.only(name);
     if (moment.isEmpty() || !index.covers(moment.getAsLong())) {
       var own = index.ranges().stream().map(StoredRange::collection).distinct();
       for (var entry : own.flatMap(collection -> node.archived(collection).stream()).toList()) {
-        flush(entry, moment.orElse(0), FLUSH_TIMEOUT).join();
+        client.flush(entry, moment.orElse(0), FLUSH_TIMEOUT).join();
         index = index(List.of()).only(name);
       }
     }
@@ -347,8 +257,11 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
         new BackupRequest.RestoreMoment(range.collection(), range.chain(), atMillis, target));
   }
 
-  private String resolveAlias(String name) {
-    return node.catalog().state().aliases().getOrDefault(name, name);
+  /** An alias may have taken the name of a deleted collection, which it meant at the moment. */
+  private String resolve(String name, OptionalLong moment, ArchiveIndex all) {
+    return moment.isPresent() && all.covers(name, moment.getAsLong())
+        ? name
+        : node.catalog().state().aliases().getOrDefault(name, name);
   }
 
   @Override

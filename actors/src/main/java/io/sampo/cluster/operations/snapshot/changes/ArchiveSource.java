@@ -54,6 +54,8 @@ final class ArchiveSource implements RestoreSource {
   /** Small chunks are written together. */
   private static final long BATCH_BYTES = 2L << 20;
 
+  private static final int MAX_BATCH_CHUNKS = 256;
+
   private static final int PAGE = 256;
   private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -83,17 +85,20 @@ final class ArchiveSource implements RestoreSource {
     content.keys().forEach(key -> firstShards.put(key.key(), key.firstShard()));
   }
 
-  /** Lowers {@code sampo_min_in_sync} in a smaller cluster, which could not apply any operation. */
+  /**
+   * Lowers {@code sampo_min_in_sync} to the new replicas, or they could not apply any operation.
+   */
   private static Content fitted(Content content, int peers) {
     var config = content.config();
-    if (config.settings().minInSync() <= peers) {
+    long replicas = Math.min(peers, config.params().replicationFactor());
+    if (config.settings().minInSync() <= replicas) {
       return content;
     }
     var lowered =
         new HashMap<String, @Nullable Object>(
             Objects.requireNonNullElse(config.metadata(), Map.of()));
     var key = CollectionSetting.MIN_IN_SYNC.key();
-    lowered.put(key, (long) peers);
+    lowered.put(key, replicas);
     var changed =
         new CollectionConfig(
                 config.params(),
@@ -105,7 +110,7 @@ final class ArchiveSource implements RestoreSource {
                 lowered,
                 config.rescoring(),
                 config.settings())
-            .withSettingsFrom(Map.of(key, (long) peers));
+            .withSettingsFrom(Map.of(key, replicas));
     return new Content(
         content.name(),
         changed,
@@ -263,18 +268,18 @@ final class ArchiveSource implements RestoreSource {
 
   @Override
   public int replay(int done, UUID target) {
+    int end = Math.min(chunksToReplay(), done + MAX_STEP_CHUNKS);
     var left =
         replay.chunks().stream()
-            .filter(chunk -> chunk.name().number() > origin.baseChunk() + done)
+            .filter(chunk -> position(chunk) >= done && position(chunk) < end)
             .collect(Collectors.toCollection(ArrayDeque::new));
     long bytes = 0;
     while (!left.isEmpty() && bytes < STEP_BYTES) {
-      bytes += replayBatch(left, target);
-      if (!left.isEmpty() && position(left.getFirst()) - done > MAX_STEP_CHUNKS) {
-        break;
-      }
+      var batch = takeBatch(left);
+      apply(batch, target);
+      bytes += batch.stream().mapToLong(ArchiveRepository.StoredChunk::sizeBytes).sum();
     }
-    return left.isEmpty() ? chunksToReplay() : position(left.getFirst());
+    return left.isEmpty() ? end : position(left.getFirst());
   }
 
   /** Returns how many chunks precede this one in the replay. */
@@ -282,18 +287,24 @@ final class ArchiveSource implements RestoreSource {
     return (int) (chunk.name().number() - origin.baseChunk() - 1);
   }
 
-  /** Takes chunks from the queue, all of a number at once, and returns their size. */
-  private long replayBatch(Deque<ArchiveRepository.StoredChunk> left, UUID target) {
-    var byKey = new HashMap<Optional<ShardKey>, List<ReplicatedPoint>>();
+  /** Takes chunks from the queue, all of a number at once. */
+  private List<ArchiveRepository.StoredChunk> takeBatch(Deque<ArchiveRepository.StoredChunk> left) {
+    var batch = new ArrayList<ArchiveRepository.StoredChunk>();
     long bytes = 0;
-    long number = -1;
+    while (!left.isEmpty()
+        && ((bytes < BATCH_BYTES && batch.size() < MAX_BATCH_CHUNKS)
+            || position(left.getFirst()) == position(batch.getLast()))) {
+      bytes += left.getFirst().sizeBytes();
+      batch.add(left.removeFirst());
+    }
+    return batch;
+  }
+
+  private void apply(List<ArchiveRepository.StoredChunk> batch, UUID target) {
+    var byKey = new HashMap<Optional<ShardKey>, List<ReplicatedPoint>>();
     try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
-      while (!left.isEmpty()
-          && (bytes < BATCH_BYTES || left.getFirst().name().number() == number)) {
-        var chunk = left.removeFirst();
-        bytes += chunk.sizeBytes();
-        number = chunk.name().number();
-        for (var section : node.repository().read(chunk, reserved).sections()) {
+      for (var chunk : node.repository().read(batch, reserved)) {
+        for (var section : chunk.sections()) {
           var key = section.log().key();
           if (key == null
               || section.log().shard().value()
@@ -305,7 +316,6 @@ final class ArchiveSource implements RestoreSource {
       }
       byKey.forEach((key, states) -> node.writer().merge(target, key.orElse(null), states));
     }
-    return bytes;
   }
 
   /** Skips what the base has: it may have purged the tombstones that would override it again. */

@@ -10,7 +10,8 @@ record ChainExpirer(ArchiveContext node) {
   private static final Logger LOG = LoggerFactory.getLogger(ChainExpirer.class);
 
   /** Returns what is to be kept of a chain that has not expired as a whole. */
-  Chain trim(Chain chain) {
+  Chain trim(Chain stored) {
+    var chain = withCurrentRetention(stored);
     long now = node.nowMillis();
     if (!chain.bases().isEmpty()) {
       return ArchivePolicy.trim(chain, now);
@@ -27,6 +28,14 @@ record ChainExpirer(ArchiveContext node) {
     return chain.retaining(first, List.of());
   }
 
+  /** A change of {@code retain_sec} applies to all chains, also to those that have ended. */
+  private Chain withCurrentRetention(Chain chain) {
+    return node.archived(chain.collection())
+        .flatMap(entry -> entry.config().settings().changeRetention())
+        .map(retention -> chain.writtenBy(chain.peer(), retention))
+        .orElse(chain);
+  }
+
   /** Deletes the chunks and backups that a stored chain no longer lists. */
   void removeTrimmed(Chain chain) {
     node.repository().removeExpiredChunks(chain);
@@ -34,13 +43,14 @@ record ChainExpirer(ArchiveContext node) {
   }
 
   /** Ends a chain that no peer writes, and deletes it once its retention has passed. */
-  void retire(Chain chain, String reason) {
+  void retire(Chain stored, String reason) {
+    var chain = withCurrentRetention(stored);
     long now = node.nowMillis();
     if (chain.end() == null) {
       node.repository().write(chain.ended(now, reason));
     } else if (ArchivePolicy.isExpired(chain, now)) {
       remove(chain);
-    } else if (!ArchivePolicy.trim(chain, now).equals(chain)) {
+    } else if (!ArchivePolicy.trim(chain, now).equals(stored)) {
       var trimmed = ArchivePolicy.trim(chain, now);
       node.repository().write(trimmed);
       removeTrimmed(trimmed);

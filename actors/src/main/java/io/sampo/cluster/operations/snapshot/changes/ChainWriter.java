@@ -75,7 +75,8 @@ final class ChainWriter {
   /** Starts a chain after the operations that the collection has now. */
   static ChainWriter start(
       ArchiveContext node, DefinitionLog definitions, CollectionEntry entry, Duration retention) {
-    node.repository().requireRoom();
+    node.repository().requireRoom(0);
+    definitions.restart();
     long now = node.nowMillis();
     var head = node.feed().head(entry.uuid(), null);
     var chain =
@@ -91,7 +92,9 @@ final class ChainWriter {
             List.of(),
             null);
     node.repository().write(chain);
-    node.repository().add(chain, 0, now, new Chunk(head.encode(), List.of(), List.of()));
+    try (var buffer = new ChunkBuffer()) {
+      node.repository().add(chain, 0, now, new Chunk(head.encode(), List.of(), List.of()), buffer);
+    }
     return new ChainWriter(node, definitions, chain, head, 0, now);
   }
 
@@ -147,23 +150,30 @@ final class ChainWriter {
    * @return why the chain cannot go on, if so
    */
   Optional<String> append(CollectionEntry entry) {
-    var round = new Round();
-    var gap = round.run();
-    if (gap.isEmpty() && round.isComplete) {
-      checkpoint = new Checkpoint(cursor, chunk, entry, bytes, reshapings);
+    if (definitions.hasOverflowed()) {
+      return Optional.of("gap: the definition changed too often while it could not be archived");
     }
-    return gap;
+    try (var buffer = new ChunkBuffer()) {
+      var round = new Round(buffer);
+      var gap = round.run();
+      if (gap.isEmpty() && round.isComplete) {
+        checkpoint = new Checkpoint(cursor, chunk, entry, bytes, reshapings);
+      }
+      return gap;
+    }
   }
 
   /** Records in the store how long an idle collection has stayed unchanged. */
   void seal() {
     if (storedCompleteMillis < completeMillis) {
-      add(new Chunk(cursor.encode(), List.of(), List.of()), completeMillis);
+      try (var buffer = new ChunkBuffer()) {
+        add(new Chunk(cursor.encode(), List.of(), List.of()), completeMillis, buffer);
+      }
     }
   }
 
-  private long add(Chunk next, long complete) {
-    long size = node.repository().add(chain, chunk + 1, complete, next);
+  private long add(Chunk next, long complete, ChunkBuffer buffer) {
+    long size = node.repository().add(chain, chunk + 1, complete, next, buffer);
     chunk++;
     storedCompleteMillis = complete;
     return size;
@@ -172,9 +182,14 @@ final class ChainWriter {
   /** One pass over the feed. A failure leaves the writer at its last stored chunk. */
   private final class Round {
     private final List<Chunk.Section> sections = new ArrayList<>();
+    private final ChunkBuffer buffer;
     private FeedCursor next = cursor;
     private long pendingBytes;
     private boolean isComplete;
+
+    Round(ChunkBuffer buffer) {
+      this.buffer = buffer;
+    }
 
     Optional<String> run() {
       long started = node.nowMillis();
@@ -260,7 +275,7 @@ final class ChainWriter {
       var versions = definitions.pending();
       var changed = changedDefinitions(versions);
       if (!sections.isEmpty() || !changed.isEmpty()) {
-        long size = add(new Chunk(next.encode(), changed, List.copyOf(sections)), complete);
+        long size = add(new Chunk(next.encode(), changed, List.copyOf(sections)), complete, buffer);
         bytes += sections.isEmpty() ? 0 : size;
       }
       changed.forEach(version -> define(version.content()));

@@ -43,7 +43,16 @@ final class ChunkCodec {
     return FRAME_BYTES + OperationSizeEstimator.estimateBytes(operation.update());
   }
 
+  static long estimateBytes(byte[] header, Chunk chunk) {
+    return header.length + chunk.operations().mapToLong(ChunkCodec::estimateBytes).sum();
+  }
+
   static byte[] write(Chunk chunk) {
+    var header = header(chunk);
+    return OperationCodec.bytes(estimateBytes(header, chunk), out -> write(header, chunk, out));
+  }
+
+  static byte[] header(Chunk chunk) {
     var shards =
         chunk.sections().stream()
             .map(
@@ -54,18 +63,15 @@ final class ChunkCodec {
                         section.log().key(),
                         section.operations().size()))
             .toList();
-    var header =
-        CatalogCodec.write(new Header(chunk.cursor(), chunk.definitions(), shards), Header.class);
-    return OperationCodec.bytes(
-        header.length + chunk.operations().mapToLong(ChunkCodec::estimateBytes).sum(),
-        out -> {
-          out.putInt(FORMAT)
-              .putInt(header.length)
-              .putInt(crc(header, 0, header.length))
-              .put(header);
-          chunk.operations().forEach(operation -> write(operation, out));
-          out.putInt(crc(out.slice(0, out.position())));
-        });
+    return CatalogCodec.write(
+        new Header(chunk.cursor(), chunk.definitions(), shards), Header.class);
+  }
+
+  /** Writes a chunk, with its {@link #header}, to the start of a buffer. */
+  static void write(byte[] header, Chunk chunk, ByteBuffer out) {
+    out.putInt(FORMAT).putInt(header.length).putInt(crc(header, 0, header.length)).put(header);
+    chunk.operations().forEach(operation -> write(operation, out));
+    out.putInt(crc(out.slice(0, out.position())));
   }
 
   private static void write(FeedOperation operation, ByteBuffer out) {
@@ -77,7 +83,11 @@ final class ChunkCodec {
 
   /** Returns the checksum at the end of a whole chunk. */
   static int checksum(byte[] bytes) {
-    return ByteBuffer.wrap(bytes).getInt(bytes.length - Integer.BYTES);
+    return checksum(ByteBuffer.wrap(bytes));
+  }
+
+  static int checksum(ByteBuffer bytes) {
+    return bytes.getInt(bytes.limit() - Integer.BYTES);
   }
 
   /** Returns the length of prefix and header, given at least the prefix. */

@@ -52,6 +52,11 @@ final class CollectionArchiver {
 
     long baseReshapings;
 
+    /**
+     * True until the files that the stored chain no longer lists are deleted. Also the upkeep's.
+     */
+    boolean hasLeftovers;
+
     OpenChain(ChainWriter writer, Chain stored) {
       this.writer = writer;
       this.stored = stored;
@@ -221,7 +226,10 @@ final class CollectionArchiver {
             .flatMap(entry -> entry.config().settings().changeRetention())
             .filter(retention -> retention.toSeconds() != chain.stored.retainSec())
             .ifPresent(
-                retention -> update(chain, stored -> stored.writtenBy(node.self(), retention)));
+                retention -> {
+                  update(chain, stored -> stored.writtenBy(node.self(), retention));
+                  expiryDueNanos = node.scheduler().nanoTime(); // for the other chains
+                });
         chain.writer.checkpoint().ifPresent(checkpoint -> takeBaseIfDue(chain, checkpoint));
       }
     } finally {
@@ -237,15 +245,20 @@ final class CollectionArchiver {
     var backlog =
         new ArchivePolicy.Backlog(
             checkpoint.bytes() - chain.baseBytes, checkpoint.reshapings() > chain.baseReshapings);
-    if (!BaseCheck.isSettled(checkpoint.entry())
+    // Without a base, the chunks after an old checkpoint may have expired.
+    if (checkpoint.chunk() < chain.stored.firstChunk()
+        || !BaseCheck.isSettled(checkpoint.entry())
         || !node.policy().needsBase(chain.stored, backlog, node.nowMillis())) {
       return;
     }
-    node.repository().requireRoom();
+    node.repository().requireRoom(0);
     long correctionMillis = node.nowMillis() - node.clock().millis();
     var backup =
         node.backups()
-            .createBase(checkpoint.entry(), new BaseCheck(node.catalog(), checkpoint)::require);
+            .createBase(
+                checkpoint.entry(),
+                new BaseCheck(node.catalog(), checkpoint)::require,
+                node.repository()::requireRoom);
     var origin = Objects.requireNonNull(backup.origin());
     var base =
         new Chain.Base(
@@ -296,8 +309,10 @@ final class CollectionArchiver {
                     stored.bases().stream()
                         .filter(base -> !missing.equals(Optional.of(base)))
                         .toList())));
-    if (!chain.stored.equals(before)) {
+    chain.hasLeftovers |= !chain.stored.equals(before);
+    if (chain.hasLeftovers) {
       expirer.removeTrimmed(chain.stored);
+      chain.hasLeftovers = false;
     }
   }
 

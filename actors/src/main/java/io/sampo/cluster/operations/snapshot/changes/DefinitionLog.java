@@ -8,8 +8,11 @@ import java.util.stream.IntStream;
 
 /** The versions of a collection's catalog entry that are not archived yet. Thread-safe. */
 final class DefinitionLog {
-  /** Beyond this, as during an outage of the store, a version replaces the one before it. */
+  /** Beyond this, as during a long outage of the store, versions are lost. */
   private static final int MAX_VERSIONS = 256;
+
+  /** Each version lists all shards. Beyond so many in total, versions are combined if possible. */
+  private static final int MAX_LISTED_SHARDS = 4096;
 
   record Version(long sinceMillis, CollectionEntry entry) {
     /** Describes the shards that serve reads, which is how a restore creates the collection. */
@@ -32,11 +35,43 @@ final class DefinitionLog {
 
   private final List<Version> versions = new ArrayList<>();
 
+  private boolean hasOverflowed;
+
   synchronized void add(long nowMillis, CollectionEntry entry) {
-    if (versions.size() == MAX_VERSIONS) {
+    long since = nowMillis;
+    if (isCrowded(entry) && onlyAdds(versions.getLast().entry(), entry)) {
+      // A key that appears too early is empty. One that appeared too late would lack its points.
+      since = versions.removeLast().sinceMillis();
+    } else if (versions.size() > MAX_VERSIONS) {
       versions.removeLast();
+      hasOverflowed = true;
     }
-    versions.add(new Version(nowMillis, entry));
+    versions.add(new Version(since, entry));
+  }
+
+  private boolean isCrowded(CollectionEntry entry) {
+    return versions.size() >= MAX_VERSIONS / 2
+        || (long) versions.size() * entry.shards().size() > MAX_LISTED_SHARDS;
+  }
+
+  /** Returns true if the entries differ at most in their replicas and in new shard keys. */
+  private static boolean onlyAdds(CollectionEntry before, CollectionEntry after) {
+    return before.config().equals(after.config())
+        && before.indexes().equals(after.indexes())
+        && before.hasSameReshardingState(after)
+        && after.keys().byFirstShard().changesSince(before.keys().byFirstShard()).stream()
+            .noneMatch(change -> change.after() == null);
+  }
+
+  /** Returns true if a version has been lost, so that the chain cannot go on. */
+  synchronized boolean hasOverflowed() {
+    return hasOverflowed;
+  }
+
+  /** Forgets all but the newest version, for a new chain. */
+  synchronized void restart() {
+    versions.subList(0, Math.max(0, versions.size() - 1)).clear();
+    hasOverflowed = false;
   }
 
   synchronized List<Version> pending() {

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +23,9 @@ final class RepeatedTask {
   /** Replicas that are opening or catching up cause a failure or two, which need no warning. */
   private static final int QUIET_FAILURES = 2;
 
-  private final ArchiveContext node;
+  private final LongSupplier nanoTime;
+  private final Executor tasks;
+  private final Duration interval;
   private final Duration maxBackoff;
   private final Runnable work;
   private final Consumer<String> warn;
@@ -33,28 +37,38 @@ final class RepeatedTask {
 
   /** Creates a task that is due; {@code warn} receives one error of each series. */
   RepeatedTask(ArchiveContext node, Duration maxBackoff, Runnable work, Consumer<String> warn) {
-    this.node = node;
+    this(node.scheduler()::nanoTime, node.tasks(), node.interval(), maxBackoff, work, warn);
+  }
+
+  RepeatedTask(
+      LongSupplier nanoTime,
+      Executor tasks,
+      Duration interval,
+      Duration maxBackoff,
+      Runnable work,
+      Consumer<String> warn) {
+    this.nanoTime = nanoTime;
+    this.tasks = tasks;
+    this.interval = interval;
     this.maxBackoff = maxBackoff;
     this.work = work;
     this.warn = warn;
-    dueNanos = node.scheduler().nanoTime();
+    dueNanos = nanoTime.getAsLong();
   }
 
   synchronized void startIfDue() {
-    long now = node.scheduler().nanoTime();
+    long now = nanoTime.getAsLong();
     if (!isRunning && now - dueNanos >= 0) {
       isRunning = true;
-      dueNanos = now + node.interval().toNanos();
-      var _ =
-          CompletableFuture.runAsync(work, node.tasks())
-              .whenComplete((_, failure) -> ended(failure));
+      dueNanos = now + interval.toNanos();
+      var _ = CompletableFuture.runAsync(work, tasks).whenComplete((_, failure) -> ended(failure));
     }
   }
 
   /** Makes the task due at the next {@link #startIfDue}, unless it is backing off. */
   synchronized void hurry() {
     if (failures == 0) {
-      dueNanos = node.scheduler().nanoTime();
+      dueNanos = nanoTime.getAsLong();
     }
   }
 
@@ -72,7 +86,7 @@ final class RepeatedTask {
       return;
     }
     long backoff = FIRST_BACKOFF.toNanos() << Math.min(failures, MAX_DOUBLINGS);
-    dueNanos = node.scheduler().nanoTime() + Math.min(backoff, maxBackoff.toNanos());
+    dueNanos = nanoTime.getAsLong() + Math.min(backoff, maxBackoff.toNanos());
     var cause = FutureExceptionUnwrapper.cause(failure);
     var text = Objects.requireNonNullElseGet(cause.getMessage(), cause::toString);
     error = ErrorTextTruncator.abbreviate(text, MAX_ERROR_CHARS);

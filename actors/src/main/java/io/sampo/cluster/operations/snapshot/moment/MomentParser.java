@@ -32,6 +32,8 @@ public final class MomentParser {
   private static final Pattern AMOUNT =
       Pattern.compile("(\\d+(?:[.,]\\d+)?|half an? |an? |one ) ?([a-z]+),? ?(?:and )?");
 
+  private static final Pattern THOUSANDS = Pattern.compile("[1-9]\\d{0,2},\\d{3}");
+
   private MomentParser() {}
 
   /**
@@ -91,6 +93,9 @@ public final class MomentParser {
         throw new DateTimeException("a number and a unit are expected");
       }
       var number = amounts.group(1);
+      if (THOUSANDS.matcher(number).matches()) {
+        throw new DateTimeException("its comma may separate thousands or decimals");
+      }
       var count =
           Character.isDigit(number.charAt(0))
               ? new BigDecimal(number.replace(',', '.'))

@@ -112,6 +112,7 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
   }
 
   private RestoreEntry.Step replay(RestoreEntry.Step step) {
+    awaitWritable();
     var entry = run.entry();
     var ofShards =
         new RestoreEntry.Step(step.peer(), RestoreStage.PREPARING, 0, run.plan().shards().size());
@@ -122,6 +123,21 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
     return done < step.total()
         ? step.at(RestoreStage.REPLAYING, done)
         : replicating(ofShards, run.entry());
+  }
+
+  /**
+   * A shard has one replica after its files are installed. If writes need more, they would fail for
+   * as long as the others are rebuilt, which can outlast the retries of a step.
+   */
+  private void awaitWritable() {
+    var config = run.entry().config();
+    boolean waits =
+        config.params().writeConsistencyFactor() > 1 || config.settings().minInSync() > 1;
+    while (waits && !Thread.currentThread().isInterrupted()) {
+      waits =
+          !run.await(STALL_TIMEOUT, entry -> unreplicated(entry).isEmpty())
+              && !run.entry().transfers().isEmpty();
+    }
   }
 
   /** Restores the aliases after the job's last shard, and ends the copying. */

@@ -8,6 +8,7 @@ import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -131,6 +132,11 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
   @Override
   public void write(String name, byte[] content) {
     DISK.replace(place(name), content);
+  }
+
+  @Override
+  public void write(String name, ByteBuffer content) {
+    LocalDisk.INSTANCE.replace(place(name), content);
   }
 
   private Path place(String name) {

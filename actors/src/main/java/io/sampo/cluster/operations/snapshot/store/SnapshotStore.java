@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.snapshot.store;
 
 import io.sampo.storage.io.ImmutableFileOperations;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,6 +49,13 @@ public interface SnapshotStore {
 
   /** Durably writes a small file, replacing any file with that name. */
   void write(String name, byte[] content);
+
+  /** Writes the remaining bytes of a buffer in the same way. */
+  default void write(String name, ByteBuffer content) {
+    var bytes = new byte[content.remaining()];
+    content.get(bytes);
+    write(name, bytes);
+  }
 
   /** Deletes a file if it exists. */
   void remove(String name);

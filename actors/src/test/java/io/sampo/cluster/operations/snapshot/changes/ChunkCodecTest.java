@@ -62,4 +62,18 @@ class ChunkCodecTest {
     assertThat(ChunkName.parse(name.file())).contains(name);
     assertThat(ChunkName.parse(name.file() + ".new")).isEmpty();
   }
+
+  @Test
+  void aBufferGrowsBeyondTheEstimateAndIsReused() {
+    var name = new UpdateOperation.DeleteVectorName("v".repeat(100_000));
+    var large = new Chunk("", List.of(), List.of(section(null, 1, name)));
+    try (var buffer = new ChunkBuffer()) {
+      for (var chunk : List.of(CHUNK, large, CHUNK)) {
+        var encoded = buffer.encode(chunk);
+        var stored = new byte[encoded.remaining()];
+        encoded.get(stored);
+        assertThat(stored).isEqualTo(ChunkCodec.write(chunk));
+      }
+    }
+  }
 }

@@ -156,4 +156,10 @@ class MomentParserTest {
   private static Moment at(String time) {
     return new Moment.At(Instant.parse(time));
   }
+
+  @Test
+  void doesNotGuessWhatACommaBeforeThreeDigitsMeans() {
+    assertThatThrownBy(() -> MomentParser.parse("1,500 seconds ago", Instant.EPOCH, ZoneOffset.UTC))
+        .hasMessageContaining("thousands or decimals");
+  }
 }

@@ -1,0 +1,110 @@
+package io.sampo.cluster.operations.snapshot.changes;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.operations.schedule.ArchiveClaims;
+import io.sampo.cluster.operations.snapshot.backup.BackupPeers;
+import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits for the peer that archives a collection: for its last chunk, or for its first base. */
+record ArchiverClient(ArchiveContext node, Archivers archivers, BackupPeers peers) {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiverClient.class);
+
+  /** How long a deletion or a shutdown waits for the last chunk. */
+  static final Duration LAST_CHUNK_TIMEOUT = Duration.ofSeconds(5);
+
+  /** How long the request that switches archiving on waits for the first base. */
+  private static final Duration FIRST_BASE_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration BASE_POLL = Duration.ofMillis(20);
+
+  /** Sends a metadata command, and waits for the archiver where that is needed. */
+  CompletionStage<Boolean> around(CatalogCommand command, Supplier<CompletionStage<Boolean>> send) {
+    if (command instanceof CatalogCommand.DeleteCollection(var name)) {
+      return flushBefore(name, send);
+    }
+    if (command instanceof CatalogCommand.DropShardKey(var name, _)) {
+      return flushBefore(name, send);
+    }
+    if (command instanceof CatalogCommand.CreateCollection create) {
+      return awaitBaseAfter(create.name(), send);
+    }
+    return command instanceof CatalogCommand.UpdateCollection(var name, _)
+        ? awaitBaseAfter(name, send)
+        : send.get();
+  }
+
+  private Optional<CollectionEntry> archived(String name) {
+    return node.catalog().state().resolve(name).filter(ArchiveClaims::isArchived);
+  }
+
+  /** The last writes to a collection or shard key cannot be read after its deletion. */
+  private CompletionStage<Boolean> flushBefore(
+      String name, Supplier<CompletionStage<Boolean>> send) {
+    return archived(name)
+        .<CompletionStage<Boolean>>map(
+            entry -> flush(entry, 0, LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
+        .orElseGet(send);
+  }
+
+  /** A client that has switched archiving on expects that its next writes can be restored. */
+  private CompletionStage<Boolean> awaitBaseAfter(
+      String name, Supplier<CompletionStage<Boolean>> send) {
+    if (archived(name).isPresent()) {
+      return send.get();
+    }
+    return send.get()
+        .thenCompose(
+            result ->
+                archived(name)
+                    .map(
+                        entry -> node.async(() -> awaitBase(entry.uuid())).handle((_, _) -> result))
+                    .orElseGet(() -> CompletableFuture.completedFuture(result)));
+  }
+
+  /** Gives up soon, because the base of a large collection takes long. */
+  private boolean awaitBase(UUID collection) {
+    long start = node.scheduler().nanoTime();
+    while (node.scheduler().nanoTime() - start < FIRST_BASE_TIMEOUT.toNanos()) {
+      var peer = archivers.peerOf(collection);
+      if (peer.isPresent()
+          && node.scheduler()
+              .within(
+                  FIRST_BASE_TIMEOUT, peers.ask(peer.get(), new BackupRequest.HasBase(collection)))
+              .join()) {
+        return true;
+      }
+      node.scheduler().pause(BASE_POLL).join();
+    }
+    return false;
+  }
+
+  /** Never fails: the range then ends earlier. */
+  CompletableFuture<Boolean> flush(CollectionEntry entry, long untilMillis, Duration limit) {
+    var flushed =
+        archivers
+            .peerOf(entry.uuid())
+            .filter(peers::canAsk)
+            .map(peer -> peers.ask(peer, new BackupRequest.Flush(entry.uuid(), untilMillis)))
+            .orElseGet(() -> CompletableFuture.completedFuture(false));
+    return node.scheduler()
+        .within(limit, flushed)
+        .exceptionally(
+            failure -> {
+              LOG.warn(
+                  "Cannot archive the last writes to collection {}: {}",
+                  entry.name(),
+                  FutureExceptionUnwrapper.cause(failure).toString());
+              return false;
+            });
+  }
+}
