@@ -123,8 +123,26 @@ final class ChangeConsumer implements AutoCloseable {
     if (!mayLoseHistory) {
       gaps.forEach(text -> violations.add(ConsistencyViolation.of(Kind.GAP, text)));
     }
-    sequences().forEach(states -> history.findRegression(states).ifPresent(violations::add));
+    sequences()
+        .flatMap(states -> findRegression(history, states).stream())
+        .forEach(violations::add);
     return violations;
+  }
+
+  /** An expired point is not in the history. It is written once, so it may not return. */
+  private static Optional<ConsistencyViolation> findRegression(
+      History history, List<RecordedRead> states) {
+    if (states.getFirst().point() < RoundChanges.FIRST_EXPIRED_ID) {
+      return history.findRegression(states);
+    }
+    return states.stream()
+        .dropWhile(state -> state.found().isEmpty())
+        .dropWhile(state -> state.found().isPresent())
+        .filter(state -> state.found().isPresent())
+        .findFirst()
+        .map(
+            state ->
+                ConsistencyViolation.of(Kind.REGRESSED, "an expired point returned: " + state));
   }
 
   private boolean isEqual() {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 final class RoundChanges implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(5);
-  private static final long FIRST_EXPIRED_ID = 1000;
+  static final long FIRST_EXPIRED_ID = 1000;
 
   private final ReplicatedCollection collection;
   private final List<Peer> peers;
