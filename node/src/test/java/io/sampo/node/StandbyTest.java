@@ -120,7 +120,10 @@ class StandbyTest {
     west.call("PUT /collections/fork/points?wait=true", points(0, 1, ""));
     assertThat(west.sampo("status").assertExit(0).out()).contains("Standby of 'east'", "following");
     assertThat(west.expect(200, "GET /metrics", ""))
-        .contains("sampo_standby_lag_seconds{collection=\"c\"}");
+        .contains(
+            "sampo_standby_lag_seconds{collection=\"c\"}",
+            "\nsampo_standby_connected",
+            "\nsampo_standby_collections");
     assertThat(west.expect(200, "GET /standby", "") + west.expect(200, "GET /collections/c", ""))
         .doesNotContain(TestSite.KEY, "127.0.0.1");
   }

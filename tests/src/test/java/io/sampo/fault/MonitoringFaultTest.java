@@ -68,6 +68,10 @@ class MonitoringFaultTest {
     var unreplicated = ReplicatedCollection.create(cluster, 3, 1, 1);
     send("PUT", "/quotas", "{'enabled':true,'max_disk_usage_percent':100}");
     send("PUT", "/backups/schedules/daily", "{'interval_sec':86400}");
+    send(
+        "PATCH",
+        "/collections/" + unreplicated.name(),
+        "{'metadata':{'sampo_changes':{'retain_sec':3600}}}");
     try (var prometheus = new Prometheus(folder, FILES.resolve("alerts.yaml"), cluster)) {
       cluster.awaitTrue("Prometheus", TIMEOUT, prometheus::isReady);
       awaitHealthy(prometheus);
@@ -93,7 +97,9 @@ class MonitoringFaultTest {
               SELECTOR
                   .matcher(rules.findValuesAsText("query").toString())
                   .results()
-                  .map(found -> found.group()))
+                  .map(found -> found.group())
+                  // Only a standby has these, so StandbyTest checks them.
+                  .filter(metric -> !metric.startsWith("sampo_standby_")))
           .isNotEmpty()
           .allMatch(prometheus::hadData);
     }
