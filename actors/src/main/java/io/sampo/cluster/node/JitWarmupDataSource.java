@@ -148,11 +148,6 @@ public final class JitWarmupDataSource {
             PointsApi.class.getClassLoader(), new Class<?>[] {PointsApi.class}, restricting);
   }
 
-  /** Returns true while a segment is being merged or indexed. */
-  public boolean isOptimizing() {
-    return context.executors().background().getActiveCount() > 0;
-  }
-
   /**
    * Returns true while this peer recovers, sends or receives a replica, or points are resharded.
    */

@@ -21,7 +21,7 @@ record NodeExecutors(
     ExecutorService management,
     ExecutorService applies,
     ExecutorService flushes,
-    ThreadPoolExecutor background,
+    ExecutorService background,
     ExecutorService spare,
     ExecutorService chores,
     ExecutorService opens,

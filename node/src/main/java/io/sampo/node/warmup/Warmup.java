@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Warms up the JIT compiler by sending searches to this node. It runs once per process, on its own
  * thread, as soon as the node has a vector index. It pauses while clients search often, because
- * their requests exercise the same code, while shards move, and while index builds are short of
- * CPU.
+ * their requests exercise the same code, and while shards move.
  */
 public final class Warmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Warmup.class);
@@ -79,8 +78,7 @@ public final class Warmup implements AutoCloseable {
       Thread.ofPlatform().daemon().name("sampo-warmup").unstarted(this::run);
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile long indexedSearches;
-  private final BuildStarvationDetector builds =
-      new BuildStarvationDetector(System.nanoTime(), WarmupCpuTimeMeter.total().toNanos());
+
   private WarmupProgress progress = WarmupProgress.NONE;
   private long countedClientSearches;
   private long countedClientUpdates;
@@ -236,11 +234,7 @@ public final class Warmup implements AutoCloseable {
 
   /** The first searches never wait, because a client's search would be very slow without them. */
   private boolean delaysOtherWork() {
-    var access = node.warmup();
-    return progress.searches() >= SEARCHES_BEFORE_READY
-        && (builds.update(
-                access.isOptimizing(), System.nanoTime(), WarmupCpuTimeMeter.total().toNanos())
-            || access.isMovingData());
+    return progress.searches() >= SEARCHES_BEFORE_READY && node.warmup().isMovingData();
   }
 
   /** Returns true if clients have written since the last call. */

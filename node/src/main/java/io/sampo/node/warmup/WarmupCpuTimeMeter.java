@@ -11,13 +11,8 @@ import java.time.Duration;
 final class WarmupCpuTimeMeter {
   private WarmupCpuTimeMeter() {}
 
-  /** Returns the CPU time of the whole process, including index builds. */
-  static Duration total() {
-    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
-  }
-
   static Duration now() {
-    var total = total();
+    var total = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     for (var thread : threads.getThreadInfo(threads.getAllThreadIds())) {
       if (thread != null && thread.getThreadName().startsWith("sampo-background")) {
