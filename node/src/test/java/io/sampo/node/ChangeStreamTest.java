@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.node.cli.CommandRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -97,11 +98,32 @@ class ChangeStreamTest {
         "{'retain_sec': 0}",
         "{'retain_sec': 1.5}",
         "{'retain': 1}",
+        "{'archive': false}",
+        "{'retain_sec': 1, 'archive': 'no'}",
+        "{'retain_sec': 0, 'archive': false}",
         "{'retain_sec': 1, 'x': 1}"
       })
   void rejectsABadSetting(String value) throws Exception {
     assertThat(send(400, "PUT /collections/bad", CREATE.formatted(value)).toString())
         .contains("retain_sec");
+  }
+
+  @Test
+  void deliversChangesWithoutAnArchiveUntilOneIsAskedFor() throws Exception {
+    send(200, "PUT /collections/lean", CREATE.formatted("{'retain_sec': 3600, 'archive': false}"));
+    var cursor = send(200, "POST /collections/lean/changes", "{}").at("/result/cursor").asText();
+    upsert("lean", 1, "{}");
+
+    var page = send(200, "POST /collections/lean/changes", "{'cursor': '" + cursor + "'}");
+    assertThat(page.at("/result/changes/0/id").asInt()).isEqualTo(1);
+    for (var listing : List.of("GET /archives", "GET /archives/status", "GET /backups")) {
+      assertThat(send(200, listing, "").toString()).doesNotContain("lean");
+    }
+
+    send(200, "PATCH /collections/lean", "{'metadata': {'sampo_changes': " + HOUR + "}}");
+    assertThat(send(200, "GET /archives/status", "").toString()).contains("lean");
+    assertThat(send(200, "GET /collections/lean", "").at("/result/config/metadata").toString())
+        .doesNotContain("archive");
   }
 
   @Test

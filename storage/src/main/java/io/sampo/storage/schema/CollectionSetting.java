@@ -99,15 +99,15 @@ public record CollectionSetting<T>(
       declare(
           new CollectionSetting<>(
               "sampo_changes",
-              SettingType.seconds("retain_sec"),
+              SettingType.seconds("retain_sec", "archive"),
               Map.of(),
               List.of(),
               RELEASE_0_3,
               """
               Enables the [change stream](../guides/changes.md). Peers retain the collection's
               operations for `retain_sec` seconds, if they have the space. With `{}`, it is off.
-              They are also archived in the backup store, with base backups, for a
-              [restore to a moment](../operations/backups.md#restore-to-a-moment).
+              Unless `archive` is `false`, they are also archived in the backup store, with base
+              backups, for a [restore to a moment](../operations/backups.md#restore-to-a-moment).
               """));
 
   private static <T> CollectionSetting<T> declare(CollectionSetting<T> setting) {

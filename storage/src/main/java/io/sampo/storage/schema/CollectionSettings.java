@@ -68,6 +68,12 @@ public record CollectionSettings(Map<String, Object> values) {
         : Optional.empty();
   }
 
+  /** Returns true if the operations are archived for a restore to a moment. */
+  public boolean isArchived() {
+    var changes = get(CollectionSetting.CHANGES);
+    return !changes.isEmpty() && changes.getOrDefault("archive", true).equals(true);
+  }
+
   /** Applies the {@code metadata} of a request, in which {@code null} restores a default. */
   CollectionSettings updatedBy(Map<String, @Nullable Object> metadata) {
     var updated = new HashMap<>(values);

@@ -1,8 +1,10 @@
 package io.sampo.storage.schema;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -37,16 +39,24 @@ public record SettingType<T>(String description, Function<Object, Optional<T>> p
                 : Optional.empty());
   }
 
-  /** Returns the type of an object that is empty, or has a positive number of seconds at a key. */
-  static SettingType<Map<String, Object>> seconds(String key) {
+  /** Returns the type of an object that is empty, or has a number of seconds and perhaps a flag. */
+  static SettingType<Map<String, Object>> seconds(String key, String flag) {
     return new SettingType<>(
-        "`{}`, or an object with only `" + key + "` (an integer from 1 to 2^31 - 1)",
-        value ->
-            value instanceof Map<?, ?> json
-                    && json.size() == 1
-                    && json.get(key) instanceof Number given
-                ? integerFrom(1).parser().apply(given).map(time -> Map.of(key, time.longValue()))
-                : Optional.of(Map.<String, Object>of()).filter(value::equals));
+        "`{}`, or an object with `%s` (an integer from 1 to 2^31 - 1) and optionally `%s` (a boolean)"
+            .formatted(key, flag),
+        value -> {
+          if (!(value instanceof Map<?, ?> json && json.get(key) instanceof Number given)) {
+            return Optional.of(Map.<String, Object>of()).filter(value::equals);
+          }
+          var parsed = new TreeMap<String, Object>();
+          integerFrom(1).parser().apply(given).ifPresent(time -> parsed.put(key, time.longValue()));
+          if (json.get(flag) instanceof Boolean isSet) {
+            parsed.put(flag, isSet);
+          }
+          return parsed.size() == json.size()
+              ? Optional.of(Collections.unmodifiableMap(parsed))
+              : Optional.empty();
+        });
   }
 
   static SettingType<String> oneOf(String... words) {

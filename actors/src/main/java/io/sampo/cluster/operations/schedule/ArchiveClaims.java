@@ -60,6 +60,6 @@ public final class ArchiveClaims {
   }
 
   public static boolean isArchived(CollectionEntry entry) {
-    return entry.config().settings().changeRetention().isPresent();
+    return entry.config().settings().isArchived();
   }
 }
