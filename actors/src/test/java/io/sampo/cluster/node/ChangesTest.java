@@ -533,4 +533,31 @@ class ChangesTest {
       }
     }
   }
+
+  /** A key puts its stamp and the next ones ahead of the clock. The first rounds warm up. */
+  @Test
+  @Tag("long")
+  void aMomentHasEveryWriteThatWasAcknowledgedBeforeIt() {
+    var first = start(1, FreePortAllocator.next(), ResidencySettings.UNLIMITED);
+    start(2, FreePortAllocator.next(), ResidencySettings.UNLIMITED);
+    create(1, 2, null);
+    var archives = first.node().snapshots().archives();
+    Polling.await(() -> get(archives.list()).stream().anyMatch(one -> !one.ranges().isEmpty()));
+    for (int round = 0; round < 20; round++) {
+      var delete = new UpdateRequest.Delete(new PointSelector.Ids(ids(1000, 1001)), null);
+      get(
+          first
+              .node()
+              .points()
+              .update("c", delete, WriteOptions.WAIT.withIdempotencyKey("k" + round)));
+      upsert(round, round + 1, null);
+    }
+    var moment = Instant.now();
+    Polling.await(() -> Instant.now().isAfter(moment.plusMillis(1)));
+    upsert(20, 21, null);
+
+    get(archives.restore("c", moment.toString(), "r"));
+
+    assertThat(BackupsTest.points(first, "r")).hasSize(20);
+  }
 }

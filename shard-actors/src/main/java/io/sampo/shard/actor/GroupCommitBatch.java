@@ -11,7 +11,6 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteEffect;
-import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.port.Replicator;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;
@@ -67,12 +66,15 @@ final class GroupCommitBatch {
             : WriteEffect.NONE;
     var operation = append.update();
     var tag = terms.tag();
+    if (terms.isTimed()) {
+      tag = clock.addTime(tag, append.stamp(), startMillis);
+    }
     var id = terms.id();
     if (id != null) {
       long millis = ReplicaStateMachine.millis(append.stamp().hlt());
       var first = last.receipts().find(id).orElse(null);
       if (first == null) {
-        tag = new WriteTag(tag.epoch(), List.of(new Receipt(id, effect, millis)), tag.origin());
+        tag = tag.withReceipts(List.of(new Receipt(id, effect, millis)));
       } else if (first.id().request().hasSameUpdate(id.request())) {
         // The no-op takes the write's place, so that the response waits for the other replicas.
         operation = ReplicaWriteRequest.NO_OP;
@@ -87,6 +89,7 @@ final class GroupCommitBatch {
         last, new ReplicaCommand.Append(append.stamp(), operation, append.admission(), tag))) {
       case ReplicaCommandResult.Accepted(var event) -> {
         events.add((OperationLogged) event);
+        clock.observe(append.stamp(), tag, startMillis);
         updates.add(update);
         last = ReplicaStateMachine.evolve(last, event);
       }

@@ -24,6 +24,9 @@ public final class ReceiptCodec {
   /** The top byte of a tag's count of receipts holds the code of its origin, or 0. */
   private static final int ORIGIN_SHIFT = 24;
 
+  /** The bit of that byte which shows that the tag's time follows. */
+  private static final int HAS_TIME = 1 << 31;
+
   private static final byte ABSENT = 0;
   private static final byte NUMBER = 1;
   private static final byte UUID_ID = 2;
@@ -42,19 +45,27 @@ public final class ReceiptCodec {
 
   public static void putTag(ByteBuffer out, WriteTag tag) {
     var origin = tag.origin();
-    out.putLong(tag.epoch())
-        .putInt(tag.receipts().size() | (origin == null ? 0 : origin.code() << ORIGIN_SHIFT));
+    int head = tag.receipts().size() | (origin == null ? 0 : origin.code() << ORIGIN_SHIFT);
+    out.putLong(tag.epoch());
+    if (tag.millis() == 0) {
+      out.putInt(head);
+    } else {
+      out.putInt(head | HAS_TIME).putLong(tag.millis());
+    }
     putEach(out, tag.receipts());
   }
 
   public static WriteTag readTag(ByteBuffer in) {
     long epoch = in.getLong();
     int head = in.getInt();
+    long millis = (head & HAS_TIME) == 0 ? 0 : in.getLong();
+    head &= ~HAS_TIME;
     int origin = head >>> ORIGIN_SHIFT;
     return new WriteTag(
         epoch,
         readEach(in, head - (origin << ORIGIN_SHIFT)),
-        origin == 0 ? null : Origin.ofCode(origin));
+        origin == 0 ? null : Origin.ofCode(origin),
+        millis);
   }
 
   private static void putAll(ByteBuffer out, List<Receipt> receipts) {

@@ -64,7 +64,8 @@ final class UpdateChunkQueue {
         terms.mayBegin(),
         terms.tag(),
         id == null || effect.changed() != null ? null : id.withChunk(number),
-        terms.notBeforeMillis());
+        terms.notBeforeMillis(),
+        terms.isTimed());
   }
 
   /** Returns the next chunk to log, or {@code null} if none is left. */

@@ -8,6 +8,7 @@ import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import java.time.InstantSource;
 import java.util.function.IntUnaryOperator;
@@ -30,11 +31,17 @@ final class WriteTimestampAssigner {
    */
   private static final long CLOCK_STEP_MILLIS = 256;
 
+  /** Each peer keeps its clock within ten seconds of the median. A later time is an error. */
+  private static final long MAX_SKEW_MILLIS = 20_000;
+
   private final PeerId self;
   private final InstantSource time;
   private final IntUnaryOperator next;
   private final HlcPhysicalClock shardTime = new HlcPhysicalClock();
   private Clock clock;
+
+  /** The latest wall-clock time of the operations logged since the replica's start. */
+  private long latestMillis;
 
   /**
    * Creates the assigner. Given a minimum, {@code next} returns an unused writer id (clock id) that
@@ -88,6 +95,27 @@ final class WriteTimestampAssigner {
       case ReplicaWriteRequest.Conditional _ ->
           throw new IllegalStateException("it was not resolved");
     };
+  }
+
+  /**
+   * Adds a new write's wall-clock time to its tag, unless the stamp shows it. A stamp runs ahead of
+   * the clock after a retry or an idempotency key, so it cannot tell what was acknowledged by a
+   * given moment. Like the stamp, the time is not before that of a write that this one follows.
+   */
+  WriteTag addTime(WriteTag tag, Stamp stamp, long wallMillis) {
+    if (latestMillis - wallMillis > MAX_SKEW_MILLIS) {
+      latestMillis = 0; // the clock was set back
+    }
+    long millis = Math.max(wallMillis, latestMillis);
+    return millis < ReplicaStateMachine.millis(stamp.hlt()) ? tag.withMillis(millis) : tag;
+  }
+
+  /** Notes the wall-clock time of an operation that is being logged. */
+  void observe(Stamp stamp, WriteTag tag, long wallMillis) {
+    long millis = tag.millis() != 0 ? tag.millis() : ReplicaStateMachine.millis(stamp.hlt());
+    if (!stamp.isLocal() && millis - wallMillis <= MAX_SKEW_MILLIS) {
+      latestMillis = Math.max(latestMillis, millis);
+    }
   }
 
   /** Returns the physical time. */

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the epoch of the leader that ordered it, or 0 if any replica could have led it
  * @param receipts its own receipt, or receipts that are copied from another replica or shard
  * @param origin {@code null} unless the operation's content would suggest another one
+ * @param millis the wall-clock time of the write, or 0 if its stamp shows it or no archive needs it
  */
-public record WriteTag(long epoch, List<Receipt> receipts, @Nullable Origin origin) {
+public record WriteTag(long epoch, List<Receipt> receipts, @Nullable Origin origin, long millis) {
 
   public static final WriteTag NONE = new WriteTag(0, List.of());
 
@@ -19,11 +20,23 @@ public record WriteTag(long epoch, List<Receipt> receipts, @Nullable Origin orig
   }
 
   public WriteTag(long epoch, List<Receipt> receipts) {
-    this(epoch, receipts, null);
+    this(epoch, receipts, null, 0);
   }
 
   /** Returns a tag with only an origin. A peer of 0.2.0 cannot read it. */
   public static WriteTag of(Origin origin) {
-    return new WriteTag(0, List.of(), origin);
+    return new WriteTag(0, List.of(), origin, 0);
+  }
+
+  public WriteTag withEpoch(long other) {
+    return new WriteTag(other, receipts, origin, millis);
+  }
+
+  public WriteTag withReceipts(List<Receipt> others) {
+    return new WriteTag(epoch, others, origin, millis);
+  }
+
+  public WriteTag withMillis(long time) {
+    return new WriteTag(epoch, receipts, origin, time);
   }
 }

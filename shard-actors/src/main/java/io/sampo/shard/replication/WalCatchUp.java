@@ -191,14 +191,12 @@ public final class WalCatchUp {
   private WriteTag tag(PeerId source, ReplicaId id, OperationLogged operation) {
     var tag = operation.tag();
     return operation.stamp().peer().equals(source) && !sets.of(id).states().containsKey(source)
-        ? new WriteTag(
-            tag.epoch(),
+        ? tag.withReceipts(
             tag.receipts().stream()
                 .filter(
                     receipt ->
                         receipt.id().request().hasKey() || receipt.effect().changed() != null)
-                .toList(),
-            tag.origin())
+                .toList())
         : tag;
   }
 

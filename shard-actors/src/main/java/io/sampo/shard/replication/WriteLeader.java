@@ -6,7 +6,6 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteId;
-import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.storage.model.PeerId;
@@ -165,12 +164,14 @@ public final class WriteLeader {
 
   private WriteTerms terms(ReplicaId id, ReplicaHandle local, LeaderWrite write, long epoch) {
     var given = write.terms();
+    var set = sets.of(id);
     var terms =
         new WriteTerms(
             given.mayBegin(),
-            new WriteTag(epoch, given.tag().receipts(), given.tag().origin()),
+            given.tag().withEpoch(epoch),
             given.id(),
-            notBeforeMillis(id, write));
+            notBeforeMillis(id, write),
+            set.settings().isArchived() && supportsFencing(set));
     if (epoch > 0) {
       return terms.and(() -> leadership.holds(id, local, epoch));
     }

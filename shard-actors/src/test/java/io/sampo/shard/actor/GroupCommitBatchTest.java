@@ -148,6 +148,40 @@ class GroupCommitBatchTest {
     var logged = (ReplicaEvent.OperationLogged) decide(ACTIVE, List.of(retry)).events().getFirst();
 
     assertThat(ReplicaStateMachine.millis(logged.stamp().hlt())).isGreaterThanOrEqualTo(bound);
+    assertThat(logged.tag()).as("without an archive").isEqualTo(WriteTag.NONE);
+  }
+
+  @Test
+  void logsTheWallClockTimeOfWritesWhoseStampsAreAhead() {
+    long now = clock.millis();
+
+    var group =
+        decide(
+            ACTIVE,
+            List.of(timed(now, 0), timed(now, now + 50), timed(now + 1, 0), timed(now + 51, 0)));
+
+    assertThat(times(group)).containsExactly(0L, now, now + 1, 0L);
+  }
+
+  @Test
+  void aWriteIsNotTimedBeforeItsPredecessorUnlessTheClockWasSetBack() {
+    long now = clock.millis();
+
+    var group =
+        decide(ACTIVE, List.of(timed(now, now + 50), timed(now - 5, 0), timed(now - 60_000, 0)));
+
+    assertThat(times(group)).containsExactly(now, now, now - 60_000);
+  }
+
+  private static PendingUpdate timed(long wallMillis, long notBeforeMillis) {
+    var terms = new WriteTerms(() -> true, WriteTag.NONE, null, notBeforeMillis, true);
+    return PendingUpdate.of(upsert(1), false, terms).startedAt(wallMillis);
+  }
+
+  private static List<Long> times(GroupCommitBatch group) {
+    return group.events().stream()
+        .map(event -> ((ReplicaEvent.OperationLogged) event).tag().millis())
+        .toList();
   }
 
   /** Returns an upsert of the point. All have the same idempotency key. */

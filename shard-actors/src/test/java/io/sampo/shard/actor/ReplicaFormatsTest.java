@@ -2,6 +2,7 @@ package io.sampo.shard.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaEvent;
@@ -58,7 +59,8 @@ class ReplicaFormatsTest {
                 new WriteEffect(2L, PointId.num(7), new PointId.Uuid(8, 9)),
                 6));
     var event =
-        new OperationLogged(1, STAMP, ReplicaWriteRequest.NO_OP, new WriteTag(11, receipts));
+        new OperationLogged(
+            1, STAMP, ReplicaWriteRequest.NO_OP, new WriteTag(11, receipts, Origin.CLUSTER, 12));
     var replica = ReplicaFsmState.NEW.with(Receipts.NONE.with(receipts));
 
     assertThat(serializer.fromBinary(serializer.toBinary(event), serializer.manifest(event)))

@@ -14,13 +14,16 @@ import java.util.function.Predicate;
 /**
  * An operation as its shard has logged it.
  *
- * @param time the wall-clock time of its stamp, which is the same on all replicas
+ * @param time when its leader accepted it, by the wall clock; the stamp may be later
  */
 public record FeedOperation(Stamp stamp, UpdateOperation update, Origin origin, Instant time) {
   static FeedOperation of(OperationLogged logged, Instant now) {
     long hlt = logged.stamp().hlt();
     long millis =
-        ReplicaStateMachine.millis(hlt) - HlcPhysicalClock.shiftMillis(hlt, now.toEpochMilli());
+        logged.tag().millis() != 0
+            ? logged.tag().millis()
+            : ReplicaStateMachine.millis(hlt)
+                - HlcPhysicalClock.shiftMillis(hlt, now.toEpochMilli());
     return new FeedOperation(
         logged.stamp(), logged.update(), originOf(logged), Instant.ofEpochMilli(millis));
   }
