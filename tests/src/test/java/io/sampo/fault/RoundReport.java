@@ -55,6 +55,9 @@ record RoundReport(
         + wrong.stream().collect(groupingBy(ConsistencyViolation::kind, counting()))
         + "\n"
         + details
-        + wrong.stream().limit(20).map(one -> one + "\n").reduce("", String::concat);
+        + wrong.stream().collect(groupingBy(ConsistencyViolation::kind)).values().stream()
+            .flatMap(ofKind -> ofKind.stream().limit(20))
+            .map(one -> one + "\n")
+            .reduce("", String::concat);
   }
 }
