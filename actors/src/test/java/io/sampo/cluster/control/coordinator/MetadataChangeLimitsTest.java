@@ -150,6 +150,17 @@ class MetadataChangeLimitsTest {
         .contains("peer 7", "sampo_changes");
   }
 
+  @Test
+  void aStandbyWaitsForPeersThatHaveIt() {
+    ProtocolVersionCheck mixed =
+        protocol -> Optional.of("7").filter(_ -> protocol > PeerProtocolVersions.RELEASE_0_2);
+    var follow = new CatalogCommand.ChangeStandby(null, null, 0, List.of());
+
+    assertThat(MetadataChangeLimits.rejection(follow, mixed).orElseThrow().text())
+        .contains("peer 7", "the state of a standby", "Upgrade");
+    assertThat(MetadataChangeLimits.rejection(follow, ProtocolVersionCheck.alone())).isEmpty();
+  }
+
   private static CatalogCommand update(Map<String, @Nullable Object> metadata) {
     return new CatalogCommand.UpdateCollection(
         "c", new CollectionDiff(null, null, null, null, null, null, null, metadata));
