@@ -235,7 +235,7 @@ public sealed interface CatalogCommand {
   /**
    * Removes the resharding with id {@code number} from the catalog after its final stage.
    *
-   * @param versions by removed shard, as in {@link RetiredShard}; empty without a change stream
+   * @param versions by source shard, as in {@link MigratedShard}; empty without a change stream
    */
   record EndResharding(
       UUID collection,

@@ -272,7 +272,7 @@ public final class ReshardingRules {
 
   static CollectionEntry ended(CollectionEntry entry, long index, Map<Integer, String> versions) {
     var last = known(entry);
-    var now = entry.withResharding(null, entry.ring());
+    var now = recordSources(entry, versions).withResharding(null, entry.ring());
     if (last.up() == last.stage().readsUseNewRing()) {
       return now;
     }
@@ -301,5 +301,27 @@ public final class ReshardingRules {
         ? left
         : left.withEpochs(
             shards(left, last.key()).getFirst().value(), epochs -> epochs.withRetired(recorded));
+  }
+
+  /** Records what the sources of a completed resharding had, if readers of changes need it. */
+  private static CollectionEntry recordSources(
+      CollectionEntry entry, Map<Integer, String> versions) {
+    var last = known(entry);
+    if (!last.stage().readsUseNewRing() || entry.config().settings().changeRetention().isEmpty()) {
+      return entry;
+    }
+    var all = shards(entry, last.key());
+    var sources =
+        all.stream()
+            .filter(shard -> last.changes(shard.value()) != last.up())
+            .map(
+                shard ->
+                    new MigratedShard(
+                        shard.value(),
+                        entry.epochsOf(shard).incarnation(),
+                        last.number(),
+                        versions.getOrDefault(shard.value(), "")))
+            .toList();
+    return entry.withEpochs(all.getFirst().value(), epochs -> epochs.withMigrated(sources));
   }
 }

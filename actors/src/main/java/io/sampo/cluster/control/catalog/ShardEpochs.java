@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param replaced true if an incarnation has replaced earlier content of this shard
  * @param retired in the first shard of a hash ring, which is never removed: the ring's last removed
  *     shards, oldest first
+ * @param migrated likewise, the last shards that were the sources of a resharding
  */
 public record ShardEpochs(
     long incarnation,
@@ -29,7 +30,8 @@ public record ShardEpochs(
     long leader,
     SortedMap<Long, Long> inherited,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replaced,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RetiredShard> retired) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RetiredShard> retired,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<MigratedShard> migrated) {
   public static final ShardEpochs NONE = new ShardEpochs(0, 0, 0);
 
   public ShardEpochs {
@@ -37,10 +39,11 @@ public record ShardEpochs(
         Collections.unmodifiableSortedMap(
             inherited == null ? new TreeMap<>() : new TreeMap<>(inherited));
     retired = retired == null ? List.of() : List.copyOf(retired);
+    migrated = migrated == null ? List.of() : List.copyOf(migrated);
   }
 
   public ShardEpochs(long incarnation, long epoch, long leader) {
-    this(incarnation, epoch, leader, new TreeMap<>(), false, List.of());
+    this(incarnation, epoch, leader, new TreeMap<>(), false, List.of(), List.of());
   }
 
   /** Returns the earliest incarnation whose files on this peer still hold the shard's data. */
@@ -49,19 +52,33 @@ public record ShardEpochs(
   }
 
   ShardEpochs withLeader(long peer, long claimed) {
-    return new ShardEpochs(incarnation, claimed, peer, inherited, replaced, retired);
+    return new ShardEpochs(incarnation, claimed, peer, inherited, replaced, retired, migrated);
   }
 
   ShardEpochs withIncarnation(long raised, Map<Long, Long> carriedOver, boolean isAdded) {
     return new ShardEpochs(
-        raised, epoch, leader, new TreeMap<>(carriedOver), incarnation > 0 || !isAdded, retired);
+        raised,
+        epoch,
+        leader,
+        new TreeMap<>(carriedOver),
+        incarnation > 0 || !isAdded,
+        retired,
+        migrated);
   }
 
   ShardEpochs withRetired(List<RetiredShard> more) {
-    var all =
-        Stream.concat(retired.stream(), more.stream())
-            .skip(Math.max(0, retired.size() + more.size() - RetiredShard.MAX_REMEMBERED))
-            .toList();
-    return new ShardEpochs(incarnation, epoch, leader, inherited, replaced, all);
+    var all = append(retired, more, RetiredShard.MAX_REMEMBERED);
+    return new ShardEpochs(incarnation, epoch, leader, inherited, replaced, all, migrated);
+  }
+
+  ShardEpochs withMigrated(List<MigratedShard> more) {
+    var all = append(migrated, more, MigratedShard.MAX_REMEMBERED);
+    return new ShardEpochs(incarnation, epoch, leader, inherited, replaced, retired, all);
+  }
+
+  private static <T> List<T> append(List<T> old, List<T> more, int max) {
+    return Stream.concat(old.stream(), more.stream())
+        .skip(Math.max(0, old.size() + more.size() - max))
+        .toList();
   }
 }

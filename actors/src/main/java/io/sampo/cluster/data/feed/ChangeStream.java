@@ -9,7 +9,6 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +55,7 @@ public final class ChangeStream implements ChangesApi {
 
   /** Returns the stream's cursor at a position of the feed. */
   public static String cursorOf(String collection, FeedCursor position) {
-    return new StreamCursor(collection, position, Map.of(), Map.of(), null).encode();
+    return StreamCursor.at(collection, position, position.index(), null).encode();
   }
 
   /** Fails the requests that wait, now and later, so that they do not delay a shutdown. */
@@ -77,8 +76,9 @@ public final class ChangeStream implements ChangesApi {
     var keys = admission.selectKeys(collection, given, rights);
     var request = admission.admit(entry, given);
     var scan = request.start() == Start.SCAN ? StreamCursor.Scan.START : null;
+    var head = feed.head(entry.uuid(), keys);
     var cursor =
-        new StreamCursor(entry.name(), feed.head(entry.uuid(), keys), Map.of(), Map.of(), scan);
+        StreamCursor.at(entry.name(), head, FeedPlan.readRing(admission.resolve(collection)), scan);
     return scan == null
         ? new Page(List.of(), cursor.encode(), false, 0)
         : poll(cursor, request, Duration.ZERO, memory);
@@ -119,23 +119,12 @@ public final class ChangeStream implements ChangesApi {
   }
 
   private void checkContinuous(FeedRound round, StreamCursor cursor) {
-    var gap = round.plan().gap();
-    if (gap != null) {
-      throw gone(gap.reason());
-    }
-    var lost =
-        round.sources().behind().stream()
-            .filter(log -> feed.peers().areLost(round.plan(), log, cursor.required(log)))
-            .findFirst()
-            // A linearizable shard loses nothing, but may log no-ops after its last versions.
-            .or(
-                () ->
-                    round.plan().entry().config().settings().isLinearizable()
-                        ? Optional.empty()
-                        : round.plan().findLoss(cursor::required));
-    if (lost.isPresent()) {
-      throw gone(
-          "shard %s has lost writes that this cursor has seen".formatted(lost.get().shard()));
+    var gap =
+        Optional.ofNullable(round.plan().gap())
+            .or(() -> cursor.migration().findLoss(round.plan(), cursor::required))
+            .or(() -> feed.findLoss(round, round.sources().behind(), cursor::required));
+    if (gap.isPresent()) {
+      throw gone(gap.get().reason());
     }
   }
 

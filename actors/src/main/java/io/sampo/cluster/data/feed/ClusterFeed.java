@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -95,9 +96,15 @@ public final class ClusterFeed implements OperationFeed {
   }
 
   private FeedResult read(FeedRound round, long maxBytes) {
-    var gap = round.plan().gap();
-    if (gap != null) {
-      return gap;
+    var cursor = round.plan().cursor();
+    var ahead =
+        round.sources().byLog().keySet().stream()
+            .filter(log -> !round.end(log).covers(cursor.known(log)))
+            .toList();
+    var gap =
+        Optional.ofNullable(round.plan().gap()).or(() -> findLoss(round, ahead, cursor::known));
+    if (gap.isPresent()) {
+      return gap.get();
     }
     var unavailable = new ArrayList<>(round.unavailable());
     var logs = new ArrayList<LogResult.Operations>();
@@ -136,7 +143,7 @@ public final class ClusterFeed implements OperationFeed {
         break;
       }
     }
-    var next = round.plan().cursor().with(advanced);
+    var next = cursor.with(advanced);
     return new FeedResult.Page(
         round.plan().deletedKeys(),
         logs,
@@ -161,6 +168,15 @@ public final class ClusterFeed implements OperationFeed {
 
   FeedWaiter waiter() {
     return waiter;
+  }
+
+  /** Returns the gap if no replica of one of these logs has the required operations any more. */
+  Optional<Gap> findLoss(
+      FeedRound round, Collection<ShardLog> logs, Function<ShardLog, VersionVector> required) {
+    return logs.stream()
+        .filter(log -> peers.areLost(round.plan(), log, required.apply(log)))
+        .findFirst()
+        .map(Gap::ofLoss);
   }
 
   LogResult fetch(FeedRound round, ShardLog log, long maxBytes, int maxPoints) {

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +55,7 @@ record FeedPlan(
       if (known == null && shard.index() <= cursor.index()) {
         continue;
       }
-      var end = lastVersions(shard).orElse(null);
+      var end = shard.versions() == null ? null : decodeVersions(shard.versions());
       var position = Objects.requireNonNullElse(known, VersionVector.NONE);
       if (end == null || (known == null && shard.replaced())) {
         gaps.add(removed(log));
@@ -121,13 +120,10 @@ record FeedPlan(
     return new Gap(log, "shard %s was removed with its operations".formatted(log.shard()));
   }
 
-  private static Optional<VersionVector> lastVersions(RetiredShard shard) {
-    return Optional.ofNullable(shard.versions())
-        .map(
-            text ->
-                text.isEmpty()
-                    ? VersionVector.NONE
-                    : VersionVectorCodec.read(Base64.getDecoder().decode(text)));
+  static VersionVector decodeVersions(String text) {
+    return text.isEmpty()
+        ? VersionVector.NONE
+        : VersionVectorCodec.read(Base64.getDecoder().decode(text));
   }
 
   static ShardLog logOf(CollectionEntry entry, ShardId shard) {
@@ -171,22 +167,6 @@ record FeedPlan(
   static long readRing(CollectionEntry entry) {
     var change = entry.resharding();
     return change != null && change.stage().readsUseNewRing() ? change.number() : entry.ring();
-  }
-
-  /** Returns a removed shard that has ended without some of these operations. */
-  Optional<ShardLog> findLoss(Function<ShardLog, VersionVector> required) {
-    return retired(entry, cursor.keys()).entrySet().stream()
-        .filter(
-            shard ->
-                required.apply(shard.getKey()).size() > 0
-                    && !"".equals(shard.getValue().versions()))
-        .filter(
-            shard ->
-                lastVersions(shard.getValue())
-                    .filter(end -> !end.covers(required.apply(shard.getKey())))
-                    .isPresent())
-        .map(Map.Entry::getKey)
-        .findFirst();
   }
 
   /** Returns the logs to read from replicas. That omits new shards which are still being filled. */

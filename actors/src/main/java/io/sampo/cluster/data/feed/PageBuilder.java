@@ -50,6 +50,7 @@ final class PageBuilder {
   private final ChangesApi.Request request;
   private final Reservation memory;
   private final String name;
+  private final MigrationCheck migration;
   private final CurrentPoints points;
   private final Deadline late = Deadline.in("Changes", MAX_TIME);
   private final List<Change> changes = new ArrayList<>();
@@ -84,6 +85,7 @@ final class PageBuilder {
     this.request = request;
     this.memory = memory;
     this.name = cursor.name();
+    this.migration = cursor.migration().advance(round.plan(), cursor::required);
     this.points = new CurrentPoints(feed.peers(), round, cursor.seen(), memory);
     this.cuts = new HashMap<>(cursor.cuts());
     this.scan = cursor.scan();
@@ -112,7 +114,7 @@ final class PageBuilder {
     var next = round.plan().cursor().with(advanced);
     return new Result(
         changes,
-        new StreamCursor(name, next, points.seen(), cuts, scan),
+        new StreamCursor(name, next, points.seen(), cuts, migration, scan),
         round.pending(next),
         failure);
   }

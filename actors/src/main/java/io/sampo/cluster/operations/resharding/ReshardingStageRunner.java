@@ -77,7 +77,7 @@ final class ReshardingStageRunner {
           awaitStageOnAllPeers()
               .thenCompose(_ -> each(rings.targetShards(), this::gatherAll))
               .thenCompose(_ -> each(rings.targetShards(), this::clean))
-              .thenCompose(_ -> end());
+              .thenCompose(_ -> end(Map.of()));
     };
   }
 
@@ -255,14 +255,19 @@ final class ReshardingStageRunner {
     return awaitStageOnAllPeers()
         .thenCompose(_ -> byPeer(rings.sourceShards(), this::migrateFrom))
         .thenCompose(_ -> each(rings.sourceShards(), this::gatherAll))
-        .thenCompose(_ -> byPeer(rings.sourceShards(), this::migrateFrom))
+        .thenCompose(_ -> sourceVersions())
         .thenCompose(
-            _ ->
-                rings.change().up()
-                    ? byPeer(rings.sourceShards(), this::clean)
-                        .thenCompose(_ -> byPeer(rings.targetShards(), this::cleanEachReplica))
-                    : CompletableFuture.<Void>completedFuture(null))
-        .thenCompose(_ -> end());
+            versions ->
+                byPeer(rings.sourceShards(), this::migrateFrom)
+                    .thenCompose(_ -> cleanAfterGrowth())
+                    .thenCompose(_ -> end(versions)));
+  }
+
+  private CompletionStage<Void> cleanAfterGrowth() {
+    return rings.change().up()
+        ? byPeer(rings.sourceShards(), this::clean)
+            .thenCompose(_ -> byPeer(rings.targetShards(), this::cleanEachReplica))
+        : CompletableFuture.completedFuture(null);
   }
 
   private long since() {
@@ -280,26 +285,22 @@ final class ReshardingStageRunner {
         new CatalogCommand.AdvanceResharding(entry.uuid(), change.number(), change.since(), next));
   }
 
-  private CompletionStage<Void> end() {
-    return lastVersions()
-        .thenCompose(
-            versions ->
-                port.commit(
-                    new CatalogCommand.EndResharding(
-                        entry.uuid(), rings.change().number(), versions)));
+  private CompletionStage<Void> end(Map<Integer, String> versions) {
+    return port.commit(
+        new CatalogCommand.EndResharding(entry.uuid(), rings.change().number(), versions));
   }
 
-  /** Returns what the shards that are being removed have logged, if readers of changes need it. */
-  private CompletionStage<Map<Integer, String>> lastVersions() {
-    var change = rings.change();
-    if (change.up()
-        || change.rollsBack()
-        || entry.config().settings().changeRetention().isEmpty()) {
+  /**
+   * Returns what the sources have logged, if readers of changes need it. The last migration must
+   * follow, because a dropped replica may deliver further writes at any time.
+   */
+  private CompletionStage<Map<Integer, String>> sourceVersions() {
+    if (entry.config().settings().changeRetention().isEmpty()) {
       return CompletableFuture.completedFuture(Map.of());
     }
     var versions = new ConcurrentHashMap<Integer, String>();
     return byPeer(
-            change.shards(),
+            rings.sourceShards(),
             shard ->
                 port.versions(source(shard), entry.replica(shard))
                     .thenApply(VersionVectorCodec::write)

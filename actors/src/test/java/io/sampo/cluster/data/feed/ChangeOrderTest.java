@@ -7,6 +7,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.MigratedShard;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
@@ -43,6 +44,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the change stream in fixed schedules of replicas and reshardings. */
 @Timeout(240)
@@ -52,17 +55,15 @@ class ChangeOrderTest {
 
   private final Catalog catalog = new Catalog(CatalogState.EMPTY);
   private ScriptedPeer peer = new ScriptedPeer();
-  private final ChangeStream stream =
-      new ChangeStream(
+  private final ClusterFeed feed =
+      new ClusterFeed(
           catalog,
-          new ClusterFeed(
-              catalog,
-              new FeedPeers(SELF, ClusterMembershipView.alone(SELF), _ -> peer),
-              new HistoryRetention(catalog::state, InstantSource.system()),
-              InstantSource.system(),
-              Runnable::run),
-          new RateLimits(() -> 0),
+          new FeedPeers(SELF, ClusterMembershipView.alone(SELF), _ -> peer),
+          new HistoryRetention(catalog::state, InstantSource.system()),
+          InstantSource.system(),
           Runnable::run);
+  private final ChangeStream stream =
+      new ChangeStream(catalog, feed, new RateLimits(() -> 0), Runnable::run);
   private @Nullable String cursor;
 
   private void subscribe(int shards) {
@@ -195,7 +196,7 @@ class ChangeOrderTest {
     subscribe(2);
     startResharding(2, 1);
     peer.log(1, stamp(1, 1, 10), List.of());
-    var last = VersionVectorCodec.write(peer.versions(new ShardId(1)));
+    var last = versionsOf(1);
     peer.log(
         1,
         stamp(2, 1, 20),
@@ -203,9 +204,90 @@ class ChangeOrderTest {
     assertThat(read(10).changes()).hasSize(1);
 
     switchRings();
-    endResharding(Map.of(1, Base64.getEncoder().encodeToString(last)));
+    endResharding(last);
 
     assertThatThrownBy(() -> read(10)).hasMessageContaining("Gone: shard 1 has lost writes");
+  }
+
+  /** The dropped replica hands its operations over, so the source's version vector has them. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void reportsAGapIfARemainingShardHasNotMigratedAWriteThatTheReaderHasSeen(
+      boolean readsMeanwhile) {
+    subscribe(1);
+    startResharding(1, 2);
+    peer.log(0, stamp(1, 1, 10), List.of());
+    var migrated = versionsOf(0);
+    var unaware = cursor;
+    peer.log(
+        0,
+        stamp(2, 1, 20),
+        List.of(point(movingPoint(), PointWriteTimestamps.put(stamp(2, 1, 20)), "lost")));
+    assertThat(read(10).changes()).hasSize(1);
+    switchRings();
+    if (readsMeanwhile) {
+      assertThat(read(10).more()).isFalse();
+    }
+    endResharding(migrated);
+    startResharding(2, 3);
+    switchRings();
+    endResharding(versionsOf(0, 1));
+
+    assertThatThrownBy(() -> read(10)).hasMessageContaining("Gone: shard 0 has lost writes");
+    cursor = unaware;
+    assertThat(read(10).more()).isFalse();
+  }
+
+  @Test
+  void writesToASourceAfterItsLastMigrationAreNoGap() {
+    subscribe(1);
+    peer.log(0, stamp(1, 1, 10), List.of());
+    read(10);
+    startResharding(1, 2);
+    switchRings();
+    var migrated = versionsOf(0);
+    peer.log(0, stamp(1, 2, 20), List.of());
+    read(10);
+    read(10);
+    endResharding(migrated);
+
+    assertThat(read(10).more()).isFalse();
+    assertThat(read(10).more()).isFalse();
+  }
+
+  @Test
+  void reportsAGapIfTheCatalogHasForgottenAMigration() {
+    subscribe(MigratedShard.MAX_REMEMBERED / 2);
+    for (int more = 0; more < 2; more++) {
+      int from = MigratedShard.MAX_REMEMBERED / 2 + more;
+      startResharding(from, from + 1);
+      switchRings();
+      endResharding(Map.of());
+    }
+
+    assertThatThrownBy(() -> read(10)).hasMessageContaining("Gone: more shards were resharded");
+  }
+
+  @Test
+  void theFeedReportsAGapIfNoReplicaHasAnOperationThatItHasDelivered() {
+    subscribe(1);
+    peer.log(0, stamp(1, 1, 10), List.of());
+    var head = feed.head(COLLECTION, null);
+    assertThat(feed.read(head, 1, Duration.ZERO)).isInstanceOf(FeedResult.Page.class);
+
+    peer = new ScriptedPeer();
+
+    assertThat(feed.read(head, 1, Duration.ZERO))
+        .isEqualTo(Gap.ofLoss(head.positions().firstKey()));
+  }
+
+  private Map<Integer, String> versionsOf(int... shards) {
+    var versions = new HashMap<Integer, String>();
+    for (int shard : shards) {
+      var bytes = VersionVectorCodec.write(peer.versions(new ShardId(shard)));
+      versions.put(shard, Base64.getEncoder().encodeToString(bytes));
+    }
+    return versions;
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.MigratedShard;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
@@ -22,6 +23,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.transfer.actor.TransferActor;
 import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.TransferMethod;
@@ -34,6 +36,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ReshardingStageRunnerTest {
@@ -204,6 +207,31 @@ class ReshardingStageRunnerTest {
             "1 cleans 2",
             "EndResharding");
     assertThat(CatalogFixtures.entry(state).resharding()).isNull();
+  }
+
+  @Test
+  void recordsTheVersionsOfTheSourcesBeforeTheLastMigration() {
+    Map<String, @Nullable Object> metadata = Map.of("sampo_changes", Map.of("retain_sec", 60));
+    peers.commit(
+        new CatalogCommand.UpdateCollection(
+            "c", new CollectionDiff(null, null, null, null, null, null, null, metadata)));
+    start(true);
+    work();
+    work();
+    work();
+
+    assertThat(work())
+        .containsSubsequence(
+            "1 gets from 2 what it has of 0",
+            "versions",
+            "versions",
+            "1 gives from 0",
+            "2 gives from 1",
+            "EndResharding");
+    assertThat(CatalogFixtures.entry(state).epochsOf(new ShardId(0)).migrated())
+        .allMatch(source -> !source.versions().isEmpty())
+        .extracting(MigratedShard::shard)
+        .containsExactly(0, 1);
   }
 
   @Test
