@@ -19,6 +19,9 @@ final class RecallSeries {
   /** Searches write the time of their use this rarely, so that they share no changing memory. */
   private static final long USE_PRECISION_NANOS = 1_000_000_000;
 
+  /** The first searches run on cold code, and a cold exact scan beside them would delay them. */
+  private static final Duration FIRST_SAMPLE_DELAY = Duration.ofSeconds(2);
+
   record Key(UUID collection, String vector, boolean filtered) {}
 
   /** The beam for each class of limits, where 0 means the default. */
@@ -32,7 +35,7 @@ final class RecallSeries {
 
   RecallSeries(long nowNanos) {
     usedNanos = nowNanos;
-    dueNanos = nowNanos;
+    dueNanos = nowNanos + FIRST_SAMPLE_DELAY.toNanos();
   }
 
   /** Records a search, and returns true if the series may have another sample. */
