@@ -1,16 +1,7 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.index.graph.QuantizedScanPrefilter;
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
-import io.sampo.storage.quantization.BinaryQuantizedKernels;
-import io.sampo.storage.quantization.BinaryQuantizedQuery;
-import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
-import io.sampo.storage.segment.SearchCostModel;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import io.sampo.storage.vector.DenseVectors;
-import io.sampo.storage.vector.DistanceKernels;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -29,15 +20,10 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
    */
   private static final int FIRST_PASS_ROWS = 32;
 
-  /** Rows whose 4-bit codes are fetched together, so that their cache misses overlap. */
-  private static final int PENDING_ROWS = 16;
-
   private static final int SAMPLED_BLOCKS = 8;
 
   /** Under a selective filter, about one in this many candidates is not pruned before its test. */
   private static final int CANDIDATES_PER_TEST = 4;
-
-  private static final int BLOCKS_PER_CHECK = 1024;
 
   /**
    * A per-thread buffer for the upper bounds of row scores. It is reused because it would otherwise
@@ -45,47 +31,10 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
    */
   private static final ThreadLocal<float[]> BOUNDS = ThreadLocal.withInitial(() -> new float[0]);
 
-  private final NearestQuery query;
-  private final SegmentView view;
-  private final int segment;
-  private final int slot;
-  private final FilterPlan plan;
-  private final DenseVectors store;
-  private final BinaryQuantizedVectorTable table;
-  private final long blocks;
-  private final float errors;
-  private final boolean isComplete;
-  private final DistanceKernels kernels;
-  private final BinaryQuantizedKernels codes = BinaryQuantizedKernels.forScan();
+  private final CodedSegment target;
 
-  /**
-   * Creates the scan for one segment.
-   *
-   * @param blocks number of 32-row blocks that may match
-   * @param errors error margin in standard errors: 5 misses one row in three million, 2.5 one in
-   *     160
-   */
-  BinaryQuantizedScan(
-      NearestQuery query,
-      SegmentView view,
-      int segment,
-      int slot,
-      DenseVectors store,
-      FilterPlan plan,
-      BinaryQuantizedVectorTable table,
-      long blocks,
-      float errors) {
-    this.query = query;
-    this.view = view;
-    this.segment = segment;
-    this.slot = slot;
-    this.plan = plan;
-    this.table = table;
-    this.blocks = blocks;
-    this.errors = errors;
-    this.store = store;
-    kernels = store.encoding().kernels();
-    isComplete = view.segment().vectors(slot).allHave(view.bound());
+  BinaryQuantizedScan(CodedSegment target) {
+    this.target = target;
   }
 
   /**
@@ -108,7 +57,7 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public int size() {
-    return view.bound();
+    return target.view().bound();
   }
 
   @Override
@@ -118,71 +67,41 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return SearchCostModel.codes(blocks, store.scoringCostBytes(), query.search().limit())
-        + plan.estimate().max() * plan.testNanos() / CANDIDATES_PER_TEST;
+    var plan = target.plan();
+    return target.scanNanos() + plan.estimate().max() * plan.testNanos() / CANDIDATES_PER_TEST;
   }
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var matching = new FilterMatchingRows(view, plan, tally);
-    var signs = new BinaryQuantizedQuery(table.space());
-    signs.set(query.dense());
-    var promising = new TopRowsByEstimatedScore(Math.max(FIRST_PASS_ROWS, query.search().limit()));
+    var matching = new FilterMatchingRows(target.view(), target.plan(), tally);
+    var scorer = new CandidateScorer(target, matching, hits, tally);
+    int limit = target.query().search().limit();
+    // Finding promising rows takes many tests, which earlier hits make unnecessary.
+    boolean skipsFirstPass = matching.isCostly() && hits.size() >= limit;
+    var promising =
+        new TopRowsByEstimatedScore(skipsFirstPass ? 0 : Math.max(FIRST_PASS_ROWS, limit));
     int first = from - from % BinaryQuantizedBlockEncoder.BLOCK;
     // The rows of each block that have been neither scored nor found unwanted.
     var open = matching.candidateMasks(from, to);
     var highest = new float[open.length];
     var bounds = bounds(open.length * BinaryQuantizedBlockEncoder.BLOCK);
-    estimate(first, open, matching, signs, bounds, highest, promising);
+    estimate(first, open, scorer, bounds, highest, promising);
     // Score the best estimates first, so that the threshold prunes most other rows.
     for (int row : promising.rows()) {
       if (bounds[row - first] > hits.floor()) {
-        compare(row, hits, tally);
+        scorer.offer(row);
       }
       open[(row - first) / BinaryQuantizedBlockEncoder.BLOCK] &= ~(1 << row);
     }
-    var pending = new Pending(hits, tally);
     for (int block = 0; block < open.length; block++) {
       for (int left = open[block]; left != 0 && highest[block] > hits.floor(); left &= left - 1) {
         int i = block * BinaryQuantizedBlockEncoder.BLOCK + Integer.numberOfTrailingZeros(left);
-        if (bounds[i] > hits.floor() && isWanted(matching, first + i)) {
-          pending.add(first + i);
+        if (bounds[i] > hits.floor()) {
+          scorer.add(first + i);
         }
       }
     }
-    pending.flush();
-  }
-
-  /** Rows that their 1-bit codes could not rule out. The 4-bit codes rule out most of them. */
-  private final class Pending {
-    private final int[] rows = new int[PENDING_ROWS];
-    private final QuantizedScanPrefilter.@Nullable Pruner pruner;
-    private final TopHits hits;
-    private final UsageCounter tally;
-    private int count;
-
-    Pending(TopHits hits, UsageCounter tally) {
-      this.hits = hits;
-      this.tally = tally;
-      var graph = view.segment().vectors(slot).graph();
-      var prefilter = graph == null ? null : graph.scanPrefilter();
-      pruner = prefilter == null ? null : prefilter.test(query.dense());
-    }
-
-    void add(int row) {
-      rows[count++] = row;
-      if (count == rows.length || pruner == null) {
-        flush();
-      }
-    }
-
-    void flush() {
-      int kept = pruner == null || count == 0 ? count : pruner.keep(rows, count, hits.floor());
-      for (int i = 0; i < kept; i++) {
-        compare(rows[i], hits, tally);
-      }
-      count = 0;
-    }
+    scorer.flush();
   }
 
   /** Returns a buffer for {@code rows} bounds. It may hold values from earlier searches. */
@@ -199,31 +118,23 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
   private void estimate(
       int first,
       int[] open,
-      FilterMatchingRows matching,
-      BinaryQuantizedQuery signs,
+      CandidateScorer scorer,
       float[] bounds,
       float[] highest,
       TopRowsByEstimatedScore promising) {
-    var middle = signs.centroidSimilarity();
-    var slack = errors * signs.centroidDistance();
-    long errorsAt = BinaryQuantizedBlockEncoder.bytes(table.space().size());
+    var estimator = new BlockEstimator(target);
     for (int block = 0; block < open.length; block++) {
-      if (block % BLOCKS_PER_CHECK == 0) {
-        query.deadline().check();
-      }
       if (open[block] == 0) {
         continue;
       }
       int start = first + block * BinaryQuantizedBlockEncoder.BLOCK;
-      long at = table.offset(start);
-      int above = codes.estimate(signs, table.memory(), at, middle, promising.floor());
-      highest[block] =
-          codes.bound(signs, table.memory(), at + errorsAt, slack, bounds, start - first);
+      int above = estimator.estimate(start, promising.floor());
+      highest[block] = estimator.bound(bounds, start - first);
       for (above &= open[block]; above != 0; above &= above - 1) {
         int place = Integer.numberOfTrailingZeros(above);
-        if (signs.estimates()[place] > promising.floor()) {
-          if (isWanted(matching, start + place)) {
-            promising.offer(signs.estimates()[place], start + place);
+        if (estimator.estimateAt(place) > promising.floor()) {
+          if (scorer.isWanted(start + place)) {
+            promising.offer(estimator.estimateAt(place), start + place);
           } else {
             open[block] &= ~(1 << place);
           }
@@ -232,23 +143,8 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
     }
   }
 
-  private boolean isWanted(FilterMatchingRows matching, int row) {
-    return matching.candidateMatches(row)
-        && (isComplete || view.segment().rows().hasVector(row, slot));
-  }
-
-  private void compare(int row, TopHits hits, UsageCounter tally) {
-    float score =
-        kernels.score(
-            query.distance(), query.dense(), store.chunkOf(row), store.offsetInChunk(row));
-    tally.vectorsCompared(store.strideBytes());
-    if (!(score < hits.floor())) {
-      hits.offer(score, segment, row);
-    }
-  }
-
   @Override
   public void describe(SegmentReport report) {
-    report.add("binary_scan", segment, plan);
+    report.add("binary_scan", target.segment(), target.plan());
   }
 }

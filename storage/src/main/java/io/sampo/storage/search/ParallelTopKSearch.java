@@ -57,7 +57,7 @@ final class ParallelTopKSearch {
             }
             var times = new SearchTimes(searchers, parts, beganNanos);
             var workers = new Workers(views, times, parts, response);
-            long threads = Math.min(parallelism, 1 + sharedNanos(searchers) / MIN_NANOS_PER_THREAD);
+            long threads = Math.min(parallelism, 1 + countHelpers(searchers));
             for (int i = 1; i < Math.min(threads, parts.size()); i++) {
               executor.execute(workers::work);
             }
@@ -70,10 +70,11 @@ final class ParallelTopKSearch {
   }
 
   /**
-   * Estimates how much search work, in nanoseconds, can be handed to other threads. This is the
-   * total cost minus the cost of the longest task that cannot be split.
+   * Returns how many further threads are worthwhile. They share all work except the longest task
+   * that cannot be split. They lack the hits that prune the first thread's later tasks, so each
+   * must save a good part of that task's time.
    */
-  private static long sharedNanos(List<SegmentSearchStrategy> searchers) {
+  private static long countHelpers(List<SegmentSearchStrategy> searchers) {
     long all = 0;
     long longest = 0;
     for (var searcher : searchers) {
@@ -81,7 +82,7 @@ final class ParallelTopKSearch {
       all += nanos;
       longest = Math.max(longest, searcher.size() <= searcher.unitsPerTask() ? nanos : 0);
     }
-    return all - longest;
+    return (all - longest) / Math.max(MIN_NANOS_PER_THREAD, longest / 2);
   }
 
   /**

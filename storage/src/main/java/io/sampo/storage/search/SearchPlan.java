@@ -481,16 +481,12 @@ public final class SearchPlan {
       return rows;
     }
     var table = graph == null ? dense.codes().upTo(view.bound()) : graph.table();
-    return new BinaryQuantizedScan(
-        query,
-        view,
-        segment,
-        slot,
-        dense.rows(),
-        filter,
-        table,
-        blocks,
-        graph == null || graph.settings().group() != 0 ? STRICT_ERROR_MARGIN : ERROR_MARGIN);
+    float errors =
+        graph == null || graph.settings().group() != 0 ? STRICT_ERROR_MARGIN : ERROR_MARGIN;
+    var target =
+        new CodedSegment(query, view, segment, slot, dense.rows(), filter, table, blocks, errors);
+    var bestFirst = new BestFirstScan(target);
+    return bestFirst.isApplicable() ? bestFirst : new BinaryQuantizedScan(target);
   }
 
   /** Returns the cheapest scan, exact or quantized, of a multivector field. */

@@ -11,10 +11,11 @@ final class TopRowsByEstimatedScore {
   private final long[] heap;
 
   private int size;
-  private float floor = Float.NEGATIVE_INFINITY;
+  private float floor;
 
   TopRowsByEstimatedScore(int most) {
     heap = new long[Math.min(most, MAX_ROWS)];
+    floor = most == 0 ? Float.POSITIVE_INFINITY : Float.NEGATIVE_INFINITY;
   }
 
   /** Returns the estimate that a row must exceed to be collected. */

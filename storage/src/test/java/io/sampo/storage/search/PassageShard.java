@@ -210,6 +210,10 @@ final class PassageShard implements AutoCloseable {
     return (double) found / expected;
   }
 
+  long payloadBytesRead() {
+    return rig.engine().view().usage().usage().payloadBytesRead();
+  }
+
   private boolean matches(Selection selection, int id) {
     int value = valueOf(selection.field, id);
     return !isDeleted[id]

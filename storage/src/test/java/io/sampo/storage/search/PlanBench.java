@@ -205,7 +205,8 @@ final class PlanBench {
         "codes",
         (query, of) ->
             new BinaryQuantizedScan(
-                query, of, 0, slot, dense.rows(), plan(query, of), graph.table(), 1, 2.5f));
+                new CodedSegment(
+                    query, of, 0, slot, dense.rows(), plan(query, of), graph.table(), 1, 2.5f)));
     ways.put(
         "graph",
         (query, of) -> {

@@ -1,0 +1,91 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.index.graph.QuantizedScanPrefilter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.vector.DistanceKernels;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the rows that their 1-bit codes could not rule out into hits. The 4-bit codes rule out most
+ * of them. A filter that reads payloads costs more than an exact score, and is tested last. Not
+ * thread-safe.
+ */
+final class CandidateScorer {
+  /** Rows whose 4-bit codes are fetched together, so that their cache misses overlap. */
+  private static final int PENDING_ROWS = 16;
+
+  private final CodedSegment target;
+  private final FilterMatchingRows matching;
+  private final TopHits hits;
+  private final UsageCounter tally;
+  private final boolean isComplete;
+  private final DistanceKernels kernels;
+  private final QuantizedScanPrefilter.@Nullable Pruner pruner;
+  private final int[] pending = new int[PENDING_ROWS];
+  private int count;
+
+  CandidateScorer(
+      CodedSegment target, FilterMatchingRows matching, TopHits hits, UsageCounter tally) {
+    this.target = target;
+    this.matching = matching;
+    this.hits = hits;
+    this.tally = tally;
+    var vectors = target.view().segment().vectors(target.slot());
+    isComplete = vectors.allHave(target.view().bound());
+    kernels = target.store().encoding().kernels();
+    var graph = vectors.graph();
+    var prefilter = graph == null ? null : graph.scanPrefilter();
+    pruner = prefilter == null ? null : prefilter.test(target.query().dense());
+  }
+
+  /** Returns true if a candidate of the filter has a vector, is live and matches. */
+  boolean isWanted(int row) {
+    return hasVector(row) && matching.candidateMatches(row);
+  }
+
+  private boolean hasVector(int row) {
+    return isComplete || target.view().segment().rows().hasVector(row, target.slot());
+  }
+
+  /** Offers a wanted row with its exact score. */
+  void offer(int row) {
+    float score = score(row);
+    if (!(score < hits.floor())) {
+      hits.offer(score, target.segment(), row);
+    }
+  }
+
+  private float score(int row) {
+    var query = target.query();
+    var store = target.store();
+    tally.vectorsCompared(store.strideBytes());
+    return kernels.score(
+        query.distance(), query.dense(), store.chunkOf(row), store.offsetInChunk(row));
+  }
+
+  /** Adds a candidate of the filter. Rows must ascend, and end with a {@link #flush}. */
+  void add(int row) {
+    if (hits.floor() == Float.NEGATIVE_INFINITY) {
+      // Until the hits are full, no score rules a row out.
+      if (isWanted(row)) {
+        offer(row);
+      }
+    } else if (matching.isCostly() ? hasVector(row) : isWanted(row)) {
+      pending[count++] = row;
+      if (count == pending.length || pruner == null) {
+        flush();
+      }
+    }
+  }
+
+  void flush() {
+    int kept = pruner == null || count == 0 ? count : pruner.keep(pending, count, hits.floor());
+    for (int i = 0; i < kept; i++) {
+      float score = score(pending[i]);
+      if (!(score < hits.floor()) && matching.candidateMatches(pending[i])) {
+        hits.offer(score, target.segment(), pending[i]);
+      }
+    }
+    count = 0;
+  }
+}

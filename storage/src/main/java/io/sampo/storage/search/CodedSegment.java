@@ -1,0 +1,31 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
+import io.sampo.storage.segment.SearchCostModel;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.vector.DenseVectors;
+
+/**
+ * What a scan of one segment's 1-bit codes works on.
+ *
+ * @param segment index of the segment in the searched list, recorded in hits
+ * @param blocks number of 32-row blocks that may match
+ * @param errors error margin in standard errors: 5 misses one row in three million, 2.5 one in 160
+ */
+record CodedSegment(
+    NearestQuery query,
+    SegmentView view,
+    int segment,
+    int slot,
+    DenseVectors store,
+    FilterPlan plan,
+    BinaryQuantizedVectorTable table,
+    long blocks,
+    float errors) {
+
+  /** Estimates the cost of a scan, without that of testing the filter. */
+  long scanNanos() {
+    return SearchCostModel.codes(blocks, store.scoringCostBytes(), query.search().limit());
+  }
+}
