@@ -17,9 +17,9 @@ public final class BulkUploadDetector {
 
   /**
    * Unindexed vector bytes at which indexing starts even during an upload. A quantized scan of this
-   * much data takes about 2 ms.
+   * much data takes about 8 ms, which several threads share.
    */
-  private static final long MAX_UNINDEXED_BYTES = 512L << 20;
+  private static final long MAX_UNINDEXED_BYTES = 2L << 30;
 
   private Instant windowStart = Instant.EPOCH;
   private long windowBytes;

@@ -65,6 +65,16 @@ class BulkUploadDetectorTest {
   }
 
   @Test
+  void waitsForUpToTwoGibibytesIfSegmentsAreLarge() {
+    var large = new MergeThresholds(true, 0.2, 1000, 2, 4_000 * MIB, Long.MAX_VALUE, 10 * MIB);
+    var indexed = segment(10 * MIB, true);
+    write(10, 100 * MIB);
+    assertThat(tracker.delays(INDEX, List.of(indexed, segment(bytes, false)), large)).isTrue();
+    write(11, 100 * MIB);
+    assertThat(tracker.delays(INDEX, List.of(indexed, segment(bytes, false)), large)).isFalse();
+  }
+
+  @Test
   void anEndlessUploadIsIndexedEveryTwoMinutes() {
     write(125, 2 * MIB);
     assertThat(delays(INDEX)).isFalse();
