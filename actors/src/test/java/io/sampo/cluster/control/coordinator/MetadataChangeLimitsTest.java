@@ -6,9 +6,12 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.AliasAction;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.HnswConfig;
@@ -151,14 +154,24 @@ class MetadataChangeLimitsTest {
   }
 
   @Test
-  void aStandbyWaitsForPeersThatHaveIt() {
+  void standbysAndRestoresWaitForPeersThatHaveThem() {
     ProtocolVersionCheck mixed =
         protocol -> Optional.of("7").filter(_ -> protocol > PeerProtocolVersions.RELEASE_0_2);
-    var follow = new CatalogCommand.ChangeStandby(null, null, 0, List.of());
-
-    assertThat(MetadataChangeLimits.rejection(follow, mixed).orElseThrow().text())
-        .contains("peer 7", "the state of a standby", "Upgrade");
-    assertThat(MetadataChangeLimits.rejection(follow, ProtocolVersionCheck.alone())).isEmpty();
+    var job =
+        new RestoreEntry.Job(new UUID(7, 7), new RestoreEntry.Source.Backup("b", List.of()), 0, 1);
+    var step = new RestoreEntry.Step(new PeerId(1), RestoreStage.COPYING, 0, 1);
+    Map.of(
+            "the state of a standby", new CatalogCommand.ChangeStandby(null, null, 0, List.of()),
+            "a restore",
+                new CatalogCommand.StartRestore(
+                    CatalogFixtures.COLLECTION_ID, null, job, step, null))
+        .forEach(
+            (content, command) -> {
+              assertThat(MetadataChangeLimits.rejection(command, mixed).orElseThrow().text())
+                  .contains("peer 7", content, "Upgrade");
+              assertThat(MetadataChangeLimits.rejection(command, ProtocolVersionCheck.alone()))
+                  .isEmpty();
+            });
   }
 
   private static CatalogCommand update(Map<String, @Nullable Object> metadata) {
