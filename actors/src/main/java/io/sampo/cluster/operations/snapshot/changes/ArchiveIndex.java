@@ -94,7 +94,7 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
   private RejectedException notFound(String what) {
     var hint =
         ranges.isEmpty()
-            ? "Only collections with sampo_changes are archived"
+            ? "Only collections with sampo_changes are archived, unless its `archive` is false"
             : "Archived are: " + list(names(_ -> true));
     return new RejectedException(new Rejection.NotFound(what + ". " + hint + unreachable()));
   }
