@@ -127,7 +127,11 @@ class RestoreToMomentTest {
     assertRejected("{'collection': 'c', 'at': 'now', 'as': 'd'}", 409, "needs a new name");
     assertRejected("{'collection': 'c', 'at': 'now', 'as': 'a/b'}", 400, "collection_name");
     assertRejected("{'collection': 'c', 'at': 'now', 'as': ''}", 400, "collection_name");
-    sampo("restore", "c", "--at", "10 minutes ago", "--as", "r").assertExit(1, from);
+    assertThat(
+            sampo("restore", "c", "--at", "10 minutes ago", "--as", "r").assertExit(1, from).err())
+        .doesNotContain("Restoring");
+    assertThat(sampo("fork", "missing", "r").assertExit(1, "missing").err())
+        .doesNotContain("Forking");
     sampo("restore", "c", "--at", "now").assertExit(2, "--as NAME");
     var base = call("GET /backups", "").at("/0/name").asText();
     assertThat(send("DELETE /backups/" + base, "", KEY, 400).toString())

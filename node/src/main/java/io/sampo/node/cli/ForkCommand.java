@@ -36,7 +36,7 @@ final class ForkCommand extends ClientCommand {
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     var restores = new RestoreProgressClient(session.client());
     requireSupport(restores);
-    operation.run(
+    operation.follow(
         session,
         "Forking '" + source + "'",
         IF_UNFINISHED,

@@ -55,6 +55,33 @@ final class LongOperationRunner {
   <T> T awaitWithDisplay(
       Session session, String title, String ifUnfinished, InteractiveWork<T> work)
       throws CommandFailure, InterruptedException {
+    return display(
+        session,
+        ifUnfinished,
+        (poller, display) -> {
+          display.show(Progress.indeterminate(title));
+          return work.run(poller, display);
+        });
+  }
+
+  /**
+   * Like {@link #run}, for a request whose progress the server reports once it has accepted it. A
+   * log gets no title, which would announce work that may then be rejected.
+   */
+  void follow(Session session, String title, String ifUnfinished, Action action)
+      throws CommandFailure, InterruptedException {
+    display(
+        session,
+        ifUnfinished,
+        (poller, display) -> {
+          display.showOnTerminal(Progress.indeterminate(title));
+          action.run(poller);
+          return true;
+        });
+  }
+
+  private <T> T display(Session session, String ifUnfinished, InteractiveWork<T> work)
+      throws CommandFailure, InterruptedException {
     var display = new ProgressDisplay(session.terminal(), session.ticker());
     var onSignal =
         new Thread(
@@ -64,7 +91,6 @@ final class LongOperationRunner {
             });
     Runtime.getRuntime().addShutdownHook(onSignal);
     try (display) {
-      display.show(Progress.indeterminate(title));
       return work.run(new Poller(session.ticker(), timeout, display::show), display);
     } catch (AdminException e) {
       throw CommandFailure.of(e, ifUnfinished);

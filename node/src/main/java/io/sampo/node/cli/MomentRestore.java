@@ -60,7 +60,7 @@ record MomentRestore(Session session, LongOperationRunner operation) {
       throws CommandFailure, InterruptedException {
     var at = confirm(typed);
     var restored = new AtomicReference<ArchiveClient.Restored>();
-    operation.run(
+    operation.follow(
         session,
         "Restoring '" + name + "'",
         IF_UNFINISHED,

@@ -46,6 +46,13 @@ final class ProgressDisplay implements AutoCloseable {
     }
   }
 
+  /** Shows progress only on a terminal, which erases it again. */
+  void showOnTerminal(Progress progress) {
+    if (terminal.columns() != 0) {
+      show(progress);
+    }
+  }
+
   private synchronized void draw() {
     if (current != null) {
       var elapsed = Duration.ofNanos(ticker.nanoTime() - startNanos);

@@ -161,7 +161,7 @@ final class RestoreCommand extends ClientCommand {
     var selected = select(backup);
     confirmation.require(session, consequences(backup, selected, backups.restoreTargets()));
     var count = TerminalTextFormatter.count(selected.size(), "collection");
-    operation.run(session, "Restoring " + count, IF_UNFINISHED, poller -> send(backups, poller));
+    operation.follow(session, "Restoring " + count, IF_UNFINISHED, poller -> send(backups, poller));
     return session.succeed(
         Map.of("backup", name, "collections", selected),
         "Restored %s from backup %s.".formatted(count, name));
