@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -226,6 +231,125 @@ class StandbyTest {
     west.call("DELETE /collections/later", "");
   }
 
+  /** Starts two clusters of one peer, and creates collection {@code c} with custom sharding. */
+  private void startWithShardKeys() throws Exception {
+    prepare(1, 1);
+    east.addRemote("WEST", west, TestSite.KEY);
+    for (var site : List.of(east, west)) {
+      site.enableCluster();
+      site.start();
+    }
+    east.call("PUT /collections/c", "{" + VECTORS + ", 'sharding_method': 'custom'}");
+  }
+
+  @Test
+  @Tag("long")
+  void followsAPartialShardKeyOnceItHasItsPoints() throws Exception {
+    startWithShardKeys();
+    for (var key : List.of("shared", "again")) {
+      east.call("PUT /collections/c/shards", "{'shard_key': '" + key + "'}");
+      east.call(
+          "PUT /collections/c/points?wait=true", points(0, 10, ", 'shard_key': '" + key + "'"));
+    }
+    east.call("PUT /collections/c/shards", "{'shard_key': 'big', 'initial_state': 'Partial'}");
+    west.sampo("follow", "east").assertExit(0);
+    awaitSame(west, "c");
+    var tenant = "{'shard_key': {'target': 'big', 'fallback': 'shared'}}";
+    assertThat(west.call("POST /collections/c/points/count", tenant).path("count").asInt())
+        .isEqualTo(10);
+
+    // The standby misses that a key of its own has become Partial, and must compare it.
+    west.sampo("promote", "--yes").assertExit(0);
+    east.call("POST /collections/c/shards/delete", "{'shard_key': 'again'}");
+    east.call("PUT /collections/c/shards", "{'shard_key': 'again', 'initial_state': 'Partial'}");
+    west.sampo("follow", "east", "--overwrite", "--yes").assertExit(0);
+    awaitSame(west, "c");
+    assertThat(west.points("c")).hasSize(10);
+
+    east.call(
+        "POST /collections/c/cluster",
+        "{'replicate_points': {'from_shard_key': 'shared', 'to_shard_key': 'big', 'filter': {'must': {'has_id': [1, 2, 3]}}}}");
+    await(() -> west.call("POST /collections/c/points/count", tenant).path("count").asInt() == 3);
+    west.awaitEqual("c");
+  }
+
+  @Test
+  @Tag("long")
+  void followsAndSwitchesOverWithACursorThatIsTooLargeToCommit() throws Exception {
+    startWithShardKeys();
+    // A few long keys make a cursor as large as thousands of short ones do.
+    var random = new Random(1);
+    var keys = new ArrayList<String>();
+    while (keys.size() < 5) {
+      var name = new byte[30_000];
+      random.nextBytes(name);
+      keys.add("'shard_key': '" + Base64.getUrlEncoder().encodeToString(name) + "'");
+      east.call("PUT /collections/c/shards", "{" + keys.getLast() + "}");
+    }
+    east.call("PUT /collections/c/points?wait=true", points(0, 10, ", " + keys.getFirst()));
+    west.sampo("follow", "east").assertExit(0);
+    east.call("PUT /collections/c/points?wait=true", points(10, 20, ", " + keys.getLast()));
+    awaitSame(west, "c");
+
+    west.stop(0);
+    east.call(
+        "POST /collections/c/points/delete?wait=true", "{'points': [1], " + keys.getFirst() + "}");
+    west.start(0);
+    awaitSame(west, "c");
+    assertThat(copied(west)).as("the comparison copies only the difference").isEqualTo(1);
+
+    await(() -> !west.call("GET /standby", "").has("error"));
+    west.sampo("switchover", "--yes").assertExit(0);
+    west.call("PUT /collections/c/points?wait=true", points(20, 22, ", " + keys.getFirst()));
+    awaitSame(east, "c");
+    assertThat(east.points("c")).hasSize(21);
+  }
+
+  @Test
+  @Tag("long")
+  void hidesExpiredPointsAndLeavesTheirDeletionToThePrimary() throws Exception {
+    start(1, 1);
+    var expiring =
+        "{'vectors': {}, 'metadata': {'sampo_expiry': {'field': 'at', 'after_sec': 3600}}}";
+    var point = "{'points': [{'id': %d, 'vector': {}, 'payload': {'at': '%s'}}]}";
+    var expired = Instant.now().minus(Duration.ofHours(2));
+    east.call("PUT /collections/c", expiring);
+    east.call("PUT /collections/c/points?wait=true", point.formatted(1, Instant.now()));
+    west.sampo("follow", "east").assertExit(0);
+    west.call("PUT /collections/own", expiring);
+
+    // Right after a round of deletions, the primary stores an expired point for some seconds.
+    east.call("PUT /collections/c/points?wait=true", point.formatted(2, expired));
+    await(() -> storedPoints(east, "c") == 1);
+    west.awaitEqual("c");
+    assertThat(storedPoints(west, "c")).isEqualTo(1);
+    do {
+      east.call("PUT /collections/c/points?wait=true", point.formatted(3, expired));
+      west.awaitEqual("c");
+      east.stop(0);
+      await(() -> west.copy("c").has("error"));
+      if (storedPoints(west, "c") == 1) {
+        east.start(0);
+      }
+    } while (storedPoints(west, "c") == 1);
+
+    // The second deletion in the standby's own collection follows a whole round.
+    for (int round = 0; round < 2; round++) {
+      west.call("PUT /collections/own/points?wait=true", point.formatted(round, expired));
+      await(() -> storedPoints(west, "own") == 0);
+    }
+    assertThat(storedPoints(west, "c")).isEqualTo(2);
+    assertThat(west.points("c")).hasSize(1);
+
+    west.sampo("promote", "--yes").assertExit(0);
+    await(() -> storedPoints(west, "c") == 1);
+  }
+
+  /** Counts the points in the shards, including expired ones. */
+  private static int storedPoints(TestSite site, String collection) {
+    return site.call("GET /collections/" + collection, "").path("points_count").asInt();
+  }
+
   @Test
   @Tag("long")
   void rejectsRestoresBeforeTheyChangeAnything() throws Exception {
@@ -236,7 +360,9 @@ class StandbyTest {
     var snapshot = west.call("POST /collections/c/shards/0/snapshots", "").path("name").asText();
     west.call("PUT /collections/a/points?wait=true", points(0, 1, ""));
 
-    assertThat(west.sampo("restore", backup, "--yes").err()).contains("is a standby of `east`");
+    assertThat(west.sampo("restore", backup, "--yes").err())
+        .contains("is a standby of `east`")
+        .doesNotContain("Restoring 2");
     west.expect(
         403, "PUT /collections/c/shards/0/snapshots/recover", "{'location': '" + snapshot + "'}");
 

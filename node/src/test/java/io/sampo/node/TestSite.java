@@ -29,8 +29,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * An in-process cluster that can name others as its remotes. A single peer is a standalone node. In
- * JSON, ' stands for a double quote.
+ * An in-process cluster that can name others as its remotes. A single peer is a standalone node,
+ * unless {@link #enableCluster} is called. In JSON, ' stands for a double quote.
  */
 final class TestSite implements AutoCloseable {
   static final String KEY = "full-access-key";
@@ -55,6 +55,9 @@ final class TestSite implements AutoCloseable {
     set("SERVICE__READ_ONLY_API_KEY", READ_KEY);
     set("SERVICE__HOST", "127.0.0.1");
     set("STORAGE__WARM_UP", "false");
+    if (peers > 1) {
+      enableCluster();
+    }
   }
 
   private static List<Integer> freePorts(int count) {
@@ -64,6 +67,10 @@ final class TestSite implements AutoCloseable {
   /** Sets a configuration variable for later starts. */
   void set(String variable, String value) {
     settings.put("QDRANT__" + variable, value);
+  }
+
+  void enableCluster() {
+    set("CLUSTER__ENABLED", "true");
   }
 
   List<String> urls() {
@@ -99,8 +106,7 @@ final class TestSite implements AutoCloseable {
     environment.put("QDRANT__SERVICE__HTTP_PORT", restPorts.get(peer).toString());
     environment.put("QDRANT__SERVICE__GRPC_PORT", grpcPorts.get(peer).toString());
     Optional<PeerUri> uri = Optional.empty();
-    if (restPorts.size() > 1) {
-      environment.put("QDRANT__CLUSTER__ENABLED", "true");
+    if (settings.containsKey("QDRANT__CLUSTER__ENABLED")) {
       environment.put("QDRANT__CLUSTER__PEER_ID", Integer.toString(peer + 1));
       environment.put("QDRANT__CLUSTER__P2P__HOST", "127.0.0.1");
       environment.put("QDRANT__CLUSTER__P2P__PORT", peerPorts.get(peer).toString());

@@ -103,10 +103,13 @@ record DefinitionMirror(Site site, UUID collection, long term) {
         });
   }
 
+  /**
+   * Leaves out the unfilled keys: an Active copy would take the requests of their fallback keys.
+   */
   private void createKeys(Definition source) {
     for (var key : source.keys()) {
       var entry = site.entry(collection);
-      if (entry.key(key.key()).isEmpty()) {
+      if (!key.unfilled() && entry.key(key.key()).isEmpty()) {
         Site.await(
             site.apis()
                 .collections()
@@ -124,8 +127,8 @@ record DefinitionMirror(Site site, UUID collection, long term) {
   }
 
   private void commit(List<CatalogCommand> commands) {
-    if (!commands.isEmpty()) {
-      Site.await(site.metadata().execute(site.inTerm(collection, term, commands), null));
+    for (var part : Site.split(commands)) {
+      Site.await(site.metadata().execute(site.inTerm(collection, term, part), null));
     }
   }
 }

@@ -54,6 +54,7 @@ final class Follower implements Runnable {
   private @Nullable UUID readFor;
   private int pageLimit = StoredPoints.FIRST_PAGE_POINTS;
   private long lastReadNanos;
+  private boolean hasWarnedOfSize;
 
   /**
    * True while a failed merge, or one of an earlier follower, may have reached only one replica.
@@ -176,18 +177,22 @@ final class Follower implements Runnable {
         parts.forEach(part -> batch.add(part.key(), part.points()));
         batch.finish();
       }
-      case FollowerAction.Save(var checkpoint, _) ->
-          Site.await(
-              site.metadata()
-                  .execute(
-                      site.inTerm(
-                          collection,
-                          term,
-                          List.of(StandbyKey.checkpoint(collection).set(checkpoint))),
-                      null));
+      case FollowerAction.Save(var checkpoint, _) -> save(checkpoint);
       case FollowerAction.Pause(var time) -> Site.pause(time);
     }
     return new FollowerEvent.Done();
+  }
+
+  private void save(Checkpoint checkpoint) {
+    var stored = checkpoint.withCursor(Site.storable(checkpoint.cursor()));
+    if (stored.cursor() == null && checkpoint.cursor() != null && !hasWarnedOfSize) {
+      hasWarnedOfSize = true;
+      LOG.warn(
+          "The position of collection {} in its source is too large to store. It is followed, but a restart or a new leader will compare all its points",
+          name);
+    }
+    var command = StandbyKey.checkpoint(collection).set(stored);
+    Site.await(site.metadata().execute(site.inTerm(collection, term, List.of(command)), null));
   }
 
   private FollowerEvent open() {

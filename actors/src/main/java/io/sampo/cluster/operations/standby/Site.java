@@ -1,5 +1,7 @@
 package io.sampo.cluster.operations.standby;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -8,7 +10,9 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
@@ -51,8 +55,11 @@ public record Site(
     LongSupplier nanoTime,
     Supplier<UUID> ids,
     Executor threads) {
-  /** Keeps a change of many collections below the size limit of a command. */
-  private static final int MAX_COMMAND_BYTES = 400 << 10;
+  /** What fits an entry of the Raft log, beside the other fields of a command. */
+  private static final int MAX_PACKED_BYTES = RaftGroup.MAX_OPERATION_BYTES * 3 / 4;
+
+  /** Leaves room for the link in a command. */
+  private static final int MAX_CURSOR_CHARS = 512 << 10;
 
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(4);
 
@@ -90,21 +97,36 @@ public record Site(
 
   /** Commits the commands in as few changes as their size allows. */
   void commitAll(StandbyLink expected, List<CatalogCommand> commands) {
-    var part = new ArrayList<CatalogCommand>();
+    split(commands).forEach(part -> commit(expected, part.toArray(CatalogCommand[]::new)));
+  }
+
+  /** Splits commands into parts that fit a change, even if they cannot be compressed. */
+  static List<List<CatalogCommand>> split(List<CatalogCommand> commands) {
+    var parts = new ArrayList<List<CatalogCommand>>();
     long bytes = 0;
     for (var command : commands) {
       int size = CatalogCodec.write(command, CatalogCommand.class).length;
-      if (!part.isEmpty() && bytes + size > MAX_COMMAND_BYTES) {
-        commit(expected, part.toArray(CatalogCommand[]::new));
-        part.clear();
+      if (parts.isEmpty() || bytes + size > MAX_PACKED_BYTES) {
+        parts.add(new ArrayList<>());
         bytes = 0;
       }
-      part.add(command);
+      parts.getLast().add(command);
       bytes += size;
     }
-    if (!part.isEmpty()) {
-      commit(expected, part.toArray(CatalogCommand[]::new));
-    }
+    return parts;
+  }
+
+  /**
+   * Returns a cursor if it is small enough to commit. It grows with the shards and their writers,
+   * and a follower that starts without one compares all points.
+   */
+  static @Nullable String storable(@Nullable String cursor) {
+    return cursor == null
+            || cursor.length() <= MAX_PACKED_BYTES
+            || (cursor.length() <= MAX_CURSOR_CHARS
+                && RaftLogEntryCodec.packedBytes(cursor.getBytes(UTF_8)) <= MAX_PACKED_BYTES)
+        ? cursor
+        : null;
   }
 
   /** Wraps a follower's command, so that it is rejected once the follower is deposed. */

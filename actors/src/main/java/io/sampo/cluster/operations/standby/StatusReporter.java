@@ -86,7 +86,9 @@ record StatusReporter(CatalogState catalog, Observed observed, long nowMillis) {
           case FOLLOWING ->
               replaced
                   ? State.CONFLICT
-                  : progress.filter(now -> now.comparison() == null).isPresent()
+                  : progress
+                          .filter(now -> now.comparison() == null && now.cursor() != null)
+                          .isPresent()
                       ? State.FOLLOWING
                       : State.COPYING;
           case FENCED -> State.FENCED;

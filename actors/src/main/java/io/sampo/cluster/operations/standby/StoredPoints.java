@@ -5,6 +5,7 @@ import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.cluster.operations.snapshot.archive.ReadableShards;
 import io.sampo.cluster.operations.standby.remote.SourceRequest;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.digest.Digest;
@@ -143,6 +144,7 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
     var deadline = Deadline.in("Reading points for a standby", timeout).reserving(memory);
     var found =
         shards.stream()
+            .filter(shard -> !isUnfilled(routes.entry(), shard))
             .gather(
                 Gatherers.<ShardId, A>mapConcurrent(
                     ReplicaVersions.MAX_CONCURRENT_SHARDS,
@@ -155,14 +157,28 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
     return found;
   }
 
-  private ShardReader reader(CollectionRoutes routes, ShardId shard) {
-    var entry = routes.entry();
+  /**
+   * Returns true for a Partial shard of a new key, which may stay so for any time. It counts as
+   * empty, because the feed delivers all its operations once it serves.
+   */
+  private boolean isUnfilled(CollectionEntry entry, ShardId shard) {
+    return entry.isKeyed()
+        && ReadableShards.awaitsPoints(entry, shard)
+        && required(entry, shard).size() == 0
+        && entry.transfers().stream().noneMatch(transfer -> transfer.target() == shard.value());
+  }
+
+  private VersionVector required(CollectionEntry entry, ShardId shard) {
     var log =
         new ShardLog(shard, entry.epochsOf(shard).incarnation(), entry.keyOf(shard).orElse(null));
-    var wanted =
-        covered == null
-            ? VersionVector.NONE
-            : covered.positions().getOrDefault(log, VersionVector.NONE);
+    return covered == null
+        ? VersionVector.NONE
+        : covered.positions().getOrDefault(log, VersionVector.NONE);
+  }
+
+  private ShardReader reader(CollectionRoutes routes, ShardId shard) {
+    var entry = routes.entry();
+    var wanted = required(entry, shard);
     var router = routes.router(shard);
     var versions = new ReplicaVersions(site);
     return router.readers().stream()

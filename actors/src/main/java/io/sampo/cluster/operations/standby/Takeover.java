@@ -113,7 +113,8 @@ record Takeover(
           StandbyKey.switchover(collection)
               .set(
                   new SwitchoverPoint(
-                      site.feed().head(collection, null).encode(), site.state().index())));
+                      Site.storable(site.feed().head(collection, null).encode()),
+                      site.state().index())));
     }
     site.commitAll(link, commands);
     site.commit(

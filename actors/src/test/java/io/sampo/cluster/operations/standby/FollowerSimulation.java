@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of the follower's state machine against a modelled source, with failed and late writes,
- * crashes, deposed followers, gaps, purges, reshardings, restores, switchovers and promotions.
+ * crashes, deposed followers, gaps, purges, reshardings, clock jumps, restores, switchovers and
+ * promotions.
  *
  * <p>No point returns after its deletion is checkpointed, a drained standby equals its source, and
- * so does any standby soon after the faults end.
+ * so does any standby soon after the faults end. Its purging then catches up.
  */
 final class FollowerSimulation {
   /** A rule that a run can leave out, to show that the invariants need it. */
@@ -67,6 +68,9 @@ final class FollowerSimulation {
   /** What a deposed follower was about to write. */
   private List<KeyedPoints> deposed = List.of();
 
+  /** True if cursors are too large to commit. */
+  private final boolean omitsCursors;
+
   private boolean fenced;
   private boolean faults = true;
 
@@ -74,6 +78,7 @@ final class FollowerSimulation {
     this.random = new Random(SipHash.of(seed));
     this.without = without;
     primary = new SimulatedPrimary(random, backup);
+    omitsCursors = random.nextInt(8) == 0;
   }
 
   /** Runs seeds: {@code [--seeds N] [--from S] [--without GUARD]}. */
@@ -124,6 +129,24 @@ final class FollowerSimulation {
         converge();
       }
     }
+    checkPurging();
+  }
+
+  private void checkPurging() {
+    fenced = false;
+    long latestHlt = primary.latestHlt();
+    for (int round = 0; round < 6; round++) {
+      nowMillis += Duration.ofMinutes(11).toMillis();
+      primary.write(nowMillis);
+      converge();
+    }
+    if (committed.purgeBefore() <= latestHlt) {
+      throw new AssertionError("the standby keeps its tombstones");
+    }
+  }
+
+  private Checkpoint stored(Checkpoint checkpoint) {
+    return omitsCursors ? checkpoint.withCursor(null) : checkpoint;
   }
 
   private void tick() {
@@ -182,6 +205,8 @@ final class FollowerSimulation {
       primary.expire();
     } else if (choice < 35) {
       primary.level();
+    } else if (choice < 36 && random.nextInt(4) == 0) {
+      primary.writeInTheFuture(nowMillis);
     } else {
       primary.write(nowMillis);
     }
@@ -193,7 +218,7 @@ final class FollowerSimulation {
     var old = swap();
     restart(
         Checkpoint.after(
-            new SwitchoverPoint(primary.head(), 0),
+            new SwitchoverPoint(omitsCursors ? null : primary.head(), 0),
             without.contains(Guard.LOCAL_STAMPS) ? 0 : old.latestHlt(),
             nowMillis,
             0));
@@ -258,7 +283,7 @@ final class FollowerSimulation {
     if (random.nextBoolean() && action instanceof FollowerAction.Merge(var points, _)) {
       spreading.add(new LateMerge(points, nowMillis + random.nextLong(SPREAD_MILLIS)));
     } else if (random.nextBoolean() && action instanceof FollowerAction.Save save) {
-      committed = save.checkpoint();
+      committed = stored(save.checkpoint());
     }
   }
 
@@ -290,7 +315,7 @@ final class FollowerSimulation {
             to == SimulatedPrimary.IDS.size() ? null : Integer.toString(to));
       }
       case FollowerAction.Save save -> {
-        committed = save.checkpoint();
+        committed = stored(save.checkpoint());
         yield new FollowerEvent.Done();
       }
       case FollowerAction.Pause _ -> new FollowerEvent.Done();
@@ -335,9 +360,7 @@ final class FollowerSimulation {
                 new FollowerAction.Batch(batch.end(), batch.late(), before.current().floor()));
       }
     }
-    follower =
-        new FollowerState(
-            follower.current(), follower.saved(), action, follower.failures(), follower.drained());
+    follower = follower.then(action);
   }
 
   private void checkDeletions() {

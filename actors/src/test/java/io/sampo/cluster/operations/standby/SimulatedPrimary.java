@@ -3,12 +3,14 @@ package io.sampo.cluster.operations.standby;
 import io.sampo.cluster.operations.standby.core.Floor;
 import io.sampo.cluster.operations.standby.core.FollowerEvent;
 import io.sampo.cluster.operations.standby.core.KeyedPoints;
+import io.sampo.shard.core.HlcPhysicalClock;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.payload.Payloads;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -36,6 +38,7 @@ final class SimulatedPrimary {
   private final long skewMillis;
   private int firstRetained;
   private long purgedBefore;
+  private long jumpMillis;
 
   SimulatedPrimary(Random random, SimulatedStore content) {
     this.random = random;
@@ -59,9 +62,11 @@ final class SimulatedPrimary {
   void write(long nowMillis) {
     int leader = random.nextInt(2);
     var id = IDS.get(random.nextInt(IDS.size()));
+    long shiftMillis = HlcPhysicalClock.shiftMillis(replica(leader).latestHlt(), millis(nowMillis));
     long hlt =
         Math.max(
-            Floor.hlt(millis(nowMillis)), Math.max(purgedBefore, replica(leader).latestHlt() + 1));
+            Floor.hlt(millis(nowMillis) + shiftMillis + jumpMillis),
+            Math.max(purgedBefore, replica(leader).latestHlt() + 1));
     var stamp = new Stamp(new PeerId(1 + leader), 0, 1, hlt);
     var key = random.nextBoolean() ? "a" : "b";
     var value = Payloads.encode(Map.of(key, (long) random.nextInt(3)));
@@ -80,6 +85,13 @@ final class SimulatedPrimary {
               new ReplicatedPoint(
                   id, PointWriteTimestamps.keys(List.of(key), stamp), value, Map.of());
         });
+  }
+
+  /** Writes with a clock that is a year ahead, which shifts all later stamps. */
+  void writeInTheFuture(long nowMillis) {
+    jumpMillis = Duration.ofDays(365).toMillis();
+    write(nowMillis);
+    jumpMillis = 0;
   }
 
   /** Deletes a point with a stamp just after its last write, however old that is. */

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of one collection's follower.
  *
- * @param cursor the position in the source's feed, or {@code null} if there is none yet
+ * @param cursor the position in the source's feed, or {@code null} if there is none yet or it was
+ *     too large to commit
  * @param floor the hybrid logical time up to which stamps no longer order writes. Copied points are
  *     stamped with it, and an operation that is not later is resolved by copying its points.
  * @param purgeBefore tombstones and field stamps before this time may be purged
@@ -36,10 +37,16 @@ public record Checkpoint(
   public static Checkpoint after(
       SwitchoverPoint start, long latestHlt, long nowMillis, long localIndex) {
     return new Checkpoint(
-        start.cursor(), latestHlt, Long.MIN_VALUE, null, nowMillis, localIndex, start.index());
+        start.cursor(),
+        latestHlt,
+        Long.MIN_VALUE,
+        start.cursor() == null ? FIRST_PAGE : null,
+        nowMillis,
+        localIndex,
+        start.index());
   }
 
-  public Checkpoint withCursor(String next) {
+  public Checkpoint withCursor(@Nullable String next) {
     return new Checkpoint(
         next, floor, purgeBefore, comparison, syncedMillis, localIndex, sourceIndex);
   }

@@ -40,13 +40,16 @@ public final class ReadableShards {
    * has copied them. A shard with an incarnation is Partial for another reason: it was lost, and
    * its restore has not finished.
    */
-  private static boolean awaitsPoints(CollectionEntry entry, ShardKeyEntry key) {
-    return key.shardIds().stream().allMatch(shard -> entry.epochsOf(shard).incarnation() == 0)
-        && key.shards().stream()
-            .map(shard -> entry.shards().getOrDefault(shard, Map.of()).values())
-            .allMatch(
-                states ->
-                    !states.isEmpty() && states.stream().allMatch(ReplicaState.PARTIAL::equals));
+  public static boolean awaitsPoints(CollectionEntry entry, ShardKeyEntry key) {
+    return key.shardIds().stream().allMatch(shard -> awaitsPoints(entry, shard));
+  }
+
+  /** Returns the same for one shard of a key. */
+  public static boolean awaitsPoints(CollectionEntry entry, ShardId shard) {
+    var states = entry.shards().getOrDefault(shard.value(), Map.of()).values();
+    return entry.epochsOf(shard).incarnation() == 0
+        && !states.isEmpty()
+        && states.stream().allMatch(ReplicaState.PARTIAL::equals);
   }
 
   /**

@@ -7,9 +7,15 @@ import io.sampo.cluster.control.catalog.model.Checkpoint;
  *
  * @param current what has been applied; its floor may be ahead of the saved one
  * @param drained true if the collection has every write of a source that accepts no more
+ * @param latestHlt the latest stamp that this follower has read
  */
 public record FollowerState(
-    Checkpoint current, Saved saved, FollowerAction action, int failures, boolean drained) {
+    Checkpoint current,
+    Saved saved,
+    FollowerAction action,
+    int failures,
+    boolean drained,
+    long latestHlt) {
   /**
    * The last committed checkpoint.
    *
@@ -21,17 +27,28 @@ public record FollowerState(
       Checkpoint checkpoint, long atMillis, long agingFloor, long agingMillis, boolean outdated) {}
 
   FollowerState afterMerge() {
-    var unsaved =
+    return with(
         new Saved(
-            saved.checkpoint(), saved.atMillis(), saved.agingFloor(), saved.agingMillis(), true);
-    return new FollowerState(current, unsaved, action, failures, drained);
+            saved.checkpoint(), saved.atMillis(), saved.agingFloor(), saved.agingMillis(), true));
+  }
+
+  FollowerState afterReading(long hlt) {
+    return new FollowerState(current, saved, action, failures, drained, Math.max(latestHlt, hlt));
   }
 
   FollowerState with(Checkpoint changed) {
-    return new FollowerState(changed, saved, action, failures, drained);
+    return new FollowerState(changed, saved, action, failures, drained, latestHlt);
   }
 
-  FollowerState then(FollowerAction next) {
-    return new FollowerState(current, saved, next, failures, drained);
+  FollowerState with(Saved changed) {
+    return new FollowerState(current, changed, action, failures, drained, latestHlt);
+  }
+
+  FollowerState withOutcome(int failuresInRow, boolean isDrained) {
+    return new FollowerState(current, saved, action, failuresInRow, isDrained, latestHlt);
+  }
+
+  public FollowerState then(FollowerAction next) {
+    return new FollowerState(current, saved, next, failures, drained, latestHlt);
   }
 }

@@ -68,15 +68,15 @@ public final class FollowerStateMachine {
         new FollowerState.Saved(checkpoint, nowMillis, checkpoint.floor(), nowMillis, false),
         resume(checkpoint),
         0,
-        false);
+        false,
+        0);
   }
 
   /** Returns the state after the outcome of the state's action. */
   public static FollowerState evolve(FollowerState state, FollowerEvent event, long nowMillis) {
     if (event instanceof FollowerEvent.Failed) {
       var pause = MIN_PAUSE.multipliedBy(1L << Math.min(state.failures(), MAX_PAUSE_DOUBLINGS));
-      return new FollowerState(
-          state.current(), state.saved(), new Pause(pause), state.failures() + 1, false);
+      return state.withOutcome(state.failures() + 1, false).then(new Pause(pause));
     }
     return switch (state.action()) {
       case Pause _ -> state.then(resume(state.current()));
@@ -108,7 +108,7 @@ public final class FollowerStateMachine {
 
   private static FollowerState afterRead(FollowerState state, FollowerEvent event, long nowMillis) {
     var now = state.current();
-    var undrained = new FollowerState(now, state.saved(), state.action(), state.failures(), false);
+    var undrained = state.withOutcome(state.failures(), false);
     return switch (event) {
       case Changes changes -> split(state, changes, nowMillis);
       case FollowerEvent.Gap _ -> undrained.then(new Open());
@@ -123,6 +123,7 @@ public final class FollowerStateMachine {
     if (changes.points().isEmpty() && changes.unresolved().isEmpty()) {
       return finish(state, changes.end(), Backlog.NONE, nowMillis);
     }
+    long latestHlt = 0;
     long floor = state.current().floor();
     long lateHlt = Math.max(floor + 1, changes.unresolvedHlt());
     var fresh = new ArrayList<KeyedPoints>();
@@ -130,6 +131,7 @@ public final class FollowerStateMachine {
     for (var part : changes.points()) {
       var merged = new ArrayList<ReplicatedPoint>();
       for (var point : part.points()) {
+        latestHlt = Math.max(latestHlt, point.stamps().latest().hlt());
         if (Floor.isLate(point, floor)) {
           late.computeIfAbsent(Optional.ofNullable(part.key()), _ -> new LinkedHashSet<>())
               .add(point.id());
@@ -151,7 +153,9 @@ public final class FollowerStateMachine {
         late.entrySet().stream()
             .map(part -> new LateIds(part.getKey().orElse(null), List.copyOf(part.getValue())))
             .toList();
-    return state.then(new Merge(fresh, new Batch(changes.end(), ids, lateHlt)));
+    return state
+        .afterReading(latestHlt)
+        .then(new Merge(fresh, new Batch(changes.end(), ids, lateHlt)));
   }
 
   private static FollowerState advance(FollowerState state, Batch batch, long nowMillis) {
@@ -195,13 +199,7 @@ public final class FollowerStateMachine {
     if (inSync) {
       now = now.withSynced(end.localMillis());
     }
-    var next =
-        new FollowerState(
-            now,
-            state.saved(),
-            state.action(),
-            compares ? state.failures() : 0,
-            inSync && end.fenced());
+    var next = state.with(now).withOutcome(compares ? state.failures() : 0, inSync && end.fenced());
     FollowerAction action =
         compares && position != null
             ? new Compare(end.cursor(), position)
@@ -211,13 +209,15 @@ public final class FollowerStateMachine {
     if (!isSaveDue(next, nowMillis)) {
       return next.then(action);
     }
-    long horizon = inSync ? Floor.hlt(end.sourceMillis() - RETENTION.toMillis()) : 0;
+    // A shard that has seen a time of the far future stamps years ahead of the source's clock.
+    long sourceHlt = Math.max(Floor.hlt(end.sourceMillis()), state.latestHlt());
+    long horizon = inSync ? sourceHlt - Floor.hlt(RETENTION.toMillis()) : 0;
     return save(next.with(now.withFloor(Math.max(now.floor(), horizon))), action, nowMillis);
   }
 
   private static FollowerState afterPage(FollowerState state, Page page, long nowMillis) {
     var now = state.current().withComparison(page.next());
-    var next = new FollowerState(now, state.saved(), resume(now), 0, false);
+    var next = state.with(now).withOutcome(0, false).then(resume(now));
     return page.next() == null ? save(next, next.action(), nowMillis) : next;
   }
 
@@ -244,8 +244,7 @@ public final class FollowerStateMachine {
                 save.checkpoint(), nowMillis, save.checkpoint().floor(), nowMillis, false)
             : new FollowerState.Saved(
                 save.checkpoint(), nowMillis, before.agingFloor(), before.agingMillis(), false);
-    return new FollowerState(
-        state.current(), saved, save.then(), state.failures(), state.drained());
+    return state.with(saved).then(save.then());
   }
 
   private static boolean hasAged(FollowerState.Saved saved, long nowMillis) {
