@@ -14,6 +14,7 @@ import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.cluster.data.feed.FeedResult;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
 import io.sampo.cluster.operations.snapshot.backup.BackupService;
 import io.sampo.cluster.operations.snapshot.download.HttpConnector;
@@ -26,17 +27,28 @@ import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.NewVector;
 import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -48,12 +60,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -65,6 +79,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(240)
 class ArchivesTest {
+  private static final NewVector VECTOR = new NewVector.Dense(1, Distance.DOT, false, null);
+
   @TempDir Path folder;
 
   private final List<TestNode> peers = new ArrayList<>();
@@ -140,7 +156,7 @@ class ArchivesTest {
     first.create(2, 2, null);
     configure(first, "sampo_min_in_sync", 2L); // more than the new cluster has
     archive(first, 3600);
-    var descriptor = store.list("backups/archives").getFirst().name();
+    var descriptor = store.list("backups/archives/" + entry(first).uuid()).getFirst().name();
     var chunks = descriptor.replace(".json", "/0");
     var acknowledged = new AtomicInteger();
     var ends = new AtomicBoolean();
@@ -288,11 +304,7 @@ class ArchivesTest {
   private static CompletionStage<?> startStalledReplay(TestNode node, Path chunk, Path aside)
       throws IOException {
     var restores = node.node().snapshots().restores();
-    var downloads = (ThreadPoolExecutor) node.node().executors().backups();
-    var release = new CompletableFuture<Void>();
-    for (int i = 0; i < downloads.getCorePoolSize(); i++) {
-      var _ = downloads.submit(() -> release.get());
-    }
+    var release = occupy(node.node().executors().backups());
     var call = archives(node).restore("c", "latest", "r");
     try {
       Polling.await(() -> !restores.list().isEmpty());
@@ -307,6 +319,177 @@ class ArchivesTest {
     return call;
   }
 
+  /** Blocks all threads of a pool until the result is completed. */
+  private static CompletableFuture<Void> occupy(ExecutorService pool) {
+    var release = new CompletableFuture<Void>();
+    var running = new AtomicInteger();
+    int threads = ((ThreadPoolExecutor) pool).getCorePoolSize();
+    for (int i = 0; i < threads; i++) {
+      var _ =
+          pool.submit(
+              () -> {
+                running.incrementAndGet();
+                return release.get();
+              });
+    }
+    Polling.await(() -> running.get() == threads);
+    return release;
+  }
+
+  @Test
+  void keepsTheValuesOfAVectorThatIsCreatedAgainWhileTheBaseIsTaken() {
+    var node = start(1);
+    node.create(2, 1, null);
+    recreateVector(node, 0, 10);
+    var copies = (ThreadPoolExecutor) node.node().executors().copies();
+    var release = occupy(copies);
+    try {
+      configure(node, "sampo_changes", Map.of("retain_sec", 3600L));
+      Polling.await(() -> !copies.getQueue().isEmpty());
+      // The drop is stamped after the start of the base, and the base has it.
+      clockOffsetMillis.set(60_000);
+      recreateVector(node, 5, 8);
+      clockOffsetMillis.set(0);
+    } finally {
+      release.complete(null);
+    }
+    Polling.await(() -> !ranges(node).isEmpty());
+    clockOffsetMillis.set(60_000);
+
+    assertThat(restoredWithVector(node)).containsExactly(5L, 6L, 7L);
+  }
+
+  @Test
+  void ordersADropAndTheWritesAroundItWhileTheClockIsBehind() {
+    var node = start(1);
+    node.create(2, 1, null);
+    recreateVector(node, 0, 10);
+    clockOffsetMillis.set(60_000);
+    archive(node, 3600);
+
+    clockOffsetMillis.set(0); // before the base
+    recreateVector(node, 5, 8);
+    clockOffsetMillis.set(120_000);
+    assertThat(restoredWithVector(node)).containsExactly(5L, 6L, 7L);
+
+    recreateVector(node, 10, 20);
+    clockOffsetMillis.set(60_000); // all stamps have the same millisecond
+    recreateVector(node, 0, 2);
+    clockOffsetMillis.set(180_000);
+    assertThat(restoredWithVector(node)).containsExactly(0L, 1L);
+  }
+
+  @Test
+  void aBackupStartsOverIfAVectorIsCreatedWhileItPinsTheShards() {
+    var node = start(1);
+    node.create(1, 1, null);
+    write(node, "c", 0, 10, 1);
+    var flushes = (ThreadPoolExecutor) node.node().executors().flushes();
+    var release = occupy(flushes);
+    var backup = node.node().snapshots().backups().create(List.of("c"));
+    try {
+      Polling.await(() -> !flushes.getQueue().isEmpty());
+      var _ = node.node().collections().createVectorName("c", "v", VECTOR, WriteOptions.WAIT);
+      Polling.await(() -> NewVector.of(entry(node).config().params()).containsKey("v"));
+    } finally {
+      release.complete(null);
+    }
+    var taken = get(backup);
+    get(node.node().collections().delete("c", null));
+
+    BackupsTest.restore(node, taken);
+
+    assertThat(NewVector.of(entry(node).config().params())).containsKey("v");
+  }
+
+  /** Drops and creates vector {@code v}, and writes points that have it. */
+  private static void recreateVector(TestNode peer, long from, long to) {
+    get(peer.node().collections().deleteVectorName("c", "v", WriteOptions.WAIT));
+    get(peer.node().collections().createVectorName("c", "v", VECTOR, WriteOptions.WAIT));
+    var vectors = Map.<String, VectorValue>of("v", new VectorValue.Dense(new float[] {1}));
+    var points =
+        LongStream.range(from, to)
+            .mapToObj(id -> new Point(PointId.num(id), vectors, Payload.EMPTY))
+            .toList();
+    var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
+    get(peer.node().points().update("c", upsert, WriteOptions.WAIT));
+  }
+
+  /** Restores the present, and returns the ids of the points with vector {@code v}. */
+  private List<Long> restoredWithVector(TestNode peer) {
+    var name = "r" + ++restores;
+    get(archives(peer).restore("c", "latest", name));
+    var scroll =
+        new ReadRequest.Scroll(
+            null, 100, Filter.ALL, PayloadSelector.NONE, VectorSelector.ALL, null, null);
+    return get(peer.node().points().scroll(name, scroll, ReadOptions.DEFAULT)).points().stream()
+        .filter(point -> Objects.requireNonNull(point.vectors()).containsKey("v"))
+        .map(point -> Long.valueOf(point.id().toString()))
+        .toList();
+  }
+
+  @Test
+  void damagedDescriptorsDoNotStopTheRetention() throws IOException {
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 3600);
+    var damaged = descriptors(node).getFirst();
+    var ofDamaged = bases(node).getFirst();
+    configure(node, "sampo_changes", Map.of());
+    Polling.await(() -> ranges(node).getFirst().endReason() != null);
+    Files.writeString(damaged, "{");
+    Files.setLastModifiedTime(damaged, FileTime.from(clock.instant().plus(Duration.ofHours(2))));
+    archive(node, 3600);
+    var oldest = bases(node).getLast();
+    assertThatThrownBy(() -> get(node.node().snapshots().backups().delete(oldest)))
+        .hasMessageContaining("is a base of archive");
+
+    write(node, "c", 0, 10, 1);
+    awaitArchived(node);
+    clockOffsetMillis.addAndGet(Duration.ofMinutes(61).toMillis());
+    Polling.await(() -> bases(node).size() == 3);
+    var oldestFile = folder.resolve("peer-1/snapshots/backups/" + oldest + ".json");
+    Files.writeString(oldestFile, "{");
+    clockOffsetMillis.addAndGet(Duration.ofMinutes(61).toMillis());
+    Polling.await(() -> !Files.exists(oldestFile));
+    assertThat(bases(node)).hasSize(2).contains(ofDamaged);
+
+    clockOffsetMillis.addAndGet(Duration.ofMinutes(61).toMillis());
+    Polling.await(() -> !Files.exists(damaged));
+    assertThat(bases(node)).hasSize(1).doesNotContain(ofDamaged);
+    assertThat(Path.of(damaged.toString().replace(".json", ""))).doesNotExist();
+    assertRestores(node, state(node));
+  }
+
+  @Test
+  void replacesTheDamagedDescriptorOfTheGrowingRange() throws IOException {
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 3600);
+    write(node, "c", 0, 10, 1);
+    var before = state(node);
+    write(node, "c", 5, 20, 2);
+
+    Files.writeString(descriptors(node).getFirst(), "");
+    awaitArchived(node);
+
+    assertRestores(node, before);
+  }
+
+  private List<Path> descriptors(TestNode node) {
+    var store = FolderSnapshotStore.open(folder.resolve("peer-1/snapshots"));
+    return store.list("backups/archives/" + entry(node).uuid()).stream()
+        .filter(file -> file.name().endsWith(".json"))
+        .map(file -> store.folder().resolve(file.name()))
+        .toList();
+  }
+
+  private static List<String> bases(TestNode node) {
+    return get(node.node().snapshots().backups().list()).stream()
+        .map(BackupsApi.Backup::name)
+        .toList();
+  }
+
   @Test
   void aLongerRetentionAlsoKeepsTheRangesThatHaveEnded() throws IOException {
     var node = start(1);
@@ -316,20 +499,18 @@ class ArchivesTest {
     var early = state(node);
     configure(node, "sampo_changes", Map.of());
     Polling.await(() -> ranges(node).getFirst().endReason() != null);
-    assertThat(hasRangeRetainedForAnHour()).isTrue();
+    assertThat(hasRangeRetainedForAnHour(node)).isTrue();
 
     configure(node, "sampo_changes", Map.of("retain_sec", 86_400L));
     clockOffsetMillis.addAndGet(Duration.ofHours(2).toMillis());
-    Polling.await(() -> !hasRangeRetainedForAnHour());
+    Polling.await(() -> !hasRangeRetainedForAnHour(node));
 
     assertRestores(node, early);
   }
 
-  private boolean hasRangeRetainedForAnHour() {
-    var store = FolderSnapshotStore.open(folder.resolve("peer-1/snapshots"));
-    return store.list("backups/archives").stream()
-        .filter(file -> file.name().endsWith(".json"))
-        .map(file -> LocalDisk.INSTANCE.read(store.folder().resolve(file.name())))
+  private boolean hasRangeRetainedForAnHour(TestNode node) {
+    return descriptors(node).stream()
+        .map(LocalDisk.INSTANCE::read)
         .anyMatch(bytes -> new String(bytes, UTF_8).matches("(?s).*retain\\w+\": ?3600\\b.*"));
   }
 

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -134,6 +135,17 @@ public final class ImmutableFileOperations {
   public static boolean containsOnly(Path folder, Predicate<String> names) {
     try (var children = Files.list(folder)) {
       return children.map(PortableFileNames::name).allMatch(names);
+    } catch (IOException e) {
+      throw StorageException.of(folder, e);
+    }
+  }
+
+  /** Deletes a directory unless it has entries, which another thread may be adding. */
+  public static void deleteIfEmpty(Path folder) {
+    try {
+      Files.deleteIfExists(folder);
+    } catch (DirectoryNotEmptyException _) {
+      // It is still in use.
     } catch (IOException e) {
       throw StorageException.of(folder, e);
     }

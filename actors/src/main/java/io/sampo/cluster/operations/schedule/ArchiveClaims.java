@@ -27,22 +27,20 @@ public final class ArchiveClaims {
     return key.startsWith(PREFIX);
   }
 
-  public static Map<UUID, PeerId> of(CatalogState state) {
-    var claims = new HashMap<UUID, PeerId>();
-    state
-        .keys()
-        .forEach(
-            (key, value) -> {
-              if (isOwn(key)) {
-                try {
-                  claims.put(
-                      UUID.fromString(key.substring(PREFIX.length())),
-                      new PeerId(Long.parseLong(value)));
-                } catch (IllegalArgumentException _) {
-                  // Earlier releases let clients store any value under any key.
-                }
-              }
-            });
+  /** Returns the claims that differ between two states; empty for one that has been released. */
+  public static Map<UUID, Optional<PeerId>> changes(CatalogState before, CatalogState after) {
+    var claims = new HashMap<UUID, Optional<PeerId>>();
+    for (var change : after.keys().changesSince(before.keys())) {
+      if (isOwn(change.key())) {
+        try {
+          claims.put(
+              UUID.fromString(change.key().substring(PREFIX.length())),
+              Optional.ofNullable(change.after()).map(peer -> new PeerId(Long.parseLong(peer))));
+        } catch (IllegalArgumentException _) {
+          // Earlier releases let clients store any value under any key.
+        }
+      }
+    }
     return claims;
   }
 

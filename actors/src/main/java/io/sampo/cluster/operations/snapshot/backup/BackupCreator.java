@@ -19,6 +19,7 @@ import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -181,6 +182,7 @@ record BackupCreator(
         throw ReadableShards.changed();
       }
       entries.forEach(this::requireNotRestoredSince);
+      entries.forEach(this::requireSameVectors);
       return new Pinned(entries, shards);
     } catch (RuntimeException e) {
       shards.forEach(PinnedShard::close);
@@ -202,6 +204,17 @@ record BackupCreator(
       throw new RejectedException(
           new Rejection.ShardUnavailable(
               "a restore of collection " + entry.name() + " began meanwhile; try again"));
+    }
+  }
+
+  /** Otherwise the files could have vectors that the backup's definition lacks or contradicts. */
+  private void requireSameVectors(CollectionEntry entry) {
+    var vectors = NewVector.of(entry.config().params());
+    if (catalog.state().collection(entry.uuid()).stream()
+        .anyMatch(now -> !NewVector.of(now.config().params()).equals(vectors))) {
+      throw new RejectedException(
+          new Rejection.ShardUnavailable(
+              "the vectors of collection " + entry.name() + " changed meanwhile; try again"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
 import io.sampo.cluster.operations.snapshot.archive.JsonMemoryEstimator;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -90,6 +92,11 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
       LOG.warn("Backup {} cannot be used: {}", nameOf(file), e.getMessage());
       return Optional.empty();
     }
+  }
+
+  /** Returns the collection whose archive has taken a backup. */
+  Optional<UUID> archiveOf(StoredFile file) {
+    return readIfValid(file).map(BackupDescriptor::origin).map(BackupsApi.Origin::archive);
   }
 
   /** Stores a descriptor under an unused name, which makes the backup visible. */
@@ -182,7 +189,7 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
         new Rejection.BadInput("The backup " + backup + " cannot be used: " + why.getMessage()));
   }
 
-  private static String nameOf(StoredFile file) {
+  static String nameOf(StoredFile file) {
     var name = file.shortName();
     return name.substring(0, name.length() - SUFFIX.length());
   }

@@ -27,6 +27,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -38,6 +39,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -100,10 +102,14 @@ public final class BackupService implements BackupsApi {
   private final BackupPeers peers;
   private final BackupStaging staging;
   private final BackupCreator creator;
+  private final BaseIndex bases;
   private volatile @Nullable Archives archives;
 
   /** Creating, verifying and deleting backups take turns on this peer. */
   private final PerKeyTaskQueue<BackupService> turns = new PerKeyTaskQueue<>();
+
+  /** A sweep reads all descriptors, so the bases that wait for a turn share one. */
+  private final Set<String> expiredBases = ConcurrentHashMap.newKeySet();
 
   /** A repeated step of a restore may ask for a shard whose download is still running. */
   private final PerKeyTaskQueue<Path> downloads = new PerKeyTaskQueue<>();
@@ -126,6 +132,7 @@ public final class BackupService implements BackupsApi {
             node.self(), node.cluster().queries(), node.cluster().members(), this::handle);
     staging = new BackupStaging(repository, peers, repository.temporary(), node.memory());
     creator = new BackupCreator(node.catalog(), pinner, repository, sweeper, peers, node.clock());
+    bases = new BaseIndex(repository);
   }
 
   /** Starts handling the requests of other peers. */
@@ -217,17 +224,28 @@ public final class BackupService implements BackupsApi {
         job, all, staging, Optional.of(node.catalog()), node.shortTasks(), target);
   }
 
-  /** Lists the backups in this peer's store that a collection's archive has taken. Blocks. */
-  public List<String> basesOf(UUID collection) {
-    return repository.list(Set.of()).stream()
-        .filter(backup -> backup.origin() != null && collection.equals(backup.origin().archive()))
-        .map(Backup::name)
-        .toList();
+  /**
+   * Returns when a collection's archive stored each of its backups in this peer's store. Blocks.
+   */
+  public Map<String, Instant> basesOf(UUID collection) {
+    return bases.basesOf(collection);
   }
 
-  /** Deletes a base from this peer's store, unless a restore still needs it. Blocks. */
-  public void deleteBase(String backup) {
-    exclusively(done(() -> expireHere(backup))).toCompletableFuture().join();
+  /** Deletes bases from this peer's store, unless a restore still needs them. Blocks. */
+  public void deleteBases(Set<String> backups) {
+    if (!backups.isEmpty()) {
+      expiredBases.addAll(backups);
+      exclusively(done(this::deleteExpiredBases)).toCompletableFuture().join();
+    }
+  }
+
+  private void deleteExpiredBases() {
+    expiredBases.removeIf(this::isKeptForRestore);
+    var batch = Set.copyOf(expiredBases);
+    if (!batch.isEmpty()) {
+      sweeper.deleteBases(batch);
+      expiredBases.removeAll(batch);
+    }
   }
 
   /** Returns true if this peer's store has the backup. Blocks. */
@@ -282,9 +300,7 @@ public final class BackupService implements BackupsApi {
     }
     repository
         .find(backup)
-        .flatMap(repository::readIfValid)
-        .map(BackupDescriptor::origin)
-        .map(BackupsApi.Origin::archive)
+        .flatMap(repository::archiveOf)
         .filter(collection -> Objects.requireNonNull(archives).needs(collection, backup))
         .ifPresent(
             collection -> {
@@ -297,11 +313,17 @@ public final class BackupService implements BackupsApi {
   }
 
   private void expireHere(String backup) {
-    if (restoresOf(backup).anyMatch(RestoreEntry::needsAttention)) {
-      LOG.warn("Keeping expired backup {}, whose restore has not finished", backup);
-    } else {
+    if (!isKeptForRestore(backup)) {
       sweeper.delete(backup);
     }
+  }
+
+  private boolean isKeptForRestore(String backup) {
+    boolean isKept = restoresOf(backup).anyMatch(RestoreEntry::needsAttention);
+    if (isKept) {
+      LOG.warn("Keeping expired backup {}, whose restore has not finished", backup);
+    }
+    return isKept;
   }
 
   private Stream<RestoreEntry> restoresOf(String backup) {

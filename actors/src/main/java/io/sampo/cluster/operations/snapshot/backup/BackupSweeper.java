@@ -8,6 +8,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -81,9 +82,22 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
             .readIfValid(file)
             .map(BackupDescriptor::pool)
             .orElse(BackupDescriptor.SHARED_POOL);
-    repository.store().remove(file.name());
+    removeDescriptor(file);
+    sweep(pool, "backup " + backup);
+  }
 
-    LOG.info("Deleted backup {}", backup);
+  /** Deletes those of an archive's bases that still exist, with one sweep for all. */
+  void deleteBases(Collection<String> backups) {
+    backups.forEach(backup -> repository.find(backup).ifPresent(this::removeDescriptor));
+    sweep(BackupDescriptor.SHARED_POOL, "a base backup");
+  }
+
+  private void removeDescriptor(StoredFile file) {
+    repository.store().remove(file.name());
+    LOG.info("Deleted backup {}", BackupRepository.nameOf(file));
+  }
+
+  private void sweep(long pool, String deleted) {
     var sweep = new Sweep(pool, repository.keys(pool), new HashSet<>());
     // Reading all descriptors can take longer than a lease, so it is done first.
     spare(sweep, BackupRepository.ROOT);
@@ -98,8 +112,8 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
       } else {
         throw new RejectedException(
             new Rejection.Internal(
-                "backup %s is deleted, but the store keeps failing to delete its files; the next deletion of a backup removes them"
-                    .formatted(backup)));
+                "%s is deleted, but the store keeps failing to delete its files; the next deletion of a backup removes them"
+                    .formatted(deleted)));
       }
     }
   }

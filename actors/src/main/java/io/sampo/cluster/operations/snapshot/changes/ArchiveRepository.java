@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -28,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The chains in this peer's store. Chunks lie in numbered folders, so that the end of a long chain
- * is found without listing all of it. Methods block.
+ * The chains in this peer's store. Each collection has a folder, so that its chains are found
+ * without listing the others. Chunks lie in numbered folders, so that the end of a long chain is
+ * found without listing all of it. Methods block.
  *
  * @param roomBytes how much more the store may take
  */
@@ -38,6 +40,7 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
 
   private static final String ROOT = "backups/archives";
   private static final String SUFFIX = ".json";
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
   /** Hides the latency of a bucket with the chains of many collections. */
   static final int MAX_CONCURRENT_READS = 16;
@@ -53,11 +56,29 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
 
   record StoredChunk(ChunkName name, String path, long sizeBytes) {}
 
+  /** The file that describes a chain. */
+  record Descriptor(UUID collection, UUID chain, StoredFile file) {}
+
+  /** A collection's valid chains, oldest first, and the descriptors that cannot be used. */
+  record Listing(List<Chain> chains, List<Descriptor> damaged) {
+    /** Returns the backups that the valid chains need. */
+    Set<String> bases() {
+      return chains.stream()
+          .flatMap(chain -> chain.bases().stream())
+          .map(Chain.Base::backup)
+          .collect(Collectors.toSet());
+    }
+  }
+
   /** Reads the valid chains, except for those with a known id. */
   List<Chain> chains(Set<UUID> known) {
     return read(
-        descriptors()
-            .filter(file -> known.stream().noneMatch(id -> file.name().endsWith(id + SUFFIX))));
+        store.listFolders(ROOT).stream()
+            .flatMap(name -> parseId(name).stream())
+            .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_READS, this::descriptorsOf))
+            .flatMap(List::stream)
+            .filter(descriptor -> !known.contains(descriptor.chain()))
+            .toList());
   }
 
   /** Reads a collection's valid chains, oldest first. */
@@ -65,45 +86,66 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     return read(descriptorsOf(collection));
   }
 
-  /** Returns the backups that a collection's chains need; empty if a chain is unreadable. */
-  Optional<Set<String>> basesOf(UUID collection) {
-    var files = descriptorsOf(collection).toList();
-    var chains = read(files.stream());
-    return chains.size() < files.size()
-        ? Optional.empty()
-        : Optional.of(
-            chains.stream()
-                .flatMap(chain -> chain.bases().stream())
-                .map(Chain.Base::backup)
-                .collect(Collectors.toSet()));
+  Listing list(UUID collection) {
+    var descriptors = descriptorsOf(collection);
+    var chains = read(descriptors);
+    var valid = chains.stream().map(Chain::id).collect(Collectors.toSet());
+    return new Listing(
+        chains,
+        descriptors.stream().filter(descriptor -> !valid.contains(descriptor.chain())).toList());
   }
 
   Optional<Chain> find(UUID collection, UUID chain) {
-    return read(store.find(descriptor(collection, chain)).stream()).stream().findAny();
+    return store
+        .find(descriptor(collection, chain))
+        .flatMap(file -> readIfValid(new Descriptor(collection, chain, file)));
   }
 
-  private Stream<StoredFile> descriptors() {
-    return store.list(ROOT).stream().filter(file -> file.name().endsWith(SUFFIX));
+  /** Returns true if the chain has a descriptor, even a damaged one. */
+  boolean exists(UUID collection, UUID chain) {
+    return store.find(descriptor(collection, chain)).isPresent();
   }
 
-  private Stream<StoredFile> descriptorsOf(UUID collection) {
-    return descriptors().filter(file -> file.shortName().startsWith(collection.toString()));
+  private List<Descriptor> descriptorsOf(UUID collection) {
+    var descriptors = new ArrayList<Descriptor>();
+    for (var file : store.list(folderOf(collection))) {
+      var name = file.shortName();
+      if (name.endsWith(SUFFIX)) {
+        parseId(name.substring(0, name.length() - SUFFIX.length()))
+            .ifPresent(chain -> descriptors.add(new Descriptor(collection, chain, file)));
+      }
+    }
+    return descriptors;
   }
 
-  private List<Chain> read(Stream<StoredFile> files) {
-    return files
+  private static Optional<UUID> parseId(String name) {
+    return Optional.of(name).filter(ID.asMatchPredicate()).map(UUID::fromString);
+  }
+
+  private List<Chain> read(List<Descriptor> descriptors) {
+    return descriptors.stream()
         .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_READS, this::readIfValid))
         .flatMap(Optional::stream)
         .sorted(Comparator.comparingLong(Chain::startedMillis))
         .toList();
   }
 
-  private Optional<Chain> readIfValid(StoredFile file) {
+  private Optional<Chain> readIfValid(Descriptor descriptor) {
+    var file = descriptor.file();
     try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
       reserved.grow(DECODED_FACTOR * file.sizeBytes());
-      return Optional.ofNullable(
-              CatalogCodec.read(bytes(file.name(), store.read(file.name())), Chain.class))
-          .filter(chain -> chain.format() == Chain.FORMAT);
+      var chain =
+          Optional.ofNullable(
+                  CatalogCodec.read(bytes(file.name(), store.read(file.name())), Chain.class))
+              .filter(
+                  found ->
+                      found.format() == Chain.FORMAT
+                          && found.collection().equals(descriptor.collection())
+                          && found.id().equals(descriptor.chain()));
+      if (chain.isEmpty()) {
+        LOG.warn("Archive {} is damaged, or written by a later version of Sampo", file.name());
+      }
+      return chain;
     } catch (UncheckedIOException e) {
       LOG.warn("Archive {} cannot be used: {}", file.name(), e.getMessage());
       return Optional.empty();
@@ -239,17 +281,11 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
 
   /** Deletes a chain with all its chunks. */
   void remove(Chain chain) {
-    removeExpiredChunks(chain);
-    long first = chain.firstChunk() / CHUNKS_PER_FOLDER;
-    long last = first;
-    while (!chunksIn(chain, last + 1).isEmpty()) {
-      last++;
-    }
-    for (long folder = last; folder >= first; folder--) {
-      removeFolder(folder(chain, folder));
-    }
-    store.removeEmptyFolder(prefix(chain.collection(), chain.id()));
+    var prefix = prefix(chain.collection(), chain.id());
+    store.listFolders(prefix).forEach(folder -> removeFolder(prefix + "/" + folder));
+    store.removeEmptyFolder(prefix);
     store.remove(descriptor(chain.collection(), chain.id()));
+    store.removeEmptyFolder(folderOf(chain.collection()));
   }
 
   private void removeFolder(String folder) {
@@ -257,8 +293,12 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     store.removeEmptyFolder(folder);
   }
 
+  private static String folderOf(UUID collection) {
+    return ROOT + "/" + collection;
+  }
+
   private static String prefix(UUID collection, UUID chain) {
-    return ROOT + "/" + collection + "_" + chain;
+    return folderOf(collection) + "/" + chain;
   }
 
   private static String descriptor(UUID collection, UUID chain) {

@@ -283,14 +283,16 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     if (node.archived(collection).isPresent()) {
       throw new RejectedException(
           new Rejection.BadRequest(
-              "The collection is being archived; switch sampo_changes off first"));
+              "The collection is being archived; switch archiving off in sampo_changes first"));
     }
     if (node.isBeingRestored(collection)) {
       throw new RejectedException(
           new Rejection.BadRequest("The archive is being restored; abort that first"));
     }
     archivers.find(collection).ifPresent(CollectionArchiver::flush); // ends the chain first
-    node.repository().find(collection, chain).ifPresent(new ChainExpirer(node)::remove);
+    var expirer = new ChainExpirer(node);
+    node.repository().list(collection).damaged().forEach(expirer::remove);
+    node.repository().find(collection, chain).ifPresent(expirer::remove);
     return true;
   }
 
@@ -325,7 +327,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   @Override
   public boolean needs(UUID collection, String backup) {
-    return node.repository().basesOf(collection).map(bases -> bases.contains(backup)).orElse(false);
+    return node.repository().list(collection).bases().contains(backup);
   }
 
   @Override

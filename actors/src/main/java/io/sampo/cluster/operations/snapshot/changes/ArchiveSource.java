@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.snapshot.changes;
 
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeaderValidator;
@@ -218,7 +219,7 @@ final class ArchiveSource implements RestoreSource {
     boolean takesFiles =
         ring.shards().equals(ring.baseShards())
             && ReplayPlan.hasSameSchema(basePlan.content(), plan.content())
-            && replay.droppedSince(origin.baseMillis()).isEmpty();
+            && replay.drops().equals(VectorDrops.NONE);
     return takesFiles ? base.stage(basePlan, shard, holders, isSole) : Optional.empty();
   }
 
@@ -241,6 +242,10 @@ final class ArchiveSource implements RestoreSource {
   }
 
   private void merge(int shard, @Nullable ShardKey key, RestoreTarget target) {
+    var dropped =
+        replay
+            .drops()
+            .afterBase(log -> log.shard().value() == shard && !isNewerThanBase(log), this::inBase);
     try (var engine =
         target.engines().open(base.download(basePlan, shard), basePlan.content().config())) {
       var view = engine.view();
@@ -254,8 +259,7 @@ final class ArchiveSource implements RestoreSource {
           return;
         }
         var states = converter.convert(Stamp.BEGINNING, new UpdateOperation.MergePoints(page));
-        node.writer()
-            .merge(target.entry().uuid(), key, replay.withoutDropped(states, origin.baseMillis()));
+        node.writer().merge(target.entry().uuid(), key, VectorDrops.without(states, dropped));
         after = page.getLast().id();
       }
     }
@@ -321,18 +325,25 @@ final class ArchiveSource implements RestoreSource {
   /** Skips what the base has: it may have purged the tombstones that would override it again. */
   private void convert(Chunk.Section section, List<ReplicatedPoint> into) {
     var log = section.log();
-    var known =
-        log.incarnation() > origin.baseIndex()
-            ? VersionVector.NONE
-            : inBase.getOrDefault(log.shard().value(), VersionVector.NONE);
+    var known = inBase(log);
     for (var operation : section.operations()) {
-      long millis = operation.time().toEpochMilli();
-      if (millis <= origin.atMillis() && !known.has(operation.stamp())) {
+      if (operation.time().toEpochMilli() <= origin.atMillis() && !known.has(operation.stamp())) {
         into.addAll(
-            replay.withoutDropped(
-                converter.convert(operation.stamp(), operation.update()), millis));
+            VectorDrops.without(
+                converter.convert(operation.stamp(), operation.update()),
+                replay.drops().after(log, operation)));
       }
     }
+  }
+
+  private VersionVector inBase(ShardLog log) {
+    return isNewerThanBase(log)
+        ? VersionVector.NONE
+        : inBase.getOrDefault(log.shard().value(), VersionVector.NONE);
+  }
+
+  private boolean isNewerThanBase(ShardLog log) {
+    return log.incarnation() > origin.baseIndex();
   }
 
   @Override

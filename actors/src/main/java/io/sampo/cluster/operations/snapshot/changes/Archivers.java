@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -46,7 +45,7 @@ final class Archivers {
   private final Set<UUID> archived = ConcurrentHashMap.newKeySet();
   private final RepeatedTask claiming;
 
-  private volatile Map<UUID, PeerId> claims = Map.of();
+  private final Map<UUID, PeerId> claims = new ConcurrentHashMap<>();
   private volatile boolean isStarted;
   private CatalogState seen = CatalogState.EMPTY;
   private boolean isTicking;
@@ -132,35 +131,23 @@ final class Archivers {
       }
       find(entry.uuid()).ifPresent(archiver -> archiver.changed(change));
     }
-    if (!state.keys().equals(seen.keys())) {
-      isNew |= assign(ArchiveClaims.of(state));
-    }
+    var claimed = ArchiveClaims.changes(seen, state);
+    claimed.forEach(this::assign);
     seen = state;
-    if (isNew) {
+    if (isNew || !claimed.isEmpty()) {
       claiming.hurry();
       startDue();
       tickLater();
     }
   }
 
-  /** Returns true if the claims have changed. */
-  private boolean assign(Map<UUID, PeerId> next) {
-    if (next.equals(claims)) {
-      return false;
+  private void assign(UUID collection, Optional<PeerId> peer) {
+    if (peer.equals(Optional.of(node.self()))) {
+      own.computeIfAbsent(collection, _ -> new CollectionArchiver(node, collection, permits));
+    } else {
+      Optional.ofNullable(own.remove(collection)).ifPresent(CollectionArchiver::close);
     }
-    for (var collection : List.copyOf(own.keySet())) {
-      if (!node.self().equals(next.get(collection))) {
-        Objects.requireNonNull(own.remove(collection)).close();
-      }
-    }
-    next.forEach(
-        (collection, peer) -> {
-          if (peer.equals(node.self())) {
-            own.computeIfAbsent(collection, _ -> new CollectionArchiver(node, collection, permits));
-          }
-        });
-    claims = next;
-    return true;
+    claims.compute(collection, (_, _) -> peer.orElse(null));
   }
 
   private void startDue() {

@@ -25,8 +25,16 @@ record Chunk(String cursor, List<Definition> definitions, List<Section> sections
     return sections.stream().flatMap(section -> section.operations().stream());
   }
 
-  Stream<FeedOperation> vectorDrops() {
-    return operations().filter(one -> one.update() instanceof UpdateOperation.DeleteVectorName);
+  Stream<VectorDrops.Drop> vectorDrops() {
+    return sections.stream()
+        .mapMulti(
+            (section, drops) -> {
+              for (var one : section.operations()) {
+                if (one.update() instanceof UpdateOperation.DeleteVectorName(var name)) {
+                  drops.accept(new VectorDrops.Drop(section.log(), name, one.stamp(), one.time()));
+                }
+              }
+            });
   }
 
   ChunkName name(long number, long completeMillis, int checksum) {

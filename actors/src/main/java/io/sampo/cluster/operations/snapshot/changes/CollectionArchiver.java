@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,10 +53,8 @@ final class CollectionArchiver {
 
     long baseReshapings;
 
-    /**
-     * True until the files that the stored chain no longer lists are deleted. Also the upkeep's.
-     */
-    boolean hasLeftovers;
+    /** The chain before a trim, until the files that it gave up are deleted. Also the upkeep's. */
+    @Nullable Chain untrimmed;
 
     OpenChain(ChainWriter writer, Chain stored) {
       this.writer = writer;
@@ -201,13 +200,14 @@ final class CollectionArchiver {
     open = null;
   }
 
-  /** Changes the stored chain, unless it has been deleted. */
+  /** Changes the stored chain, unless it has been deleted. Replaces a damaged descriptor. */
   private void update(OpenChain chain, UnaryOperator<Chain> change) {
     synchronized (chainLock) {
       var stored = node.repository().find(collection, chain.writer.id());
-      if (stored.isPresent() && !isClosed) {
-        var changed = change.apply(stored.get());
-        if (!changed.equals(stored.get())) {
+      if ((stored.isPresent() || node.repository().exists(collection, chain.writer.id()))
+          && !isClosed) {
+        var changed = change.apply(stored.orElse(chain.stored));
+        if (!stored.equals(Optional.of(changed))) {
           node.repository().write(changed);
         }
         chain.stored = changed;
@@ -276,20 +276,23 @@ final class CollectionArchiver {
 
   private void expire() {
     var expirer = new ChainExpirer(node);
-    var chains = node.repository().chainsOf(collection);
+    var listing = node.repository().list(collection);
     // Read after the listing, so that a chain that has just been opened is not taken for abandoned.
     var current = open;
     boolean isArchived = node.archived(collection).isPresent();
-    for (var chain : chains) {
-      if (current != null && chain.id().equals(current.writer.id())) {
-        trim(current, expirer);
-      } else if (chain.end() != null || current != null || !isArchived) {
+    Predicate<UUID> isOpen = id -> current != null && id.equals(current.writer.id());
+    for (var chain : listing.chains()) {
+      if (!isOpen.test(chain.id()) && (chain.end() != null || current != null || !isArchived)) {
         expirer.retire(chain, isArchived ? "another range took over" : reasonOfEnd());
       }
     }
+    listing.damaged().stream()
+        .filter(damaged -> !isOpen.test(damaged.chain()))
+        .forEach(expirer::retire);
     if (current != null) {
+      trim(current, expirer);
       abandonIfDeleted(current);
-    } else if (!isArchived && chains.isEmpty()) {
+    } else if (!isArchived && listing.chains().isEmpty() && listing.damaged().isEmpty()) {
       node.commands()
           .execute(ArchiveClaims.set(collection, null), null)
           .toCompletableFuture()
@@ -309,10 +312,12 @@ final class CollectionArchiver {
                     stored.bases().stream()
                         .filter(base -> !missing.equals(Optional.of(base)))
                         .toList())));
-    chain.hasLeftovers |= !chain.stored.equals(before);
-    if (chain.hasLeftovers) {
-      expirer.removeTrimmed(chain.stored);
-      chain.hasLeftovers = false;
+    if (chain.untrimmed == null && !chain.stored.equals(before)) {
+      chain.untrimmed = before;
+    }
+    if (chain.untrimmed != null) {
+      expirer.removeTrimmed(chain.untrimmed, chain.stored);
+      chain.untrimmed = null;
     }
   }
 

@@ -1,34 +1,28 @@
 package io.sampo.cluster.operations.snapshot.changes;
 
 import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.data.feed.FeedCursor;
+import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.ReplicatedPoint;
-import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.NewVector;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * What a restore to a moment adds to its base.
  *
  * @param content the collection's definition at that moment
  * @param chunks those with operations of that time or an earlier one, in order
- * @param droppedMillis when each vector name was last dropped; earlier values of it are void
  */
-record ReplayPlan(
-    Content content, List<ArchiveRepository.StoredChunk> chunks, Map<String, Long> droppedMillis) {
+record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, VectorDrops drops) {
 
   /** How long after the moment a replica that was cut off may have delivered its writes. */
   private static final Duration MAX_LATENESS = Duration.ofDays(1);
@@ -81,10 +75,11 @@ record ReplayPlan(
     if (previous < source.lastChunk()) {
       throw lacks(chain, previous + 1, source.baseMillis());
     }
+    var content = definition(repository, needed, source).orElse(base);
     return new ReplayPlan(
-        definition(repository, needed, source).orElse(base),
+        content,
         needed.stream().filter(chunk -> chunk.name().has(ChunkName.OPERATIONS)).toList(),
-        drops(repository, needed, source.atMillis()));
+        drops(repository, needed, source.atMillis(), content));
   }
 
   private static Optional<Content> definition(
@@ -99,57 +94,39 @@ record ReplayPlan(
         .map(Chunk.Definition::content);
   }
 
-  private static Map<String, Long> drops(
-      ArchiveRepository repository, List<ArchiveRepository.StoredChunk> chunks, long atMillis) {
-    var dropped = new HashMap<String, Long>();
+  private static VectorDrops drops(
+      ArchiveRepository repository,
+      List<ArchiveRepository.StoredChunk> chunks,
+      long atMillis,
+      Content content) {
+    var drops = new ArrayList<VectorDrops.Drop>();
     for (var chunk : chunks) {
       if (chunk.name().has(ChunkName.VECTOR_DROPS)) {
         try (var reserved = repository.memory().open(MemoryBudget.Use.REQUEST)) {
-          for (var drop : repository.read(chunk, reserved).vectorDrops().toList()) {
-            if (drop.update() instanceof UpdateOperation.DeleteVectorName(var name)
-                && drop.time().toEpochMilli() <= atMillis) {
-              dropped.merge(name, drop.time().toEpochMilli(), Math::max);
-            }
-          }
+          repository
+              .read(chunk, reserved)
+              .vectorDrops()
+              .filter(drop -> drop.time().toEpochMilli() <= atMillis)
+              .forEach(drops::add);
         }
       }
     }
-    return dropped;
+    if (drops.isEmpty()) {
+      return VectorDrops.NONE;
+    }
+    // A shard id may have been used again. The cursor lists its latest incarnation last.
+    var current = new HashMap<Integer, ShardLog>();
+    FeedCursor.decode(repository.readHeader(chunks.getLast()).cursor())
+        .positions()
+        .keySet()
+        .forEach(log -> current.put(log.shard().value(), log));
+    current.keySet().retainAll(Set.copyOf(content.shards()));
+    return VectorDrops.of(drops, current.values());
   }
 
   /** Returns true if the files of a shard with one definition suit the other. */
   static boolean hasSameSchema(Content one, Content other) {
     return one.indexes().equals(other.indexes())
         && NewVector.of(one.config().params()).equals(NewVector.of(other.config().params()));
-  }
-
-  /** Returns the vector names whose values from that time no longer count. */
-  Set<String> droppedSince(long millis) {
-    return droppedMillis.entrySet().stream()
-        .filter(drop -> drop.getValue() >= millis)
-        .map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
-  }
-
-  /** Removes from points that were written at a time the vectors that have been dropped since. */
-  List<ReplicatedPoint> withoutDropped(List<ReplicatedPoint> states, long writtenMillis) {
-    var dropped = droppedSince(writtenMillis);
-    return dropped.isEmpty()
-        ? states
-        : states.stream().map(state -> without(state, dropped)).toList();
-  }
-
-  private static ReplicatedPoint without(ReplicatedPoint state, Set<String> names) {
-    var stamps = state.stamps();
-    var vectorStamps = new HashMap<>(stamps.vectors());
-    var vectors = new LinkedHashMap<>(state.vectors());
-    vectorStamps.keySet().removeAll(names);
-    vectors.keySet().removeAll(names);
-    return new ReplicatedPoint(
-        state.id(),
-        new PointWriteTimestamps(
-            stamps.existence(), stamps.alive(), stamps.payload(), stamps.keys(), vectorStamps),
-        state.payload(),
-        vectors);
   }
 }

@@ -63,6 +63,17 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
         .toList();
   }
 
+  @Override
+  public List<String> listFolders(String below) {
+    return places(below + "/").stream()
+        .filter(DISK::exists)
+        .flatMap(place -> PortableFileNames.children(place).stream())
+        .filter(ImmutableFileOperations::isFolder)
+        .map(PortableFileNames::name)
+        .distinct()
+        .toList();
+  }
+
   /**
    * Returns the paths at which the named file may be stored. New files are written to the first
    * path.
@@ -160,9 +171,7 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
   @Override
   public void removeEmptyFolder(String name) {
     for (var place : places(name)) {
-      if (DISK.exists(place) && DISK.list(place).isEmpty()) {
-        DISK.delete(place);
-      }
+      ImmutableFileOperations.deleteIfEmpty(place);
     }
   }
 }

@@ -76,6 +76,21 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
   }
 
   @Override
+  public List<String> listFolders(String folder) {
+    var prefix = key(folder + "/");
+    return callS3(
+        () ->
+            client
+                .listObjectsV2Paginator(
+                    request -> request.bucket(settings.bucket()).prefix(prefix).delimiter("/"))
+                .commonPrefixes()
+                .stream()
+                .map(
+                    found -> found.prefix().substring(prefix.length(), found.prefix().length() - 1))
+                .toList());
+  }
+
+  @Override
   public Optional<StoredFile> find(String name) {
     return callS3(
         () -> {

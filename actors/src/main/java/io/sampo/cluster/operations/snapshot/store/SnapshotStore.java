@@ -34,6 +34,9 @@ public interface SnapshotStore {
   /** Lists the files directly in a folder, sorted by name. */
   List<StoredFile> list(String folder);
 
+  /** Lists the short names of the folders directly in a folder, in no order. */
+  List<String> listFolders(String folder);
+
   Optional<StoredFile> find(String name);
 
   /** Opens an existing file. The caller closes the stream. */

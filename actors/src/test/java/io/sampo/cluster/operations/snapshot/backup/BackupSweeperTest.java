@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.snapshot.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore.Removal;
@@ -132,10 +133,30 @@ class BackupSweeperTest {
     assertThat(backUp("a")).hasSeconds(150);
   }
 
+  @Test
+  void readsEachDescriptorOnceForTheBasesOfAllCollections() {
+    var collections = Stream.generate(this::newId).limit(10).toList();
+    for (var collection : collections) {
+      var origin = new BackupsApi.Origin(0, 0, null, null, collection);
+      var base = new BackupDescriptor(SnapshotHeader.FORMAT, 0, 0, 0, List.of(), Map.of(), origin);
+      store.write("backups/" + collection + ".json", base.toBytes());
+    }
+    var index = new BaseIndex(repository);
+
+    collections.forEach(one -> assertThat(index.basesOf(one)).containsOnlyKeys(one.toString()));
+    assertThat(store.reads).isEqualTo(10);
+
+    sweeper.deleteBases(
+        List.of(collections.get(0).toString(), collections.get(1).toString(), "gone"));
+    assertThat(index.basesOf(collections.getFirst())).isEmpty();
+    assertThat(store.reads).as("one sweep").isEqualTo(10 + 8);
+  }
+
   private record Entry(SnapshotStore.StoredFile file, String content) {}
 
   private final class Store implements SnapshotStore {
     private final Map<String, Entry> files = new TreeMap<>();
+    private int reads;
 
     @Override
     public List<StoredFile> list(String folder) {
@@ -146,12 +167,18 @@ class BackupSweeperTest {
     }
 
     @Override
+    public List<String> listFolders(String folder) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public Optional<StoredFile> find(String name) {
       return Optional.ofNullable(files.get(name)).map(Entry::file);
     }
 
     @Override
     public InputStream read(String name) {
+      reads++;
       var entry =
           Optional.ofNullable(files.get(name)).orElseThrow(() -> BackupRepository.notFound(name));
       return new ByteArrayInputStream(entry.content().getBytes(StandardCharsets.UTF_8));

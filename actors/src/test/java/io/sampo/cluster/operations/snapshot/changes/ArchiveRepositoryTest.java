@@ -1,16 +1,25 @@
 package io.sampo.cluster.operations.snapshot.changes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.operations.snapshot.store.FolderSnapshotStore;
+import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ArchiveRepositoryTest {
   private static final UUID ID = new UUID(0, 1);
@@ -40,6 +49,66 @@ class ArchiveRepositoryTest {
 
     repository.remove(trimmed);
     assertThat(folder.resolve("backups/archives")).isEmptyDirectory();
+  }
+
+  @Test
+  void findsTheChainsOfACollectionWithoutListingTheOthers() {
+    var store = FolderSnapshotStore.open(folder);
+    var listed = new AtomicInteger();
+    var counting =
+        (SnapshotStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {SnapshotStore.class},
+                (_, method, arguments) -> {
+                  var result = method.invoke(store, arguments);
+                  listed.addAndGet(result instanceof List<?> entries ? entries.size() : 0);
+                  return result;
+                });
+    var repository = new ArchiveRepository(counting, MemoryBudget.unlimited(), () -> 0);
+    var chains =
+        LongStream.range(0, 20)
+            .mapToObj(
+                n ->
+                    new Chain(
+                        Chain.FORMAT,
+                        new UUID(1, n),
+                        new UUID(2, n),
+                        "c" + n,
+                        new PeerId(1),
+                        60,
+                        n,
+                        0,
+                        List.of(),
+                        null))
+            .toList();
+    chains.forEach(repository::write);
+
+    chains.forEach(
+        chain -> assertThat(repository.chainsOf(chain.collection())).containsExactly(chain));
+
+    assertThat(listed).hasValue(20);
+    assertThat(repository.chains(Set.of(chains.getFirst().id()))).isEqualTo(chains.subList(1, 20));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "null", "{", "{}", "[1]", "of another chain"})
+  void tellsADamagedDescriptorFromTheValidOnes(String content) {
+    var store = FolderSnapshotStore.open(folder);
+    var repository = new ArchiveRepository(store, MemoryBudget.unlimited(), () -> 0);
+    var other = new UUID(0, 2);
+    repository.write(CHAIN);
+    store.write(
+        "backups/archives/%s/%s.json".formatted(ID, other),
+        content.startsWith("of")
+            ? CatalogCodec.write(CHAIN, Chain.class)
+            : content.getBytes(UTF_8));
+    store.write("backups/archives/%s/notes.json".formatted(ID), new byte[0]);
+
+    var listing = repository.list(ID);
+
+    assertThat(listing.chains()).containsExactly(CHAIN);
+    assertThat(listing.damaged()).map(ArchiveRepository.Descriptor::chain).containsExactly(other);
   }
 
   private static List<Long> numbers(ArchiveRepository repository, long from) {
