@@ -17,7 +17,6 @@ import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -160,12 +159,9 @@ public final class OperationConverter {
     }
     var vectors = new LinkedHashMap<>(state.vectors());
     vectors.entrySet().removeIf(vector -> !fits(vector.getKey(), vector.getValue()));
-    var vectorStamps = new HashMap<>(stamps.vectors());
-    vectorStamps.keySet().removeIf(name -> schema.find(name) == null);
     return new ReplicatedPoint(
         state.id(),
-        new PointWriteTimestamps(
-            stamps.existence(), stamps.alive(), stamps.payload(), stamps.keys(), vectorStamps),
+        stamps.withoutVectors(name -> schema.find(name) == null),
         state.payload(),
         vectors);
   }

@@ -3,6 +3,7 @@ package io.sampo.storage.model;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,5 +144,12 @@ public record PointWriteTimestamps(
     others.forEach((name, stamp) -> joined.merge(name, stamp, Stamp::later));
     joined.values().removeIf(stamp -> !stamp.isAfter(below));
     return joined;
+  }
+
+  /** Returns these stamps without those of the named vectors that match. */
+  public PointWriteTimestamps withoutVectors(Predicate<String> names) {
+    var kept = new HashMap<>(vectors);
+    kept.keySet().removeIf(names);
+    return new PointWriteTimestamps(existence, alive, payload, keys, kept);
   }
 }

@@ -3,12 +3,10 @@ package io.sampo.cluster.operations.snapshot.changes;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,16 +73,9 @@ record VectorDrops(Map<ShardLog, List<Drop>> byLog, Set<ShardLog> current) {
   }
 
   private static ReplicatedPoint without(ReplicatedPoint state, Set<String> names) {
-    var stamps = state.stamps();
-    var vectorStamps = new HashMap<>(stamps.vectors());
     var vectors = new LinkedHashMap<>(state.vectors());
-    vectorStamps.keySet().removeAll(names);
     vectors.keySet().removeAll(names);
     return new ReplicatedPoint(
-        state.id(),
-        new PointWriteTimestamps(
-            stamps.existence(), stamps.alive(), stamps.payload(), stamps.keys(), vectorStamps),
-        state.payload(),
-        vectors);
+        state.id(), state.stamps().withoutVectors(names::contains), state.payload(), vectors);
   }
 }
