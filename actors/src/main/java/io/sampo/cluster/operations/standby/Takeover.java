@@ -73,8 +73,13 @@ record Takeover(
       try {
         return callInTime(request, startNanos);
       } catch (RejectedException e) {
-        if (!e.rejection().isTransient() || isOver(startNanos)) {
+        if (!e.rejection().isTransient()) {
           throw e;
+        }
+        if (isOver(startNanos)) {
+          throw Site.unavailable(
+              "remote `%s` has not confirmed within %d s that it rejects writes: %s"
+                  .formatted(link.remote(), TIMEOUT.toSeconds(), Site.describe(e)));
         }
         Site.pause(RETRY_DELAY);
       }
@@ -86,9 +91,7 @@ record Takeover(
     var response = CompletableFuture.supplyAsync(() -> remote.call(request), site.threads());
     while (!response.isDone()) {
       if (isOver(startNanos)) {
-        throw Site.unavailable(
-            "remote `%s` has not confirmed within %d s that it rejects writes"
-                .formatted(link.remote(), TIMEOUT.toSeconds()));
+        throw Site.unavailable("its response is still pending");
       }
       Site.pause(POLL);
     }
