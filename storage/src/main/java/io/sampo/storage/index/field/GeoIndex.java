@@ -124,12 +124,26 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
   private RoaringBitmap lookUp(
       GeoPredicates.GeoPredicate test, List<GeoCells.Range> ranges, int bound) {
     var sorted = Objects.requireNonNull(cells);
-    var set = new RowSet(bound);
+    var near = new RowSet(rows.size());
     for (var range : ranges) {
       for (int index = range.from(); index < range.to(); index++) {
-        int location = sorted.location(index);
-        if (isInside(test, location)) {
-          set.add(rows.get(location));
+        near.add(sorted.location(index));
+      }
+    }
+    // In the order of the cells, each location would wait for memory twice.
+    var set = new RowSet(bound);
+    var locations = new int[RowSet.BLOCK];
+    var lons = new double[RowSet.BLOCK];
+    var lats = new double[RowSet.BLOCK];
+    for (int count, from = 0; (count = near.read(from, locations)) > 0; ) {
+      from = locations[count - 1] + 1;
+      for (int i = 0; i < count; i++) {
+        lons[i] = Double.longBitsToDouble(coordinates.get(2 * locations[i]));
+        lats[i] = Double.longBitsToDouble(coordinates.get(2 * locations[i] + 1));
+      }
+      for (int i = 0; i < count; i++) {
+        if (test.test(lons[i], lats[i])) {
+          set.add(rows.get(locations[i]));
         }
       }
     }

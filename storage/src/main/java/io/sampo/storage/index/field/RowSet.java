@@ -43,6 +43,20 @@ final class RowSet {
     rows.forEach((int row) -> add(row));
   }
 
+  /**
+   * Fills the array with the lowest rows that are at least {@code from}, and returns their count.
+   */
+  int read(int from, int[] into) {
+    int count = 0;
+    long mask = -1L << from;
+    for (int at = from >> 6; at < words.length && count < into.length; at++, mask = -1) {
+      for (long word = words[at] & mask; word != 0 && count < into.length; word &= word - 1) {
+        into[count++] = at * Long.SIZE + Long.numberOfTrailingZeros(word);
+      }
+    }
+    return count;
+  }
+
   RoaringBitmap toBitmap() {
     return BitSetUtil.bitmapOf(words);
   }

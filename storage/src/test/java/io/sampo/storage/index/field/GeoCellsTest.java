@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
+import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
+import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.GeoBoundingBox;
 import io.sampo.storage.model.Condition.GeoRadius;
 import io.sampo.storage.model.GeoPoint;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.payload.GeoBounds;
 import io.sampo.storage.payload.GeoPredicates;
 import java.lang.foreign.Arena;
@@ -19,6 +22,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.roaringbitmap.RoaringBitmap;
 
 class GeoCellsTest {
   private static final double[][] HOT_SPOTS = {
@@ -57,6 +61,31 @@ class GeoCellsTest {
 
     assertThat(covered(write(grid), GeoBounds.of(circle)))
         .hasSizeBetween((int) matches, 2 * (int) matches);
+  }
+
+  @Test
+  void lookupFindsTheSameRowsAsAScan() {
+    var all = Stream.generate(this::point).limit(40_000).toList();
+    var coordinates =
+        all.stream()
+            .flatMapToDouble(point -> DoubleStream.of(point.lon(), point.lat()))
+            .mapToLong(Double::doubleToRawLongBits)
+            .toArray();
+    var rows = Ints.of(IntStream.range(0, all.size()).toArray(), all.size());
+    var values = Longs.of(coordinates, coordinates.length);
+    var indexed = RowBitmap.of(RoaringBitmap.bitmapOfRange(0, all.size()));
+    var scanned = new GeoIndex(rows, values, indexed, null);
+    var lookedUp = new GeoIndex(rows, values, indexed, write(all));
+
+    for (int i = 0; i < 100; i++) {
+      var circle = new GeoRadius(point(), Math.pow(10, random.nextDouble(0, 7.5)));
+      var condition =
+          new Condition.Field(
+              JsonPath.of("place"), null, null, null, null, circle, null, null, null, null);
+      assertThat(lookedUp.rows(condition, all.size(), null))
+          .as("%s", circle)
+          .isEqualTo(scanned.rows(condition, all.size(), null));
+    }
   }
 
   private void assertCovers(GeoPredicates.GeoPredicate shape, GeoBounds bounds) {
