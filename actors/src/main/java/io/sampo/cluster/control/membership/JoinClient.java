@@ -8,6 +8,7 @@ import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -96,7 +97,12 @@ public final class JoinClient {
     var body =
         MembershipMessages.write(
             new JoinRequest(
-                self.value(), uri, version, member == null ? null : member.value(), token));
+                self.value(),
+                uri,
+                version,
+                member == null ? null : member.value(),
+                token,
+                PeerProtocolVersions.CURRENT));
     long deadlineNanos = nanoTime.getAsLong() + limit.toNanos();
     var last = at.isEmpty() ? "nobody is known" : "no response from " + at;
     var firstReply = new CompletableFuture<JoinReply>();

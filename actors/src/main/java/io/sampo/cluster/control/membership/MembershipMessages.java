@@ -25,8 +25,15 @@ public final class MembershipMessages {
    *
    * @param member its previous Raft member id, or null if it has no log
    * @param token an idempotency key, equal in all retries of one request
+   * @param protocol the peer's protocol version; null from 0.2.0 and earlier
    */
-  record JoinRequest(long peer, String uri, String version, @Nullable Long member, UUID token) {}
+  record JoinRequest(
+      long peer,
+      String uri,
+      String version,
+      @Nullable Long member,
+      UUID token,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer protocol) {}
 
   /**
    * The response to a join request.

@@ -14,6 +14,7 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -193,6 +194,12 @@ public final class MembershipService implements AutoCloseable {
     if (peers.uriOf(dependencies.group().view().self()).isEmpty()) {
       // The joining peer needs this leader's address, which is not in the peer registry yet.
       throw new IllegalStateException("this peer is still joining the cluster");
+    }
+    if (Objects.requireNonNullElse(request.protocol(), PeerProtocolVersions.RELEASE_0_2)
+        < dependencies.metadata().state().journal().protocol()) {
+      return JoinReply.reject(
+          "peer %s runs an earlier release of Sampo, which cannot read this cluster's metadata; upgrade it before it joins"
+              .formatted(peer));
     }
     var holder = peers.at(request.uri()).filter(other -> !other.equals(peer));
     if (holder.isPresent()) {

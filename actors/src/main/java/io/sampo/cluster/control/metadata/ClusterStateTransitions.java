@@ -67,10 +67,7 @@ public final class ClusterStateTransitions {
     }
     var next =
         new ClusterState(
-            catalog,
-            peers,
-            state.formation(),
-            head.appended(append.writer(), append.changes().size()));
+            catalog, peers, state.formation(), head.appended(append.writer(), append.changes()));
     return new Step(next, new RaftApplyResult.Done());
   }
 }

@@ -1,5 +1,8 @@
 package io.sampo.cluster.control.metadata;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sampo.cluster.control.catalog.CatalogChange;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -12,17 +15,30 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the sequence number of the last change
  * @param writer the id of the writer of the last append, or null if there has been none
  * @param previous the sequence number before the last append
+ * @param protocol the peer protocol version that a reader of all changes so far needs, or 0 if that
+ *     of 0.2.0 is enough
  */
 public record CoordinatorJournalState(
-    long epoch, @Nullable UUID holder, long sequence, @Nullable UUID writer, long previous) {
+    long epoch,
+    @Nullable UUID holder,
+    long sequence,
+    @Nullable UUID writer,
+    long previous,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int protocol) {
   public static final CoordinatorJournalState NONE =
-      new CoordinatorJournalState(0, null, 0, null, 0);
+      new CoordinatorJournalState(0, null, 0, null, 0, 0);
 
   CoordinatorJournalState acquired(UUID by) {
-    return new CoordinatorJournalState(epoch + 1, by, sequence, writer, previous);
+    return new CoordinatorJournalState(epoch + 1, by, sequence, writer, previous, protocol);
   }
 
-  CoordinatorJournalState appended(UUID by, int changes) {
-    return new CoordinatorJournalState(epoch, holder, sequence + changes, by, sequence);
+  CoordinatorJournalState appended(UUID by, List<CatalogChange> changes) {
+    int needed =
+        changes.stream()
+            .flatMap(change -> change.events().stream())
+            .mapToInt(EventProtocols::neededBy)
+            .reduce(protocol, Math::max);
+    return new CoordinatorJournalState(
+        epoch, holder, sequence + changes.size(), by, sequence, needed);
   }
 }

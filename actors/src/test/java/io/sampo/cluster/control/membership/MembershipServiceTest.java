@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogCommandDecision;
+import io.sampo.cluster.control.catalog.CatalogEvent;
+import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.consensus.ConsensusException.Kind;
 import io.sampo.cluster.control.consensus.FakeGroup;
@@ -59,6 +62,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a joining peer and an admitting peer over the network, with a single-member Raft log. */
 @Timeout(60)
@@ -203,6 +208,52 @@ class MembershipServiceTest {
     assertThat(admitted.cluster()).isEqualTo(CLUSTER);
     assertThat(admitted.peers().of(COMER).map(PeerRegistry.Peer::uri)).contains(there.uri());
     assertThat(metadata.state().peers()).isEqualTo(admitted.peers());
+  }
+
+  /** Sends the request of 0.2.0, which names no protocol version, and returns the error. */
+  private @Nullable String joinAsEarlierRelease(long peer, String uri) {
+    var request =
+        new MembershipMessages.JoinRequest(peer, uri, "1.19.0", null, new UUID(7, peer), null);
+    var reply =
+        there
+            .network()
+            .ask(here.address(), PeerRpcService.JOIN, MembershipMessages.write(request), PATIENCE);
+    return MembershipMessages.read(
+            reply.toCompletableFuture().join(), MembershipMessages.JoinReply.class)
+        .refusal();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEarlierReleaseCannotJoinOnceTheLogHasHeldWhatItCannotRead(boolean isSetting)
+      throws Exception {
+    letIn();
+    var catalog = CatalogFixtures.withShards(1);
+    append(new CatalogEvent.CollectionCreated(1, CatalogFixtures.entry(catalog)));
+    assertThat(joinAsEarlierRelease(4, "http://127.0.0.1:4")).isNull();
+
+    var config =
+        CatalogFixtures.entry(catalog)
+            .config()
+            .withSettingsFrom(Map.of("sampo_consistency", "linearizable"));
+    append(
+        isSetting
+            ? new CatalogEvent.CollectionReconfigured(2, "c", config)
+            : new CatalogEvent.LeaderElected(2, "c", 0, 1));
+    execute(new CatalogCommand.DeleteCollection("c"));
+
+    assertThat(joinAsEarlierRelease(COMER.value(), there.uri()))
+        .endsWith("upgrade it before it joins");
+    assertThat(metadata.state().peers().of(COMER)).isEmpty();
+    assertThat(join(COMER, there.uri(), null, 1).member()).isEqualTo(member(5));
+  }
+
+  private void append(CatalogEvent event) {
+    var head = metadata.state().journal();
+    var change =
+        new CatalogCommandDecision(List.of(event), true, Optional.empty())
+            .change(new UUID(9, event.index()));
+    log(new RaftLogOperation.Append(head.epoch(), CLUSTER, head.sequence(), List.of(change)));
   }
 
   @Test
