@@ -87,6 +87,11 @@ record HeartbeatMembershipView(
   }
 
   @Override
+  public List<PeerId> voters() {
+    return group.view().voters().stream().map(MemberId::peer).distinct().toList();
+  }
+
+  @Override
   public Instant now() {
     return clock.instant();
   }

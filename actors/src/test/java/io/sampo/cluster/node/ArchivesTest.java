@@ -462,6 +462,50 @@ class ArchivesTest {
   }
 
   @Test
+  void replacesTheDamagedBaseOfAnIdleCollection() throws IOException {
+    var node = start(1);
+    node.create(1, 1, null);
+    write(node, "c", 0, 10, 1);
+    archive(node, 3600);
+    var damaged = folder.resolve("peer-1/snapshots/backups/" + bases(node).getFirst() + ".json");
+    clockOffsetMillis.set(60_000); // so that the next base has another name
+    Files.writeString(damaged, "{");
+
+    Polling.await(() -> !Files.exists(damaged) && !ranges(node).isEmpty());
+    assertRestores(node, state(node));
+  }
+
+  @Test
+  void theRangeDoesNotGrowWhileTheArchivingPeerLacksAMajority() {
+    var first = start(1, 2);
+    Polling.await(
+        () ->
+            first.node().cluster().status().orElseThrow().peers().values().stream()
+                .allMatch(ClusterStatus.Peer::voter));
+    first.create(1, 1, null);
+    archive(first, 3600);
+    var archiving = peer(Objects.requireNonNull(get(archives(first).status()).getFirst().peer()));
+    var other = peers.stream().filter(peer -> !peer.equals(archiving)).findAny().orElseThrow();
+    if (holder(first, new ShardId(0)).equals(other)) {
+      moveAway(archiving, new ShardId(0), other);
+    }
+    peers.remove(other);
+    other.close();
+    write(archiving, "c", 0, 10, 1);
+    var alone = state(archiving);
+
+    get(
+        ((BackupService.Archives) archives(archiving))
+            .handle(new BackupRequest.Flush(entry(archiving).uuid(), 0)));
+    assertThat(ranges(archiving).getFirst().toMillis()).isLessThanOrEqualTo(alone.millis());
+    assertThat(hasError(archiving, "does not reach a majority")).isTrue();
+
+    start(other.id().value(), other.port(), ResidencySettings.UNLIMITED);
+    awaitArchived(archiving);
+    assertRestores(archiving, alone);
+  }
+
+  @Test
   void replacesTheDamagedDescriptorOfTheGrowingRange() throws IOException {
     var node = start(1);
     node.create(1, 1, null);

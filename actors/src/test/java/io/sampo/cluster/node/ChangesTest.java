@@ -418,7 +418,9 @@ class ChangesTest {
     var empty = new TreeMap<>(head.positions());
     empty.replaceAll((_, _) -> VersionVector.NONE);
 
-    assertThat(readFeed(new FeedCursor(head.collection(), head.index(), null, empty)))
+    assertThat(
+            readFeed(
+                new FeedCursor(head.collection(), head.index(), null, empty, head.migration())))
         .extracting(FeedOperation::origin)
         .contains(Origin.CLIENT);
     var old = cursor;

@@ -29,6 +29,11 @@ public interface ClusterMembershipView {
   /** Returns all members of the cluster, alive or not, including this peer. */
   List<PeerId> known();
 
+  /** Returns the members whose majority commits metadata. */
+  default List<PeerId> voters() {
+    return known();
+  }
+
   /** Completes when all live peers have applied the metadata up to the index. */
   CompletionStage<Void> awaitCatalog(long index, Duration limit);
 

@@ -307,20 +307,25 @@ public final class ReshardingRules {
   private static CollectionEntry recordSources(
       CollectionEntry entry, Map<Integer, String> versions) {
     var last = known(entry);
-    if (!last.stage().readsUseNewRing() || entry.config().settings().changeRetention().isEmpty()) {
+    boolean hasStream = entry.config().settings().changeRetention().isPresent();
+    // Without a change stream, one source shows the gap to an older reader. A removed shard shows
+    // it by itself, and beside a peer that raises no incarnations there is no reader.
+    boolean marksGap = last.up() && entry.epochsOf(last.shards().getFirst()).incarnation() > 0;
+    if (!last.stage().readsUseNewRing() || !(hasStream || marksGap)) {
       return entry;
     }
     var all = shards(entry, last.key());
     var sources =
         all.stream()
             .filter(shard -> last.changes(shard.value()) != last.up())
+            .limit(hasStream ? all.size() : 1)
             .map(
                 shard ->
                     new MigratedShard(
                         shard.value(),
                         entry.epochsOf(shard).incarnation(),
                         last.number(),
-                        versions.getOrDefault(shard.value(), "")))
+                        hasStream ? versions.getOrDefault(shard.value(), "") : ""))
             .toList();
     return entry.withEpochs(all.getFirst().value(), epochs -> epochs.withMigrated(sources));
   }

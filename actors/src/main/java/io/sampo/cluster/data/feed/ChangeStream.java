@@ -55,7 +55,7 @@ public final class ChangeStream implements ChangesApi {
 
   /** Returns the stream's cursor at a position of the feed. */
   public static String cursorOf(String collection, FeedCursor position) {
-    return StreamCursor.at(collection, position, position.index(), null).encode();
+    return StreamCursor.at(collection, position, null).encode();
   }
 
   /** Fails the requests that wait, now and later, so that they do not delay a shutdown. */
@@ -76,9 +76,7 @@ public final class ChangeStream implements ChangesApi {
     var keys = admission.selectKeys(collection, given, rights);
     var request = admission.admit(entry, given);
     var scan = request.start() == Start.SCAN ? StreamCursor.Scan.START : null;
-    var head = feed.head(entry.uuid(), keys);
-    var cursor =
-        StreamCursor.at(entry.name(), head, FeedPlan.readRing(admission.resolve(collection)), scan);
+    var cursor = StreamCursor.at(entry.name(), feed.head(entry.uuid(), keys), scan);
     return scan == null
         ? new Page(List.of(), cursor.encode(), false, 0)
         : poll(cursor, request, Duration.ZERO, memory);
@@ -121,7 +119,7 @@ public final class ChangeStream implements ChangesApi {
   private void checkContinuous(FeedRound round, StreamCursor cursor) {
     var gap =
         Optional.ofNullable(round.plan().gap())
-            .or(() -> cursor.migration().findLoss(round.plan(), cursor::required))
+            .or(() -> cursor.feed().migration().findLoss(round.plan(), cursor::required))
             .or(() -> feed.findLoss(round, round.sources().behind(), cursor::required));
     if (gap.isPresent()) {
       throw gone(gap.get().reason());

@@ -73,6 +73,24 @@ public final class ClusterFeed implements OperationFeed {
     return plan.cursor().with(heads);
   }
 
+  @Override
+  public Optional<FeedCursor> end(FeedCursor cursor) {
+    var plan = plan(cursor, stateAt(cursor.index()));
+    if (plan.gap() != null) {
+      return Optional.empty();
+    }
+    var heads = peers.union(plan);
+    return plan.live().stream().allMatch(heads::containsKey)
+        ? Optional.of(plan.cursor().with(heads).with(plan.ends()))
+        : Optional.empty();
+  }
+
+  @Override
+  public boolean syncCatalog(UUID collection) {
+    var index = peers.askMajority(collection, catalog.state().index());
+    return index.isPresent() && awaitIndex(catalog, index.getAsLong());
+  }
+
   static String noReplica(ShardLog log) {
     return "no in-sync replica of shard %s responds".formatted(log.shard());
   }
@@ -83,7 +101,7 @@ public final class ClusterFeed implements OperationFeed {
     var from = cursor;
     while (true) {
       var round = begin(from, _ -> VersionVector.NONE);
-      var result = read(round, maxBytes);
+      var result = read(round, from, maxBytes);
       if (!(result instanceof FeedResult.Page page)
           || !page.logs().isEmpty()
           || !page.deletedKeys().isEmpty()
@@ -95,17 +113,21 @@ public final class ClusterFeed implements OperationFeed {
     }
   }
 
-  private FeedResult read(FeedRound round, long maxBytes) {
+  /** Reads one round. Unlike its plan, {@code from} still has the removed shards that are read. */
+  private FeedResult read(FeedRound round, FeedCursor from, long maxBytes) {
     var cursor = round.plan().cursor();
     var ahead =
         round.sources().byLog().keySet().stream()
             .filter(log -> !round.end(log).covers(cursor.known(log)))
             .toList();
     var gap =
-        Optional.ofNullable(round.plan().gap()).or(() -> findLoss(round, ahead, cursor::known));
+        Optional.ofNullable(round.plan().gap())
+            .or(() -> from.migration().findLoss(round.plan(), from::known))
+            .or(() -> findLoss(round, ahead, cursor::known));
     if (gap.isPresent()) {
       return gap.get();
     }
+    var migration = from.migration().advance(round.plan(), from::known);
     var unavailable = new ArrayList<>(round.unavailable());
     var logs = new ArrayList<LogResult.Operations>();
     var advanced = new HashMap<ShardLog, VersionVector>();
@@ -126,6 +148,11 @@ public final class ClusterFeed implements OperationFeed {
               return found;
             }
             case LogResult.Operations read -> {
+              var checked = migration.including(round.plan(), read);
+              if (checked.isEmpty()) {
+                return Gap.ofLoss(read.log());
+              }
+              migration = checked.get();
               logs.add(read);
               advanced.put(read.log(), read.known());
               left -=
@@ -143,7 +170,7 @@ public final class ClusterFeed implements OperationFeed {
         break;
       }
     }
-    var next = cursor.with(advanced);
+    var next = cursor.with(advanced).with(migration);
     return new FeedResult.Page(
         round.plan().deletedKeys(),
         logs,

@@ -1,7 +1,6 @@
 package io.sampo.cluster.data.feed;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.data.collection.routing.ShardKeyHashRing;
 import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
@@ -20,7 +19,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -52,18 +50,10 @@ final class CurrentPoints {
     return seen;
   }
 
-  /** Returns the shards that serve the reads of a shard key. */
-  List<ShardId> readers(@Nullable ShardKey key) {
-    return resharding
-        .filter(rings -> Objects.equals(rings.change().key(), key))
-        .map(ReshardingHashRings::readers)
-        .orElseGet(() -> ReshardingRules.shards(entry, key));
-  }
-
   /** Returns those of the points that exist. */
   Map<PointId, PointRecord> read(
       @Nullable ShardKey key, Collection<PointId> ids, ChangesApi.Request request) {
-    var ring = ShardKeyHashRing.of(key, readers(key));
+    var ring = ShardKeyHashRing.of(key, round.plan().readers(key));
     var found = new HashMap<PointId, PointRecord>();
     for (var owned : ids.stream().collect(Collectors.groupingBy(ring::owner)).entrySet()) {
       var log = FeedPlan.logOf(entry, owned.getKey());

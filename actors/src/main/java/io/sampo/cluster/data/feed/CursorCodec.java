@@ -19,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -100,6 +101,7 @@ final class CursorCodec {
         writeKey(key, out);
       }
     }
+    out.writeLong(cursor.migration().ring());
     out.writeInt(cursor.positions().size());
     for (var position : cursor.positions().entrySet()) {
       var log = position.getKey();
@@ -107,6 +109,11 @@ final class CursorCodec {
       out.writeLong(log.incarnation());
       writeKey(log.key(), out);
       writeVersions(position.getValue(), out);
+      var unconfirmed = cursor.migration().unconfirmed().get(log);
+      out.writeBoolean(unconfirmed != null);
+      if (unconfirmed != null) {
+        writeVersions(unconfirmed, out);
+      }
     }
   }
 
@@ -120,15 +127,21 @@ final class CursorCodec {
         keys.add(Optional.ofNullable(readKey(in)).orElseThrow(IllegalArgumentException::new));
       }
     }
+    long ring = in.readLong();
     var positions = new TreeMap<ShardLog, VersionVector>();
+    var unconfirmed = new HashMap<ShardLog, VersionVector>();
     for (int left = in.readInt(); left > 0; left--) {
       var log = new ShardLog(new ShardId(in.readInt()), in.readLong(), readKey(in));
       if (keys != null && !keys.contains(log.key())) {
         throw new RejectedException(MALFORMED); // rights are checked against the keys
       }
       positions.put(log, readVersions(in));
+      if (in.readBoolean()) {
+        unconfirmed.put(log, readVersions(in));
+      }
     }
-    return new FeedCursor(collection, index, keys, positions);
+    return new FeedCursor(
+        collection, index, keys, positions, new MigrationCheck(ring, unconfirmed));
   }
 
   static void writeVersions(VersionVector versions, DataOutputStream out) throws IOException {

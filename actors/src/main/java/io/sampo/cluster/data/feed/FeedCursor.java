@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index the catalog index at which {@code positions} had all logs with unread operations
  * @param keys the shard keys that it follows, or {@code null} for the whole collection
+ * @param migration what the reshardings have yet to confirm
  */
 public record FeedCursor(
     UUID collection,
     long index,
     @Nullable Set<ShardKey> keys,
-    SortedMap<ShardLog, VersionVector> positions) {
-  private static final byte FORMAT = 1;
+    SortedMap<ShardLog, VersionVector> positions,
+    MigrationCheck migration) {
+  private static final byte FORMAT = 2;
 
   public FeedCursor {
     keys = keys == null ? null : Collections.unmodifiableSet(new LinkedHashSet<>(keys));
@@ -37,7 +39,11 @@ public record FeedCursor(
   FeedCursor with(Map<ShardLog, VersionVector> advanced) {
     var changed = new TreeMap<>(positions);
     changed.putAll(advanced);
-    return new FeedCursor(collection, index, keys, changed);
+    return new FeedCursor(collection, index, keys, changed, migration);
+  }
+
+  FeedCursor with(MigrationCheck advanced) {
+    return new FeedCursor(collection, index, keys, positions, advanced);
   }
 
   VersionVector known(ShardLog log) {

@@ -10,13 +10,18 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -130,6 +135,32 @@ public record FeedPeers(
       }
     }
     return true;
+  }
+
+  /**
+   * Returns the highest catalog index in a majority of voters that have applied {@code index}, or
+   * empty if none responds. Heartbeats would show a majority for some time after it is lost.
+   */
+  OptionalLong askMajority(UUID collection, long index) {
+    var voters = membership.voters();
+    var indexes = new ConcurrentLinkedQueue<Long>();
+    var majority = new CompletableFuture<OptionalLong>();
+    Consumer<FeedPeer.Heads> count =
+        response -> {
+          indexes.add(response.index());
+          if (indexes.size() > voters.size() / 2) {
+            majority.complete(indexes.stream().mapToLong(Long::longValue).max());
+          }
+        };
+    var requests =
+        voters.stream()
+            .filter(membership::isAlive)
+            .map(peer -> of(peer).heads(collection, index, List.of()).thenAccept(count))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture[]::new);
+    var _ =
+        CompletableFuture.allOf(requests).handle((_, _) -> majority.complete(OptionalLong.empty()));
+    return majority.join();
   }
 
   /** Returns the live peers with an in-sync replica, this one first. */

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.feed;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.catalog.RetiredShard;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
@@ -91,7 +92,7 @@ record FeedPlan(
     }
     return new FeedPlan(
         entry,
-        new FeedCursor(cursor.collection(), index, cursor.keys(), positions),
+        new FeedCursor(cursor.collection(), index, cursor.keys(), positions, cursor.migration()),
         ends,
         List.copyOf(deleted),
         gaps.isEmpty() ? null : gaps.getFirst());
@@ -101,8 +102,9 @@ record FeedPlan(
   static FeedPlan start(CollectionEntry entry, long index, @Nullable Set<ShardKey> keys) {
     var positions = new TreeMap<ShardLog, VersionVector>();
     current(entry, keys).forEach(log -> positions.put(log, VersionVector.NONE));
-    return new FeedPlan(
-        entry, new FeedCursor(entry.uuid(), index, keys, positions), Map.of(), List.of(), null);
+    var cursor =
+        new FeedCursor(entry.uuid(), index, keys, positions, MigrationCheck.after(readRing(entry)));
+    return new FeedPlan(entry, cursor, Map.of(), List.of(), null);
   }
 
   private static Gap missing(CollectionEntry entry, ShardLog log) {
@@ -167,6 +169,17 @@ record FeedPlan(
   static long readRing(CollectionEntry entry) {
     var change = entry.resharding();
     return change != null && change.stage().readsUseNewRing() ? change.number() : entry.ring();
+  }
+
+  /** Returns the shards that serve the reads of a shard key. */
+  List<ShardId> readers(@Nullable ShardKey key) {
+    return reshardingOf(key)
+        .map(ReshardingHashRings::readers)
+        .orElseGet(() -> ReshardingRules.shards(entry, key));
+  }
+
+  Optional<ReshardingHashRings> reshardingOf(@Nullable ShardKey key) {
+    return ReshardingHashRings.of(entry).filter(rings -> Objects.equals(rings.change().key(), key));
   }
 
   /** Returns the logs to read from replicas. That omits new shards which are still being filled. */

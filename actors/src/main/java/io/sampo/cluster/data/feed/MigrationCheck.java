@@ -1,12 +1,20 @@
 package io.sampo.cluster.data.feed;
 
 import io.sampo.cluster.control.catalog.MigratedShard;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.data.collection.routing.ShardKeyHashRing;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.shard.core.UpdatedPointIdExtractor;
+import io.sampo.shard.model.Origin;
+import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -15,10 +23,10 @@ import java.util.stream.Collectors;
  *
  * @param ring the last resharding whose switch of reads the reader has passed, or 0
  * @param unconfirmed what it had seen in the sources at that switch, until that resharding ends.
- *     What it sees there later are writes to points that stay.
+ *     Later operations count only if they write points that have left.
  */
-record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed) {
-  /** Returns the check of a reader that has seen nothing before a resharding or catalog index. */
+public record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed) {
+  /** Returns the check of a reader that has seen nothing before a resharding. */
   static MigrationCheck after(long ring) {
     return new MigrationCheck(ring, Map.of());
   }
@@ -35,18 +43,18 @@ record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed) {
           break;
         }
         var log = new ShardLog(new ShardId(source.shard()), source.incarnation(), first.key());
+        if (source.versions().isEmpty()) {
+          return Optional.of(
+              new Gap(
+                  log,
+                  "shard %s was resharded while sampo_changes was off".formatted(log.shard())));
+        }
         var before =
             source.resharding() > ring
                 ? seen.apply(log)
                 : unconfirmed.getOrDefault(log, VersionVector.NONE);
         if (!FeedPlan.decodeVersions(source.versions()).covers(before)) {
-          return Optional.of(
-              source.versions().isEmpty()
-                  ? new Gap(
-                      log,
-                      "the catalog lacks the operations that shard %s has migrated"
-                          .formatted(log.shard()))
-                  : Gap.ofLoss(log));
+          return Optional.of(Gap.ofLoss(log));
         }
       }
     }
@@ -74,5 +82,69 @@ record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed) {
             .filter(log -> seen.apply(log).size() > 0)
             .collect(Collectors.toMap(log -> log, seen));
     return new MigrationCheck(next, sources);
+  }
+
+  /**
+   * Returns the check of a reader that applies these operations, or empty if one is a lost write. A
+   * dropped replica can deliver writes to points that have left its shard at any time.
+   */
+  Optional<MigrationCheck> including(FeedPlan plan, LogResult.Operations read) {
+    if (ring == 0) {
+      return Optional.of(this);
+    }
+    var log = read.log();
+    var moved = findMovedWrites(plan, read);
+    if (moved.size() == 0) {
+      return Optional.of(this);
+    }
+    return plan.reshardingOf(log.key())
+        .filter(
+            rings -> rings.change().number() == ring && rings.sourceShards().contains(log.shard()))
+        .map(
+            _ -> {
+              var all = new HashMap<>(unconfirmed);
+              all.merge(log, moved, VersionVector::with);
+              return new MigrationCheck(ring, all);
+            });
+  }
+
+  /**
+   * Returns the writes to points of other shards that no ended resharding has migrated. It includes
+   * the earlier operations of their writers, so that it has no more holes than the cursor.
+   */
+  private static VersionVector findMovedWrites(FeedPlan plan, LogResult.Operations read) {
+    var log = read.log();
+    var migrated = migrated(plan, log);
+    var owners = ShardKeyHashRing.of(log.key(), plan.readers(log.key()));
+    var resharding = plan.reshardingOf(log.key());
+    // A replica may log a write by the new ring before its peer knows that ring.
+    Predicate<PointId> hasLeft =
+        id ->
+            !owners.owner(id).equals(log.shard())
+                && resharding.filter(rings -> rings.next(id).equals(log.shard())).isEmpty();
+    var known = plan.cursor().known(log);
+    var moved = new HashMap<VersionVector.Clock, SequenceNumberSet>();
+    for (var operation : read.operations()) {
+      var stamp = operation.stamp();
+      known = known.with(stamp);
+      if (operation.origin() == Origin.CLIENT
+          && !migrated.has(stamp)
+          && UpdatedPointIdExtractor.of(operation.update()).stream().anyMatch(hasLeft)) {
+        var writer = new VersionVector.Clock(stamp.peer(), stamp.clock());
+        moved.put(writer, known.of(writer));
+      }
+    }
+    return new VersionVector(moved);
+  }
+
+  private static VersionVector migrated(FeedPlan plan, ShardLog log) {
+    var first = ReshardingRules.shards(plan.entry(), log.key()).getFirst();
+    return plan.entry().epochsOf(first).migrated().reversed().stream()
+        .filter(
+            source ->
+                source.shard() == log.shard().value() && source.incarnation() == log.incarnation())
+        .findFirst()
+        .map(source -> FeedPlan.decodeVersions(source.versions()))
+        .orElse(VersionVector.NONE);
   }
 }

@@ -23,6 +23,18 @@ public interface OperationFeed {
    */
   FeedCursor head(UUID collection, @Nullable Set<ShardKey> keys);
 
+  /**
+   * Returns what a reader has to reach: the ends of its removed shards, and the operations of all
+   * in-sync replicas that respond. Returns empty if it has a gap, or a shard has no such replica.
+   */
+  Optional<FeedCursor> end(FeedCursor cursor);
+
+  /**
+   * Exchanges catalog indexes with a majority of the voters. If it returns true, they have applied
+   * what this peer had before the call, and this peer what they had.
+   */
+  boolean syncCatalog(UUID collection);
+
   /** Reads about {@code maxBytes} of what the cursor lacks, and waits while it lacks nothing. */
   FeedResult read(FeedCursor cursor, long maxBytes, Duration wait);
 

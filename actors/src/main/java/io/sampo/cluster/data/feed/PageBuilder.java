@@ -85,7 +85,7 @@ final class PageBuilder {
     this.request = request;
     this.memory = memory;
     this.name = cursor.name();
-    this.migration = cursor.migration().advance(round.plan(), cursor::required);
+    this.migration = cursor.feed().migration().advance(round.plan(), cursor::required);
     this.points = new CurrentPoints(feed.peers(), round, cursor.seen(), memory);
     this.cuts = new HashMap<>(cursor.cuts());
     this.scan = cursor.scan();
@@ -111,10 +111,10 @@ final class PageBuilder {
       var from = scan;
       scans = attempt(() -> scan(from));
     }
-    var next = round.plan().cursor().with(advanced);
+    var next = round.plan().cursor().with(advanced).with(migration);
     return new Result(
         changes,
-        new StreamCursor(name, next, points.seen(), cuts, migration, scan),
+        new StreamCursor(name, next, points.seen(), cuts, scan),
         round.pending(next),
         failure);
   }
@@ -263,7 +263,7 @@ final class PageBuilder {
     }
     int ring = first.shard().value();
     var after = ring == from.firstShard() ? from.after() : null;
-    var shards = points.readers(first.key());
+    var shards = round.plan().readers(first.key());
     int room = request.limit() - changes.size();
     int perShard = room / shards.size() + 2;
     var ids = new TreeSet<PointId>();

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param seen by log, the operations that the delivered points may reflect
  * @param cuts by log, the operations of whose points only some are delivered. Replicas log
  *     concurrent writes in different orders, so each may begin another.
- * @param migration what the reshardings have yet to confirm
  * @param scan the progress of the initial scan, or {@code null} if there is none left to do
  */
 record StreamCursor(
@@ -29,12 +28,11 @@ record StreamCursor(
     FeedCursor feed,
     Map<ShardLog, VersionVector> seen,
     Map<ShardLog, List<Cut>> cuts,
-    MigrationCheck migration,
     @Nullable Scan scan) {
   /** More than a shard has replicas. A cut that is forgotten only repeats changes. */
   static final int MAX_CUTS = 16;
 
-  private static final byte FORMAT = 3;
+  private static final byte FORMAT = 4;
 
   /** Far more holes than a replica has. Comparing version vectors is quadratic in them. */
   private static final int MAX_HOLES = 1024;
@@ -48,8 +46,8 @@ record StreamCursor(
   }
 
   /** Returns the cursor of a reader that has received nothing yet. */
-  static StreamCursor at(String name, FeedCursor position, long ring, @Nullable Scan scan) {
-    return new StreamCursor(name, position, Map.of(), Map.of(), MigrationCheck.after(ring), scan);
+  static StreamCursor at(String name, FeedCursor position, @Nullable Scan scan) {
+    return new StreamCursor(name, position, Map.of(), Map.of(), scan);
   }
 
   /**
@@ -70,7 +68,7 @@ record StreamCursor(
   private void write(DataOutputStream out) throws IOException {
     CursorCodec.writeText(name, out);
     CursorCodec.write(feed, out);
-    out.writeLong(migration.ring());
+
     for (var log : feed.positions().keySet()) {
       var ahead = seen.get(log);
       boolean isAhead = ahead != null && !feed.known(log).covers(ahead);
@@ -78,11 +76,7 @@ record StreamCursor(
       if (isAhead) {
         CursorCodec.writeVersions(required(log), out);
       }
-      var unconfirmed = migration.unconfirmed().get(log);
-      out.writeBoolean(unconfirmed != null);
-      if (unconfirmed != null) {
-        CursorCodec.writeVersions(unconfirmed, out);
-      }
+
       var begun = cuts.getOrDefault(log, List.of());
       out.writeByte(begun.size());
       for (var cut : begun) {
@@ -103,18 +97,16 @@ record StreamCursor(
   private static StreamCursor read(DataInputStream in) throws IOException {
     var name = CursorCodec.readText(in);
     var feed = CursorCodec.readCursor(in);
-    long ring = in.readLong();
+    feed.migration().unconfirmed().values().forEach(StreamCursor::checkHoles);
     var seen = new HashMap<ShardLog, VersionVector>();
-    var unconfirmed = new HashMap<ShardLog, VersionVector>();
+
     var cuts = new HashMap<ShardLog, List<Cut>>();
     for (var log : feed.positions().keySet()) {
       checkHoles(feed.known(log));
       if (in.readBoolean()) {
         seen.put(log, checkHoles(CursorCodec.readVersions(in)));
       }
-      if (in.readBoolean()) {
-        unconfirmed.put(log, checkHoles(CursorCodec.readVersions(in)));
-      }
+
       var begun = new ArrayList<Cut>();
       for (int left = in.readByte(); left > 0; left--) {
         var stamp =
@@ -124,7 +116,7 @@ record StreamCursor(
       cuts.put(log, List.copyOf(begun));
     }
     var scan = in.readBoolean() ? new Scan(in.readInt(), CursorCodec.readId(in)) : null;
-    return new StreamCursor(name, feed, seen, cuts, new MigrationCheck(ring, unconfirmed), scan);
+    return new StreamCursor(name, feed, seen, cuts, scan);
   }
 
   private static VersionVector checkHoles(VersionVector versions) {

@@ -44,6 +44,10 @@ public final class ArchiveClaims {
     return claims;
   }
 
+  public static boolean isHeld(CatalogState state, UUID collection, PeerId peer) {
+    return Long.toString(peer.value()).equals(state.keys().get(PREFIX + collection));
+  }
+
   public static CatalogCommand set(UUID collection, @Nullable PeerId peer) {
     return new CatalogCommand.SetKey(
         PREFIX + collection, peer == null ? null : Long.toString(peer.value()));

@@ -281,6 +281,101 @@ class ChangeOrderTest {
         .isEqualTo(Gap.ofLoss(head.positions().firstKey()));
   }
 
+  private static List<ReplicatedPoint> written(PointId id, Stamp stamp) {
+    return List.of(point(id, PointWriteTimestamps.put(stamp), ""));
+  }
+
+  private FeedCursor readFeed(FeedCursor from) {
+    var page = (FeedResult.Page) feed.read(from, 1 << 20, Duration.ZERO);
+    return FeedCursor.decode(page.next().encode());
+  }
+
+  /** The reader gets the write before the switch of reads (0), after it (1), or after the end. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void theFeedReportsAGapForAWriteThatAReshardingHasNotMigrated(int stage) {
+    subscribe(1);
+    var position = feed.head(COLLECTION, null);
+    startResharding(1, 2);
+    var moving = movingPoint();
+    peer.log(0, stamp(1, 1, 10), List.of());
+    var migrated = versionsOf(0);
+    Runnable write = () -> peer.logDeletion(0, stamp(2, 1, 20), moving);
+    if (stage == 0) {
+      write.run();
+    }
+    position = readFeed(position);
+    switchRings();
+    position = readFeed(position);
+    if (stage == 1) {
+      write.run();
+      position = readFeed(position);
+    }
+    endResharding(migrated);
+    if (stage == 2) {
+      position = readFeed(position);
+      write.run();
+    }
+
+    assertThat(feed.read(position, 1 << 20, Duration.ZERO))
+        .isEqualTo(Gap.ofLoss(position.positions().firstKey()));
+    readFeed(feed.head(COLLECTION, null));
+  }
+
+  @Test
+  void theFeedPassesMigratedWritesAndLaterOnesToPointsThatStay() {
+    subscribe(1);
+    var start = feed.head(COLLECTION, null);
+    startResharding(1, 2);
+    var staying =
+        LongStream.range(0, 100)
+            .mapToObj(PointId::num)
+            .filter(id -> !rings().moves(id))
+            .findFirst()
+            .orElseThrow();
+    peer.logDeletion(0, stamp(1, 1, 10), movingPoint());
+    switchRings();
+    var migrated = versionsOf(0);
+    peer.logDeletion(0, stamp(1, 2, 20), staying);
+    var during = readFeed(start);
+    endResharding(migrated);
+    peer.logDeletion(0, stamp(1, 3, 30), staying);
+
+    assertThat(readFeed(during)).isEqualTo(readFeed(start)).isEqualTo(feed.head(COLLECTION, null));
+  }
+
+  @Test
+  void reportsAGapIfAReshardingHasEndedWithoutAChangeStream() {
+    subscribe(2);
+    startResharding(2, 3);
+    peer.log(1, stamp(2, 1, 20), written(movingPoint(), stamp(2, 1, 20)));
+    assertThat(read(10).changes()).hasSize(1);
+    retain(false);
+    switchRings();
+    endResharding(Map.of());
+    retain(true);
+
+    assertThatThrownBy(() -> read(10))
+        .hasMessageContaining("resharded while sampo_changes was off");
+    cursor = null;
+    read(10);
+    assertThat(read(10).more()).isFalse();
+  }
+
+  @Test
+  void theEndOfTheFeedIncludesARemovedShard() {
+    subscribe(2);
+    var start = feed.head(COLLECTION, null);
+    startResharding(2, 1);
+    peer.logDeletion(1, stamp(1, 1, 10), movingPoint());
+    switchRings();
+    endResharding(versionsOf(1));
+    var end = feed.end(start).orElseThrow();
+
+    assertThat(start.covers(end)).isFalse();
+    assertThat(readFeed(start).covers(end)).isTrue();
+  }
+
   private Map<Integer, String> versionsOf(int... shards) {
     var versions = new HashMap<Integer, String>();
     for (int shard : shards) {

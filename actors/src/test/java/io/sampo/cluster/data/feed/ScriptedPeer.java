@@ -33,6 +33,14 @@ final class ScriptedPeer implements FeedPeer {
     states.forEach(state -> points(new ShardId(shard)).put(state.id(), state));
   }
 
+  /** Logs a client's deletion, and leaves the points as they are. */
+  void logDeletion(int shard, Stamp stamp, PointId id) {
+    var log = logs.computeIfAbsent(new ShardId(shard), _ -> new ArrayList<>());
+    log.add(
+        new ReplicaEvent.OperationLogged(
+            log.size() + 1L, stamp, new UpdateOperation.DeletePoints(List.of(id))));
+  }
+
   VersionVector versions(ShardId shard) {
     var versions = VersionVector.NONE;
     for (var logged : logs.getOrDefault(shard, List.of())) {

@@ -248,9 +248,9 @@ public final class BackupService implements BackupsApi {
     }
   }
 
-  /** Returns true if this peer's store has the backup. Blocks. */
-  public boolean isStored(String backup) {
-    return repository.find(backup).isPresent();
+  /** Returns true if this peer's store has a valid descriptor of the backup. Blocks. */
+  public boolean isReadable(String backup) {
+    return repository.find(backup).flatMap(repository::readIfValid).isPresent();
   }
 
   /** Returns the client with which this peer's supervisors drive restores. */

@@ -14,6 +14,7 @@ import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -52,6 +53,20 @@ public record ArchiveContext(
   /** Returns the collection if it exists and has {@code sampo_changes}. */
   Optional<CollectionEntry> archived(UUID collection) {
     return catalog.state().collection(collection).filter(ArchiveClaims::isArchived);
+  }
+
+  /**
+   * Returns a catalog index at which this peer has the collection's claim, if a majority confirms
+   * that. A successor asks too before it lists the chunks, so it finds all that are stored by now.
+   */
+  OptionalLong confirmClaim(UUID collection) {
+    if (!feed.syncCatalog(collection)) {
+      return OptionalLong.empty();
+    }
+    var state = catalog.state();
+    return ArchiveClaims.isHeld(state, collection, self)
+        ? OptionalLong.of(state.index())
+        : OptionalLong.empty();
   }
 
   /** Returns true while a restore reads the collection's archive. */

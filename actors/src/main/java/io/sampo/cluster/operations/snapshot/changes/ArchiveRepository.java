@@ -54,7 +54,10 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
   /** The heap that a chunk takes while it is read and decoded, in multiples of its size. */
   private static final int DECODED_FACTOR = 3;
 
-  record StoredChunk(ChunkName name, String path, long sizeBytes) {}
+  record StoredChunk(ChunkName name, String path, long sizeBytes) {
+    static final Comparator<StoredChunk> BY_WRITER =
+        Comparator.comparing(StoredChunk::name, ChunkName.BY_WRITER);
+  }
 
   /** The file that describes a chain. */
   record Descriptor(UUID collection, UUID chain, StoredFile file) {}
@@ -170,25 +173,43 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
   }
 
   /** Stores a chunk, and returns its size. */
-  long add(Chain chain, long number, long completeMillis, Chunk chunk, ChunkBuffer buffer) {
+  long add(
+      Chain chain, long number, long term, long completeMillis, Chunk chunk, ChunkBuffer buffer) {
     var bytes = buffer.encode(chunk);
     int size = bytes.remaining();
     if (!chunk.sections().isEmpty()) {
       requireRoom(size); // a chain can always be ended, and then deleted
     }
-    var name = chunk.name(number, completeMillis, ChunkCodec.checksum(bytes));
+    var name = chunk.name(number, term, completeMillis, ChunkCodec.checksum(bytes));
     store.write(folder(chain, number / CHUNKS_PER_FOLDER) + "/" + name.file(), bytes);
     return size;
   }
 
   /** Lists the chunks from a number on, in order. Each folder is listed when it is reached. */
   Iterator<StoredChunk> iterate(Chain chain, long from) {
+    return stream(chain, from).iterator();
+  }
+
+  /**
+   * Lists the chunks that continue a base. Those of earlier writers do not: they follow other
+   * chunks than the base's, and may repeat operations of shards that it no longer knows.
+   */
+  Iterator<StoredChunk> iterateAfter(Chain chain, long baseChunk) {
+    long term =
+        chunksIn(chain, baseChunk / CHUNKS_PER_FOLDER).stream()
+            .filter(chunk -> chunk.name().number() == baseChunk)
+            .mapToLong(chunk -> chunk.name().term())
+            .max()
+            .orElse(0);
+    return stream(chain, baseChunk + 1).filter(chunk -> chunk.name().term() >= term).iterator();
+  }
+
+  private Stream<StoredChunk> stream(Chain chain, long from) {
     return Stream.iterate(from / CHUNKS_PER_FOLDER, folder -> folder + 1)
         .map(folder -> chunksIn(chain, folder))
         .takeWhile(chunks -> !chunks.isEmpty())
         .flatMap(List::stream)
-        .filter(chunk -> chunk.name().number() >= from)
-        .iterator();
+        .filter(chunk -> chunk.name().number() >= from);
   }
 
   /** Lists the chunks from {@link Chain#recentChunk} on. */

@@ -143,7 +143,8 @@ final class Archivers {
 
   private void assign(UUID collection, Optional<PeerId> peer) {
     if (peer.equals(Optional.of(node.self()))) {
-      own.computeIfAbsent(collection, _ -> new CollectionArchiver(node, collection, permits));
+      own.computeIfAbsent(
+          collection, _ -> new CollectionArchiver(node, collection, permits, this::follow));
     } else {
       Optional.ofNullable(own.remove(collection)).ifPresent(CollectionArchiver::close);
     }

@@ -13,9 +13,11 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateOperation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,14 @@ final class ChainWriter {
 
   /** How long after its last chunk a shard key's deletion may commit. Writes may race with it. */
   private static final long MAX_DELETION_MILLIS = 2_000;
+
+  /** A round waits a second in all for its replicas to log what others have acknowledged. */
+  private static final int MAX_PAUSES = 40;
+
+  private static final Duration PAUSE = Duration.ofMillis(25);
+
+  private static final String UNDATED =
+      "gap: a vector was deleted after other changes of the definition that were not archived";
 
   private static final UpdateOperation NOTHING = new UpdateOperation.MergePoints(List.of());
 
@@ -46,26 +56,38 @@ final class ChainWriter {
   /** The chain as it was opened. Its bases and its end may have changed since. */
   private final Chain chain;
 
+  private final long term;
+  private final DefinitionDates dates;
+
   private FeedCursor cursor;
   private long chunk;
   private long bytes;
   private long reshapings;
   private long storedCompleteMillis;
+
+  /** The last definition whose date is final. */
   private @Nullable Content definition;
+
+  /** The later ones, as they are stored. */
+  private List<Chunk.Definition> provisional = List.of();
+
   private volatile long completeMillis;
-  private volatile List<ShardId> unavailable = List.of();
+  private volatile @Nullable String obstacle;
   private volatile @Nullable Checkpoint checkpoint;
 
   private ChainWriter(
       ArchiveContext node,
       DefinitionLog definitions,
       Chain chain,
+      long term,
       FeedCursor cursor,
       long chunk,
       long completeMillis) {
     this.node = node;
     this.definitions = definitions;
     this.chain = chain;
+    this.term = term;
+    this.dates = new DefinitionDates(cursor);
     this.cursor = cursor;
     this.chunk = chunk;
     this.completeMillis = completeMillis;
@@ -74,7 +96,11 @@ final class ChainWriter {
 
   /** Starts a chain after the operations that the collection has now. */
   static ChainWriter start(
-      ArchiveContext node, DefinitionLog definitions, CollectionEntry entry, Duration retention) {
+      ArchiveContext node,
+      DefinitionLog definitions,
+      CollectionEntry entry,
+      Duration retention,
+      long term) {
     node.repository().requireRoom(0);
     definitions.restart();
     long now = node.nowMillis();
@@ -93,23 +119,31 @@ final class ChainWriter {
             null);
     node.repository().write(chain);
     try (var buffer = new ChunkBuffer()) {
-      node.repository().add(chain, 0, now, new Chunk(head.encode(), List.of(), List.of()), buffer);
+      node.repository()
+          .add(chain, 0, term, now, new Chunk(head.encode(), List.of(), List.of()), buffer);
     }
-    return new ChainWriter(node, definitions, chain, head, 0, now);
+    return new ChainWriter(node, definitions, chain, term, head, 0, now);
   }
 
-  /** Continues after the last chunk, unless that is missing or damaged. */
-  static Optional<ChainWriter> resume(ArchiveContext node, DefinitionLog definitions, Chain chain) {
+  /** Continues after the last chunk of the latest writer, unless that is missing or damaged. */
+  static Optional<ChainWriter> resume(
+      ArchiveContext node, DefinitionLog definitions, Chain chain, long term) {
     var chunks = node.repository().recentChunks(chain);
     if (chunks.isEmpty()) {
       return Optional.empty();
     }
-    var last = chunks.getLast();
+    var last = Collections.max(chunks, ArchiveRepository.StoredChunk.BY_WRITER);
     try {
       var cursor = FeedCursor.decode(node.repository().readHeader(last).cursor());
       var writer =
           new ChainWriter(
-              node, definitions, chain, cursor, last.name().number(), last.name().completeMillis());
+              node,
+              definitions,
+              chain,
+              term,
+              cursor,
+              last.name().number(),
+              last.name().completeMillis());
       writer.bytes =
           chunks.stream()
               .filter(one -> one.name().number() > chain.recentChunk())
@@ -134,9 +168,9 @@ final class ChainWriter {
     return completeMillis;
   }
 
-  /** Returns the shards that the last round could not read. Thread-safe. */
-  List<ShardId> unavailable() {
-    return unavailable;
+  /** Returns why the last round was not complete. Thread-safe. */
+  Optional<String> obstacle() {
+    return Optional.ofNullable(obstacle);
   }
 
   /** Thread-safe. */
@@ -147,15 +181,17 @@ final class ChainWriter {
   /**
    * Stores the operations that have been logged so far. If there are none, it writes nothing.
    *
+   * @param confirm returns true if a majority confirms this writer, whose definitions are then
+   *     current
    * @return why the chain cannot go on, if so
    */
-  Optional<String> append(CollectionEntry entry) {
+  Optional<String> append(CollectionEntry entry, BooleanSupplier confirm) {
     if (definitions.hasOverflowed()) {
       return Optional.of("gap: the definition changed too often while it could not be archived");
     }
     try (var buffer = new ChunkBuffer()) {
       var round = new Round(buffer);
-      var gap = round.run();
+      var gap = round.run(confirm);
       if (gap.isEmpty() && round.isComplete) {
         checkpoint = new Checkpoint(cursor, chunk, entry, bytes, reshapings);
       }
@@ -173,7 +209,7 @@ final class ChainWriter {
   }
 
   private long add(Chunk next, long complete, ChunkBuffer buffer) {
-    long size = node.repository().add(chain, chunk + 1, complete, next, buffer);
+    long size = node.repository().add(chain, chunk + 1, term, complete, next, buffer);
     chunk++;
     storedCompleteMillis = complete;
     return size;
@@ -187,13 +223,20 @@ final class ChainWriter {
     private long pendingBytes;
     private boolean isComplete;
 
+    /** The versions that were known before the round chose its goal. */
+    private List<DefinitionLog.Version> known = List.of();
+
     Round(ChunkBuffer buffer) {
       this.buffer = buffer;
     }
 
-    Optional<String> run() {
+    Optional<String> run(BooleanSupplier confirm) {
       long started = node.nowMillis();
-      FeedCursor goal = null;
+      // A peer that is cut off does not know which shards there are, or which replicas are in sync.
+      boolean isConfirmed = confirm.getAsBoolean();
+      known = definitions.pending();
+      var goal = node.feed().end(next); // writes may never pause
+      int pauses = 0;
       while (true) {
         switch (node.feed().read(next, CHUNK_BYTES - pendingBytes, Duration.ZERO)) {
           case Gap gap -> {
@@ -204,24 +247,36 @@ final class ChainWriter {
                 || hasMissedKey()) {
               return Optional.of("gap: a shard key was deleted before its writes were archived");
             }
-            boolean hasOperations = take(page);
-            unavailable = page.unavailable();
-            isComplete =
-                unavailable.isEmpty()
-                    && (page.pending() == 0 || (goal != null && next.covers(goal)));
-            if (isComplete || !hasOperations || (page.pending() == 0 && !unavailable.isEmpty())) {
-              store(isComplete ? Math.max(completeMillis, started) : completeMillis);
-              return Optional.empty();
+            boolean isDrained = !take(page) || page.pending() == 0;
+            boolean isAtGoal = goal.isPresent() && next.covers(goal.get());
+            boolean mayArrive =
+                goal.isPresent() && page.unavailable().isEmpty() && pauses < MAX_PAUSES;
+            isComplete = isConfirmed && isAtGoal;
+            if (isAtGoal || (isDrained && !mayArrive)) {
+              obstacle = isComplete ? null : describeObstacle(isConfirmed, page.unavailable());
+              return store(isComplete ? Math.max(completeMillis, started) : completeMillis)
+                  ? Optional.empty()
+                  : Optional.of(UNDATED);
             }
-            if (pendingBytes >= CHUNK_BYTES / 2) {
-              store(completeMillis);
+            if (pendingBytes >= CHUNK_BYTES / 2 && !store(completeMillis)) {
+              return Optional.of(UNDATED);
             }
-            if (goal == null && unavailable.isEmpty()) {
-              goal = node.feed().head(chain.collection(), null); // writes may never pause
+            if (isDrained) {
+              pauses++;
+              node.scheduler().pause(PAUSE).join();
             }
           }
         }
       }
+    }
+
+    private static String describeObstacle(boolean isConfirmed, List<ShardId> unavailable) {
+      if (!isConfirmed) {
+        return "The archiving peer does not reach a majority of its cluster";
+      }
+      return unavailable.isEmpty()
+          ? "A replica is behind the others"
+          : "Shard " + unavailable.getFirst() + " has no readable replica";
     }
 
     private boolean wasArchivedBeforeDeletion(ShardKey key) {
@@ -271,19 +326,44 @@ final class ChainWriter {
           : operation;
     }
 
-    private void store(long complete) {
+    /** Returns false, and stores nothing, if no date suits a definition. */
+    private boolean store(long complete) {
       var versions = definitions.pending();
-      var changed = changedDefinitions(versions);
+      dates.note(sections);
+      var dated = dates.date(definition, changedDefinitions(versions), completeMillis).orElse(null);
+      if (dated == null) {
+        return false;
+      }
+      // A restore takes the last definition that is old enough, so an earlier date can follow.
+      var changed = dated.subList(countEqual(provisional, dated), dated.size());
       if (!sections.isEmpty() || !changed.isEmpty()) {
         long size = add(new Chunk(next.encode(), changed, List.copyOf(sections)), complete, buffer);
         bytes += sections.isEmpty() ? 0 : size;
       }
-      changed.forEach(version -> define(version.content()));
-      definitions.remove(versions);
+      provisional = dated;
+      if (isComplete) {
+        var settled = known.subList(0, countEqual(known, versions));
+        var defined = changedDefinitions(settled);
+        defined.forEach(version -> define(version.content()));
+        provisional = List.copyOf(dated.subList(defined.size(), dated.size()));
+        definitions.remove(settled);
+        dates.forget(complete);
+      }
       cursor = next;
       completeMillis = complete;
       sections.clear();
       pendingBytes = 0;
+      return true;
+    }
+
+    /** Returns the length of the common prefix. */
+    private static <T> int countEqual(List<T> one, List<T> other) {
+      int count = 0;
+      while (count < Math.min(one.size(), other.size())
+          && one.get(count).equals(other.get(count))) {
+        count++;
+      }
+      return count;
     }
 
     private List<Chunk.Definition> changedDefinitions(List<DefinitionLog.Version> versions) {
@@ -292,26 +372,11 @@ final class ChainWriter {
       for (var version : versions) {
         var content = version.content();
         if (!content.equals(last)) {
-          long since = last == null ? firstUse(version.sinceMillis()) : version.sinceMillis();
-          changed.add(new Chunk.Definition(since, content));
+          changed.add(new Chunk.Definition(version.sinceMillis(), content));
           last = content;
         }
       }
       return changed;
-    }
-
-    /**
-     * Dates the definition that this writer found. It may have changed while no peer archived, and
-     * the writes of that time need its new vectors and shard keys.
-     */
-    private long firstUse(long seenMillis) {
-      var found = new Chunk("", List.of(), sections);
-      return found.vectorDrops().findAny().isPresent()
-          ? seenMillis
-          : found
-              .operations()
-              .mapToLong(one -> one.time().toEpochMilli())
-              .reduce(seenMillis, Math::min);
     }
   }
 

@@ -37,7 +37,7 @@ record Chunk(String cursor, List<Definition> definitions, List<Section> sections
             });
   }
 
-  ChunkName name(long number, long completeMillis, int checksum) {
+  ChunkName name(long number, long term, long completeMillis, int checksum) {
     long oldest =
         LongStream.concat(
                 operations().mapToLong(one -> one.time().toEpochMilli()),
@@ -48,6 +48,6 @@ record Chunk(String cursor, List<Definition> definitions, List<Section> sections
         (sections.isEmpty() ? "" : ChunkName.OPERATIONS)
             + (definitions.isEmpty() ? "" : ChunkName.DEFINITIONS)
             + (vectorDrops().findAny().isEmpty() ? "" : ChunkName.VECTOR_DROPS);
-    return new ChunkName(number, completeMillis, Math.max(0, oldest), parts, checksum);
+    return new ChunkName(number, term, completeMillis, Math.max(0, oldest), parts, checksum);
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.snapshot.changes;
 
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
@@ -10,18 +11,27 @@ import java.util.regex.Pattern;
  * What a listing tells of a chunk, so that ranges and restores read few chunks.
  *
  * @param number the position in the chain; two chunks may have the same after a failure
+ * @param term a catalog index at which its writer had the claim, so a successor's is higher
  * @param completeMillis this and the earlier chunks have every write acknowledged before that time
  * @param oldestMillis the earliest time of anything in the chunk
  * @param parts a letter for each kind of content
  * @param checksum that of the content, which also tells chunks with the same number apart
  */
-record ChunkName(long number, long completeMillis, long oldestMillis, String parts, int checksum) {
+record ChunkName(
+    long number, long term, long completeMillis, long oldestMillis, String parts, int checksum) {
   static final String OPERATIONS = "o";
   static final String DEFINITIONS = "d";
   static final String VECTOR_DROPS = "v";
 
+  /** A former writer may store higher numbers than its successor. */
+  static final Comparator<ChunkName> BY_WRITER =
+      Comparator.comparingLong(ChunkName::term)
+          .thenComparingLong(ChunkName::number)
+          .thenComparingLong(ChunkName::completeMillis);
+
   private static final Pattern FORM =
-      Pattern.compile("(\\d{10})_(\\d{1,18})_(\\d{1,18})_([a-z]*)_([0-9a-f]{8})\\.chunk");
+      Pattern.compile(
+          "(\\d{10})_(\\d{1,18})_(\\d{1,18})_(\\d{1,18})_([a-z]*)_([0-9a-f]{8})\\.chunk");
 
   /** Returns empty for another file, such as an unfinished one. */
   static Optional<ChunkName> parse(String file) {
@@ -33,8 +43,9 @@ record ChunkName(long number, long completeMillis, long oldestMillis, String par
                     Long.parseLong(name.group(1)),
                     Long.parseLong(name.group(2)),
                     Long.parseLong(name.group(3)),
-                    name.group(4),
-                    HexFormat.fromHexDigits(name.group(5))));
+                    Long.parseLong(name.group(4)),
+                    name.group(5),
+                    HexFormat.fromHexDigits(name.group(6))));
   }
 
   boolean has(String part) {
@@ -44,8 +55,9 @@ record ChunkName(long number, long completeMillis, long oldestMillis, String par
   String file() {
     return String.format(
         Locale.ROOT,
-        "%010d_%d_%d_%s_%08x.chunk",
+        "%010d_%d_%d_%d_%s_%08x.chunk",
         number,
+        term,
         completeMillis,
         oldestMillis,
         parts,

@@ -10,6 +10,7 @@ import io.sampo.storage.model.RejectedException;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
@@ -28,6 +29,7 @@ final class CollectionArchiver {
   private final ArchiveContext node;
   private final UUID collection;
   private final Semaphore permits;
+  private final Runnable followCatalog;
   private final DefinitionLog definitions = new DefinitionLog();
   private final RepeatedTask rounds;
   private final RepeatedTask upkeep;
@@ -62,11 +64,18 @@ final class CollectionArchiver {
     }
   }
 
-  /** Creates an archiver; {@code permits} bounds the rounds of all collections, and their heap. */
-  CollectionArchiver(ArchiveContext node, UUID collection, Semaphore permits) {
+  /**
+   * Creates an archiver.
+   *
+   * @param permits bounds the rounds of all collections, and their heap
+   * @param followCatalog calls {@link #changed} now for any change that it has not been told
+   */
+  CollectionArchiver(
+      ArchiveContext node, UUID collection, Semaphore permits, Runnable followCatalog) {
     this.node = node;
     this.collection = collection;
     this.permits = permits;
+    this.followCatalog = followCatalog;
     rounds = new RepeatedTask(node, node.interval(), () -> archive(false), this::warn);
     upkeep = new RepeatedTask(node, node.policy().minBaseAge(), this::maintain, this::warn);
     coveredMillis = node.nowMillis();
@@ -138,14 +147,18 @@ final class CollectionArchiver {
       return;
     }
     if (chain == null) {
-      if (!node.members().isUpToDate() || RestoreRules.unfinished(entry).isPresent()) {
+      var term =
+          node.members().isUpToDate() && RestoreRules.unfinished(entry).isEmpty()
+              ? node.confirmClaim(collection)
+              : OptionalLong.empty();
+      if (term.isEmpty()) {
         rounds.hurry();
         return;
       }
-      chain = openChain(entry);
+      chain = openChain(entry, term.getAsLong());
       open = chain;
     }
-    var gap = chain.writer.append(entry);
+    var gap = chain.writer.append(entry, this::confirm);
     if (gap.isPresent()) {
       LOG.warn("The archive of collection {} has a {}", entry.name(), gap.get());
       end(chain, gap.get());
@@ -158,9 +171,15 @@ final class CollectionArchiver {
     upkeep.wake();
   }
 
-  private static void appendLast(OpenChain chain, CollectionEntry entry) {
+  private boolean confirm() {
+    boolean isClaimed = node.confirmClaim(collection).isPresent();
+    followCatalog.run(); // a new state is visible before its listeners have run
+    return isClaimed;
+  }
+
+  private void appendLast(OpenChain chain, CollectionEntry entry) {
     try {
-      chain.writer.append(entry);
+      chain.writer.append(entry, this::confirm);
     } catch (RejectedException e) {
       LOG.warn("Cannot archive the last writes to collection {}: {}", entry.name(), e.getMessage());
     }
@@ -172,7 +191,7 @@ final class CollectionArchiver {
         : "sampo_changes was switched off";
   }
 
-  private OpenChain openChain(CollectionEntry entry) {
+  private OpenChain openChain(CollectionEntry entry, long term) {
     var retention = entry.config().settings().changeRetention().orElseThrow();
     var repository = node.repository();
     var chains = repository.chainsOf(collection);
@@ -181,7 +200,7 @@ final class CollectionArchiver {
     }
     if (!chains.isEmpty() && chains.getLast().end() == null) {
       var last = chains.getLast();
-      var resumed = ChainWriter.resume(node, definitions, last);
+      var resumed = ChainWriter.resume(node, definitions, last, term);
       if (resumed.isPresent()) {
         var taken = last.writtenBy(node.self(), retention);
         repository.write(taken);
@@ -189,7 +208,7 @@ final class CollectionArchiver {
       }
       repository.write(last.ended(node.nowMillis(), "gap: the last chunk is missing or damaged"));
     }
-    var writer = ChainWriter.start(node, definitions, entry, retention);
+    var writer = ChainWriter.start(node, definitions, entry, retention, term);
     return new OpenChain(writer, repository.find(collection, writer.id()).orElseThrow());
   }
 
@@ -248,7 +267,9 @@ final class CollectionArchiver {
     // Without a base, the chunks after an old checkpoint may have expired.
     if (checkpoint.chunk() < chain.stored.firstChunk()
         || !BaseCheck.isSettled(checkpoint.entry())
-        || !node.policy().needsBase(chain.stored, backlog, node.nowMillis())) {
+        || !node.policy().needsBase(chain.stored, backlog, node.nowMillis())
+        // Otherwise a successor may have continued from before the checkpoint.
+        || node.confirmClaim(collection).isEmpty()) {
       return;
     }
     node.repository().requireRoom(0);
@@ -302,7 +323,11 @@ final class CollectionArchiver {
 
   private void trim(OpenChain chain, ChainExpirer expirer) {
     var before = chain.stored;
-    var missing = before.newestBase().filter(base -> !node.backups().isStored(base.backup()));
+    // No later base would replace it while the collection is idle, and a damaged one stops sweeps.
+    var unusable = before.newestBase().filter(base -> !node.backups().isReadable(base.backup()));
+    if (unusable.isPresent()) {
+      chain.baseBytes = 0;
+    }
     update(
         chain,
         stored ->
@@ -310,7 +335,7 @@ final class CollectionArchiver {
                 stored.retaining(
                     stored.firstChunk(),
                     stored.bases().stream()
-                        .filter(base -> !missing.equals(Optional.of(base)))
+                        .filter(base -> !unusable.equals(Optional.of(base)))
                         .toList())));
     if (chain.untrimmed == null && !chain.stored.equals(before)) {
       chain.untrimmed = before;
@@ -357,12 +382,7 @@ final class CollectionArchiver {
     var error =
         rounds
             .error()
-            .or(
-                () ->
-                    Optional.ofNullable(chain)
-                        .map(known -> known.writer.unavailable())
-                        .filter(shards -> !shards.isEmpty())
-                        .map(shards -> "Shard " + shards.getFirst() + " has no readable replica"))
+            .or(() -> Optional.ofNullable(chain).flatMap(known -> known.writer.obstacle()))
             .or(upkeep::error);
     return new BackupRequest.Archiving(
         collection,

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The versions of a collection's catalog entry that are not archived yet. Thread-safe. */
+/**
+ * The versions of a collection's catalog entry whose dates in the archive are not final yet.
+ * Thread-safe.
+ */
 final class DefinitionLog {
   /** Beyond this, as during a long outage of the store, versions are lost. */
   private static final int MAX_VERSIONS = 256;

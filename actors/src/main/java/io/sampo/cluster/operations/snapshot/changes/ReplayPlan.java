@@ -32,7 +32,7 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
     long previous = base.chunk();
     long last = previous;
     long completeMillis = 0;
-    var chunks = repository.iterate(chain, base.chunk() + 1);
+    var chunks = repository.iterateAfter(chain, base.chunk());
     while (chunks.hasNext() && completeMillis - atMillis < MAX_LATENESS.toMillis()) {
       var name = chunks.next().name();
       if (name.number() > previous + 1) {
@@ -62,7 +62,7 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
       ArchiveRepository repository, Chain chain, RestoreEntry.Source.Archive source, Content base) {
     var needed = new ArrayList<ArchiveRepository.StoredChunk>();
     long previous = source.baseChunk();
-    for (var all = repository.iterate(chain, previous + 1); all.hasNext(); ) {
+    for (var all = repository.iterateAfter(chain, previous); all.hasNext(); ) {
       var chunk = all.next();
       if (chunk.name().number() > Math.min(source.lastChunk(), previous + 1)) {
         break;
@@ -75,11 +75,12 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
     if (previous < source.lastChunk()) {
       throw lacks(chain, previous + 1, source.baseMillis());
     }
-    var content = definition(repository, needed, source).orElse(base);
+    var byWriter = needed.stream().sorted(ArchiveRepository.StoredChunk.BY_WRITER).toList();
+    var content = definition(repository, byWriter, source).orElse(base);
     return new ReplayPlan(
         content,
         needed.stream().filter(chunk -> chunk.name().has(ChunkName.OPERATIONS)).toList(),
-        drops(repository, needed, source.atMillis(), content));
+        drops(repository, byWriter, source.atMillis(), content));
   }
 
   private static Optional<Content> definition(

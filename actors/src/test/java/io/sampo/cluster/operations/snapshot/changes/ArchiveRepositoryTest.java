@@ -36,7 +36,7 @@ class ArchiveRepositoryTest {
     try (var buffer = new ChunkBuffer()) {
       // Chunks without operations need no room. A folder holds a thousand.
       for (long number : List.of(0L, 999L, 1000L, 1999L, 2000L, 2001L, 3000L)) {
-        repository.add(CHAIN, number, number, new Chunk("", List.of(), List.of()), buffer);
+        repository.add(CHAIN, number, 1, number, new Chunk("", List.of(), List.of()), buffer);
       }
     }
     assertThat(numbers(repository, 999)).containsExactly(999L, 1000L, 1999L, 2000L, 2001L, 3000L);
