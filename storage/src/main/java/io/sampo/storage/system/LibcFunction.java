@@ -44,6 +44,7 @@ public final class LibcFunction {
                 .defaultLookup()
                 .find(name)
                 .map(address -> linker.downcallHandle(address, type, options))
+                .map(LibcFunction::spread)
                 .orElse(null);
       } catch (UnsupportedOperationException | IllegalCallerException e) {
         LOG.info("C library function {} is unavailable: {}", name, e.toString());
@@ -52,11 +53,18 @@ public final class LibcFunction {
     return found;
   }
 
+  /** Adapts a handle to boxed arguments once; {@code invokeWithArguments} would at every call. */
+  private static MethodHandle spread(MethodHandle handle) {
+    return handle
+        .asType(handle.type().generic())
+        .asSpreader(Object[].class, handle.type().parameterCount());
+  }
+
   /** Calls the function and returns its result, or {@code null} if it does not exist. */
   public @Nullable Object call(Object... arguments) {
     var handle = handle();
     try {
-      return handle == null ? null : handle.invokeWithArguments(arguments);
+      return handle == null ? null : (Object) handle.invokeExact(arguments);
     } catch (Throwable e) {
       throw new IllegalStateException("a function of the system has another form", e);
     }
