@@ -258,7 +258,8 @@ class DashboardClusterTest {
         "{'filter': {'must': {'key': 'city', 'match': {'value': 'Oulu'}}}}");
     open("health").shows("Requests per second", "Read p99");
     browser.region("Slow requests").shows("points-update").click("Details");
-    browser.region("Steps").shows("request", "shard · 0");
+    // The slowest request differs between runs, and need not have read shard 0.
+    browser.region("Steps").shows("request", "shard · ");
     browser.dialog().click("Close");
     browser.region("Issues").shows("city").click("Fix");
     browser.confirm("Apply");
