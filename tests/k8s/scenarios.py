@@ -27,12 +27,10 @@ class Scenario:
         self._workload = Workload(service)
 
     @contextmanager
-    def under_load(
-        self, title: str, peers_after: int = 3, keep_alive: bool = True
-    ) -> Iterator[None]:
+    def under_load(self, title: str, peers_after: int = 3) -> Iterator[None]:
         """Runs the clients from before a change until the cluster has settled."""
         announce(title)
-        with self._workload.running(self._peers, keep_alive):
+        with self._workload.running(self._peers):
             yield
             self._sampo.await_balanced(peers_after)
         self._peers = peers_after
@@ -106,8 +104,7 @@ def upgrade(released_manifest: Path) -> None:
     scenario = Scenario(sampo)
     original = sampo.peer_ids()
 
-    # A stopping pod of 0.1.0 closes idle connections after 0.2 s, which races with these clients.
-    with scenario.under_load("Upgrade to this build and its chart", keep_alive=False):
+    with scenario.under_load("Upgrade to this build and its chart"):
         sampo.install_or_upgrade("--take-ownership", "--force-conflicts")
         sampo.kubectl("rollout", "status", "statefulset/sampo")
     images = sampo.kubectl("get", "pods", "--output=jsonpath={.items[*].spec.containers[0].image}")

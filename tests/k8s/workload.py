@@ -35,10 +35,10 @@ class Workload:
         request(service, "PUT", f"{COLLECTION}/points?wait=true", {"points": points})
 
     @contextmanager
-    def running(self, peers: int, keep_alive: bool) -> Iterator[None]:
+    def running(self, peers: int) -> Iterator[None]:
         """Runs one client that starts at each peer, and one more that never uses keep-alive."""
         stop = threading.Event()
-        clients = [(client, keep_alive) for client in self._connect_to_each(peers)]
+        clients = [(client, True) for client in self._connect_to_each(peers)]
         clients.append((Client(self.service), False))
         threads = [threading.Thread(target=self._run, args=(*each, stop)) for each in clients]
         for thread in threads:

@@ -1,10 +1,11 @@
-# A patch that gives the released StatefulSet the key and the resources of values.yaml.
+# A patch that gives the released StatefulSet the image, key and resources of values.yaml.
 spec:
   replicas: 3
   template:
     spec:
       containers:
         - name: sampo
+          image: sampo:released
           resources:
             requests: {cpu: 400m, memory: 512Mi}
           env:

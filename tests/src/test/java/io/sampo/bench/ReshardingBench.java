@@ -44,7 +44,7 @@ final class ReshardingBench {
       for (int i = 0; i < costs.size(); i++) {
         var cost = costs.get(i);
         System.out.printf(
-            "%s, relative to the released build: read p99 %.2f (limit 0.4), time %.2f, CPU %.2f%n",
+            "%s, relative to the released build: read p99 %.2f, time %.2f, CPU %.2f%n",
             cost.change(),
             (double) cost.readP99Nanos() / released.get(i).readP99Nanos(),
             cost.seconds() / released.get(i).seconds(),

@@ -20,8 +20,11 @@ public final class PeerProtocolVersions {
   /** Adds shard leaders and incarnations, write receipts, and Sampo's collection settings. */
   public static final int RELEASE_0_3 = 11;
 
+  /** The version of 0.4.0. */
+  public static final int RELEASE_0_4 = 12;
+
   /** The peer protocol version of this build. */
-  public static final int CURRENT = RELEASE_0_3;
+  public static final int CURRENT = RELEASE_0_4;
 
   private PeerProtocolVersions() {}
 }
