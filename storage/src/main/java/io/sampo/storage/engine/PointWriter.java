@@ -11,7 +11,6 @@ import io.sampo.storage.segment.FieldWriteTimestamps;
 import io.sampo.storage.segment.PointConflictResolver;
 import io.sampo.storage.segment.RowsByPayloadValueGrouper;
 import io.sampo.storage.segment.Segment;
-import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.WritableSegmentSet.Location;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -155,10 +154,10 @@ final class PointWriter {
     var before = old.payload().read(shard.tally()).payload();
     var payload = PointConflictResolver.payload(before, known, incoming);
     var taken = new LinkedHashMap<String, VectorValue>();
-    var notCopied = new HashSet<VectorField>();
+    var notCopied = new HashSet<String>();
     for (var field : shard.schema().fields()) {
       if (PointConflictResolver.takesVector(known, incoming.stamps(), field.name())) {
-        notCopied.add(field);
+        notCopied.add(field.name());
         var value = incoming.vectors().get(field.name());
         if (value != null) {
           taken.put(field.name(), value);
@@ -194,7 +193,7 @@ final class PointWriter {
     }
   }
 
-  private void copyVectors(Location from, Set<VectorField> but) {
+  private void copyVectors(Location from, Set<String> but) {
     from.segment().verify(from.row());
     shard.points().appender().copyVectors(from.segment(), from.row(), but);
   }

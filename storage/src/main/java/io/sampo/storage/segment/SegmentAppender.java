@@ -62,12 +62,12 @@ public final class SegmentAppender {
     RowMetadataFile.setVector(flags, slot);
   }
 
-  /** Copies a row's vectors from any segment into the current row, except those in {@code but}. */
-  public void copyVectors(Segment from, int row, Set<VectorField> but) {
+  /** Copies a row's vectors from any segment into the current row, except the named ones. */
+  public void copyVectors(Segment from, int row, Set<String> but) {
     for (int slot = 0; slot < vectors.length; slot++) {
       var field = segment.layout().slots().get(slot);
       var fromSlot = from.layout().slot(field);
-      if (fromSlot >= 0 && from.rows().hasVector(row, fromSlot) && !but.contains(field)) {
+      if (fromSlot >= 0 && from.rows().hasVector(row, fromSlot) && !but.contains(field.name())) {
         tally.vectorsRead(vectors[slot].copy(from.vectors(fromSlot), row));
         RowMetadataFile.setVector(flags, slot);
       }

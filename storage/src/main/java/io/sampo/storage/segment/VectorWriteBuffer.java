@@ -47,6 +47,9 @@ abstract class VectorWriteBuffer {
   }
 
   private void begin() {
+    if (hasVector) {
+      throw new IllegalStateException("a row cannot have two values of one vector");
+    }
     beforeVector();
     hasVector = true;
     vectors++;

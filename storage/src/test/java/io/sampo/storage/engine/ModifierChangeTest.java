@@ -6,6 +6,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.CollectionConfig;
@@ -57,6 +58,25 @@ class ModifierChangeTest {
     }
     try (var rig = new EngineHarness(folder, config(Modifier.NONE))) {
       assertThat(score(rig)).as("the manifest has the earlier modifier").isEqualTo(1);
+    }
+  }
+
+  @Test
+  void replacesAndDeletesOlderVectorsAfterAChange() {
+    var other = new VectorValue.Sparse(new int[] {7}, new float[] {2});
+    var first = PointId.num(1);
+    try (var rig = new EngineHarness(folder, config(Modifier.NONE))) {
+      upsert(rig);
+      rig.engine().configure(config(Modifier.IDF));
+
+      rig.apply(
+          new UpdateOperation.UpdateVectors(List.of(new PointVectors(first, Map.of("t", other)))));
+      assertThat(rig.all().getFirst().vectors())
+          .usingRecursiveComparison()
+          .isEqualTo(Map.of("t", other));
+
+      rig.apply(new UpdateOperation.DeleteVectors(List.of(first), List.of("t")));
+      assertThat(rig.all().getFirst().vectors()).isEmpty();
     }
   }
 
