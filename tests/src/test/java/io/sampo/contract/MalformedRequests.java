@@ -2,7 +2,6 @@ package io.sampo.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.CallOptions;
@@ -129,8 +128,6 @@ final class MalformedRequests implements Closeable {
           JSON.readTree(http.send("GET", "/collections/" + KEPT + path, Optional.empty()).body())
               .path("result"));
     }
-    // The queue also counts periodic flushes. An update in it would change the next digest.
-    all.findParents("update_queue").forEach(info -> ((ObjectNode) info).remove("update_queue"));
     return all;
   }
 

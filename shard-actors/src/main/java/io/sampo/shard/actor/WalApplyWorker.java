@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ final class WalApplyWorker {
   private final Executor executor;
   private final Consumer<StorageFailure> onFailure;
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
+  private final AtomicInteger unapplied = new AtomicInteger();
   private long backlogBytes;
   private boolean running;
   private @Nullable Runnable onSpace;
@@ -77,6 +79,7 @@ final class WalApplyWorker {
 
   /** Queues a logged operation for the engine, and completes {@code update} once it is applied. */
   void apply(OperationLogged taken, PendingUpdate update) {
+    unapplied.incrementAndGet();
     enqueue(update.bytes(), () -> applyNow(taken, update));
   }
 
@@ -85,9 +88,9 @@ final class WalApplyWorker {
     enqueue(0, work);
   }
 
-  /** Returns the number of queued tasks. */
-  synchronized int backlog() {
-    return tasks.size();
+  /** Returns the number of operations that are not applied yet. Other tasks do not count. */
+  int backlog() {
+    return unapplied.get();
   }
 
   /**
@@ -104,15 +107,11 @@ final class WalApplyWorker {
 
   private void applyNow(OperationLogged taken, PendingUpdate update) {
     var broken = failed;
-    if (broken != null) {
-      update.applied().completeExceptionally(new RejectedException(rejection(broken)));
-      return;
-    }
     try {
-      applyOnCallingThread(taken)
+      applyCounted(taken, broken)
           .ifPresentOrElse(
               why -> {
-                if (!update.await() && !(why instanceof Rejection.NotFound)) {
+                if (broken == null && !update.await() && !(why instanceof Rejection.NotFound)) {
                   LOG.warn(
                       "{}: operation {} was rejected after its acknowledgement (wait=false): {}",
                       folder,
@@ -129,6 +128,15 @@ final class WalApplyWorker {
     } catch (RuntimeException bug) {
       logSkipped(taken, bug);
       update.applied().completeExceptionally(bug);
+    }
+  }
+
+  /** The operation leaves the backlog before its client can learn that it was applied. */
+  private Optional<Rejection> applyCounted(OperationLogged taken, @Nullable StorageFailure broken) {
+    try {
+      return broken == null ? applyOnCallingThread(taken) : Optional.of(rejection(broken));
+    } finally {
+      unapplied.decrementAndGet();
     }
   }
 

@@ -286,4 +286,19 @@ class UpdateBatcherTest {
     queue.offer(update);
     return update;
   }
+
+  @Test
+  void onlyUnappliedUpdatesArePending() {
+    var worker = fixture.replica.worker();
+    var update = ReplicaFixture.update(upsert(1));
+    var whenApplied = update.applied().thenApply(_ -> fixture.replica.pendingUpdates());
+    worker.runAfterPending(() -> {});
+    assertThat(fixture.replica.pendingUpdates()).isZero();
+
+    worker.apply(new OperationLogged(1, new Stamp(new PeerId(1), 1, 1, 1), operation(1)), update);
+    assertThat(fixture.replica.pendingUpdates()).isOne();
+    fixture.work();
+
+    assertThat(whenApplied).isCompletedWithValue(0);
+  }
 }
