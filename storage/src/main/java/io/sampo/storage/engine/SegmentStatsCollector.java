@@ -47,7 +47,7 @@ public final class SegmentStatsCollector {
   public static long indexedVectors(List<SegmentView> views) {
     long indexed = 0;
     for (var view : views) {
-      for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
+      for (int slot : slots(view)) {
         var graph = graph(view, slot);
         if (graph != null) {
           indexed += graph.vectors();
@@ -59,10 +59,15 @@ public final class SegmentStatsCollector {
     return indexed;
   }
 
+  /** Returns the slots of the shard's vectors. A segment keeps deleted ones until it is merged. */
+  private static int[] slots(SegmentView view) {
+    return view.schema().fields().stream().mapToInt(view::slot).filter(slot -> slot >= 0).toArray();
+  }
+
   /** Estimates the vector bytes of live points, assuming rows of equal size. */
   static long vectorBytes(SegmentView view) {
     long bytes = 0;
-    for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
+    for (int slot : slots(view)) {
       bytes += view.segment().vectors(slot).bytes();
     }
     return ofLive(view, bytes);

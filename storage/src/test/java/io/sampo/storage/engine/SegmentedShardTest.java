@@ -232,6 +232,25 @@ public class SegmentedShardTest {
   }
 
   @Test
+  void aDeletedVectorCountsInNoStatistic() {
+    try (var rig = plain()) {
+      rig.apply(upsert(point(1, 1, 2)));
+      var before = rig.engine().info();
+      rig.apply(new UpdateOperation.CreateVectorName("x", new NewVector.Sparse(null, null)));
+      var sparse = new VectorValue.Sparse(new int[] {1}, new float[] {1});
+      rig.apply(
+          new UpdateOperation.UpdateVectors(
+              List.of(new PointVectors(PointId.num(1), Map.of("x", sparse)))));
+      assertThat(rig.engine().info().indexedVectors()).isOne();
+
+      rig.apply(new UpdateOperation.DeleteVectorName("x"));
+
+      assertThat(rig.engine().info().indexedVectors()).isZero();
+      assertThat(rig.engine().info().vectorBytes()).isEqualTo(before.vectorBytes());
+    }
+  }
+
+  @Test
   void whatIsFlushedSurvivesAndTheRestIsGone() {
     try (var rig = plain()) {
       rig.apply(upsert(point(1, 1, 2), point(2, 3, 4)));
