@@ -44,6 +44,13 @@ public final class JsonValueConverters {
     return value;
   }
 
+  /** Like {@link #count}, but accepts a whole float. For fields that Qdrant does not have. */
+  public static long wholeNumber(Json json) {
+    return json instanceof Json.Real(var value) && value >= 0 && value == Math.rint(value)
+        ? (long) value
+        : count(json);
+  }
+
   /** Reads an integer, clamped to {@code Long.MAX_VALUE}. */
   private static long integer(Json json, String expected) {
     if (json instanceof Json.Int(var value)) {

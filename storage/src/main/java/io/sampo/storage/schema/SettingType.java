@@ -20,10 +20,10 @@ public record SettingType<T>(String description, Function<Object, Optional<T>> p
     return new SettingType<>(
         "an integer of at least " + min,
         value ->
-            (value instanceof Long || value instanceof Integer)
-                    && value instanceof Number number
-                    && number.longValue() >= min
-                    && number.longValue() <= Integer.MAX_VALUE
+            // Durations often arrive as whole floats, such as 60.0.
+            value instanceof Number number
+                    && number.doubleValue() == number.intValue()
+                    && number.intValue() >= min
                 ? Optional.of(number.intValue())
                 : Optional.empty());
   }

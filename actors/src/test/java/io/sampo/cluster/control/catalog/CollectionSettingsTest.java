@@ -155,6 +155,28 @@ class CollectionSettingsTest {
   }
 
   @Test
+  void wholeFloatsAreStoredAsIntegers() {
+    Map<String, @Nullable Object> floats =
+        Map.of(
+            MIN_IN_SYNC,
+            2.0,
+            EXPIRY,
+            Map.of("field", "at", "after_sec", 60.0),
+            "sampo_changes",
+            Map.of("retain_sec", 3600.0));
+
+    assertThat(accepted(patch(stored(null), null, floats)).settings().values())
+        .isEqualTo(
+            Map.of(
+                MIN_IN_SYNC,
+                2,
+                EXPIRY,
+                Map.of("field", "at", "after_sec", 60L),
+                "sampo_changes",
+                Map.of("retain_sec", 3600L)));
+  }
+
+  @Test
   void expiryFieldIsAPayloadPath() {
     for (var field : List.of("at", "größe.1-a_", "\"@timestamp\"", "a.\"b. c\".d")) {
       var value = Map.of("field", field, "after_sec", 0L);

@@ -41,9 +41,9 @@ public final class BackupRequestReader {
             .only("collections", "interval_sec", "offset_sec", "keep_last", "verify");
     return new BackupSchedule(
         names(fields),
-        fields.required("interval_sec", JsonValueConverters::count),
-        fields.or("offset_sec", JsonValueConverters::count, 0L),
-        fields.or("keep_last", JsonValueConverters::count, BackupSchedule.DEFAULT_KEEP_LAST),
+        fields.required("interval_sec", JsonValueConverters::wholeNumber),
+        fields.or("offset_sec", JsonValueConverters::wholeNumber, 0L),
+        fields.or("keep_last", JsonValueConverters::wholeNumber, BackupSchedule.DEFAULT_KEEP_LAST),
         fields.or("verify", JsonValueConverters::bool, false));
   }
 

@@ -37,13 +37,13 @@ public final class ChangesRequestReader {
     var limit =
         fields.optional(
             "limit",
-            JsonValueConverters::count,
+            JsonValueConverters::wholeNumber,
             at,
             ValidationRule.within(1L, ChangesApi.MAX_LIMIT));
     var timeout =
         fields.optional(
             "timeout",
-            JsonValueConverters::count,
+            JsonValueConverters::wholeNumber,
             at,
             ValidationRule.within(0L, ChangesApi.MAX_TIMEOUT_SECONDS));
     return new ChangesApi.Request(
