@@ -36,7 +36,7 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
    */
   public InputStream fetch(URI from, @Nullable String apiKey, Path onto) {
     return request(from, null, apiKey, onto)
-        .orElseThrow(() -> failed(from, status(HttpURLConnection.HTTP_NOT_MODIFIED)));
+        .orElseThrow(() -> unexpectedStatus(from, HttpURLConnection.HTTP_NOT_MODIFIED));
   }
 
   /** Posts a JSON document and returns the response body, or empty for status 304. */
@@ -61,7 +61,7 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
         return Optional.empty();
       }
       if (status != HttpURLConnection.HTTP_OK) {
-        throw failed(from, status(status));
+        throw unexpectedStatus(from, status);
       }
       var content = guarded(from, connection.getInputStream(), onto, connection::disconnect);
       streaming = true;
@@ -141,8 +141,14 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
     };
   }
 
-  private static String status(int status) {
-    return "it answers with status " + status;
+  /** As in Qdrant, a location that responds without a snapshot is the client's error. */
+  private static RejectedException unexpectedStatus(URI from, int status) {
+    return new RejectedException(
+        new Rejection.BadInput(
+            "cannot fetch "
+                + LenientUrlParser.redacted(from)
+                + ": it answers with status "
+                + status));
   }
 
   private RejectedException failed(URI from, IOException cause) {

@@ -50,6 +50,7 @@ class HttpSnapshotDownloaderTest {
       var url = "http://me:SECRET@" + host + "/s?X-Amz-Signature=SECRET";
 
       assertThatThrownBy(() -> fetch(url, "SECRET"))
+          .hasMessageStartingWith("Wrong input: ")
           .hasMessageEndingWith("http://" + host + "/s: it answers with status 302")
           .hasMessageNotContaining("SECRET");
       assertThatThrownBy(() -> fetch(url, "SECRET\n"))
