@@ -109,6 +109,7 @@ final class DataPlane {
                 executors.recall(),
                 settings.nanoTime(),
                 settings.mode().upkeep().recallCpuShare()));
+    catalog.listenToCollections(recall::follow);
     registry.wrapClientViews(recall::wrap);
     scrubber = Scrubber.start(settings.mode().scrubBytesPerSecond(), settings.nanoTime());
     var space = diskSpace();

@@ -57,6 +57,7 @@ public final class RecallSampler {
   private final SamplingBudget budget;
   private final Map<RecallSeries.Key, RecallSeries> series = new ConcurrentHashMap<>();
   private volatile long evictionDueNanos;
+  private CatalogState followed;
 
   /**
    * The collaborators of the sampler.
@@ -74,8 +75,27 @@ public final class RecallSampler {
 
   public RecallSampler(Dependencies dependencies) {
     this.dependencies = dependencies;
+    followed = dependencies.catalog().get();
     evictionDueNanos = dependencies.nanoTime().getAsLong();
     budget = new SamplingBudget(dependencies.cpuShare(), evictionDueNanos);
+  }
+
+  /** Forgets the series of deleted vectors, so that a new one of the same name inherits no beam. */
+  public synchronized void follow(CatalogState state) {
+    for (var change : state.changesSince(followed)) {
+      var before = change.before();
+      var after = change.after();
+      if (before == null) {
+        continue;
+      }
+      for (var vector : before.config().params().vectors().byName().keySet()) {
+        if (after == null || !after.config().params().vectors().byName().containsKey(vector)) {
+          series.remove(new RecallSeries.Key(before.uuid(), vector, false));
+          series.remove(new RecallSeries.Key(before.uuid(), vector, true));
+        }
+      }
+    }
+    followed = state;
   }
 
   /** Returns a view whose searches are sampled and tuned. */

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -55,7 +56,7 @@ public final class IssueRegistry {
 
   private volatile Supplier<List<RecallReport>> recall = List::of;
 
-  private record Field(String collection, JsonPath path) {}
+  private record Field(UUID collection, JsonPath path) {}
 
   private record Pair(ReplicaId replica, PeerId peer) {}
 
@@ -83,10 +84,14 @@ public final class IssueRegistry {
 
   /** Records an issue for each unindexed payload field in the filter of a slow read. */
   public void add(String collection, Map<JsonPath, FieldType> missing) {
+    var entry = catalog.get().collections().get(collection);
+    if (entry == null) {
+      return;
+    }
     var now = clock.instant();
     missing.forEach(
         (path, type) -> {
-          var field = new Field(collection, path);
+          var field = new Field(entry.uuid(), path);
           if (fields.size() < MAX_FIELD_ISSUES || fields.containsKey(field)) {
             fields.put(field, new UnindexedField(collection, path, type, now));
           }
@@ -172,7 +177,7 @@ public final class IssueRegistry {
   }
 
   private static boolean isSolved(CatalogState state, Field field) {
-    var entry = state.collections().get(field.collection());
+    var entry = state.collection(field.collection()).orElse(null);
     return entry == null || entry.indexes().containsKey(field.path().text());
   }
 

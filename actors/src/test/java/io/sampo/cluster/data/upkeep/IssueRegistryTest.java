@@ -41,20 +41,17 @@ class IssueRegistryTest {
           () -> state, _ -> Optional.empty(), () -> Instant.EPOCH, Duration.ofMillis(100));
 
   private void collection(String name, Map<String, FieldSchema> indexes) {
+    collection(name, new UUID(0, 1), indexes);
+  }
+
+  private void collection(String name, UUID uuid, Map<String, FieldSchema> indexes) {
     state =
         CatalogStateMachine.evolve(
             state,
             new CatalogEvent.CollectionCreated(
                 state.index() + 1,
                 new CollectionEntry(
-                    name,
-                    new UUID(0, 1),
-                    CONFIG,
-                    indexes,
-                    new TreeMap<>(),
-                    List.of(),
-                    List.of(),
-                    0)));
+                    name, uuid, CONFIG, indexes, new TreeMap<>(), List.of(), List.of(), 0)));
   }
 
   @Test
@@ -79,5 +76,16 @@ class IssueRegistryTest {
     assertThat(issues.list()).isEmpty();
     collection("more", Map.of());
     assertThat(issues.list()).hasSize(1);
+  }
+
+  @Test
+  void aCollectionThatIsCreatedAgainInheritsNoIssue() {
+    collection("c", Map.of());
+    issues.add("c", Map.of(JsonPath.of("city"), FieldType.KEYWORD));
+
+    state = CatalogState.EMPTY;
+    collection("c", new UUID(0, 2), Map.of());
+
+    assertThat(issues.list()).isEmpty();
   }
 }
