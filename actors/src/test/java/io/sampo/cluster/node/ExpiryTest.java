@@ -2,6 +2,7 @@ package io.sampo.cluster.node;
 
 import static io.sampo.cluster.node.TestNode.PATIENCE;
 import static io.sampo.cluster.node.TestNode.get;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,6 +41,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -221,6 +224,64 @@ class ExpiryTest {
             write(peer, upsert(ids(2, 4), START, UpdateRequest.UpdateMode.INSERT_ONLY)).changed())
         .isOne();
     assertThat(visible(peer)).isEqualTo(ids(2, 4));
+  }
+
+  /** Point 0 has expired, and point 1 has not. */
+  @Test
+  void deletionsByFilterReachExpiredPointsAndReviveNone() {
+    var peer = startAlone();
+    var all = new PointSelector.Matching(Filter.ALL);
+    var at = Map.of("at", START.minus(HOUR).toString());
+    var meta = Map.of("at", START.minus(HOUR).toString(), "mail", "m");
+    Function<String, UpdateRequest> deleteKey =
+        key -> new UpdateRequest.DeletePayload(List.of(JsonPath.of(key)), all, null);
+    Map<UpdateRequest, Map<String, ?>> payloadLeft =
+        Map.of(
+            deleteKey.apply("user"),
+            Map.of("meta", meta),
+            deleteKey.apply("meta.mail"),
+            Map.of("user", "u", "meta", at),
+            deleteKey.apply("meta.at"),
+            Map.of("user", "u", "meta", meta),
+            deleteKey.apply("meta"),
+            Map.of("user", "u", "meta", at),
+            new UpdateRequest.ClearPayload(all, null),
+            Map.of("meta", at));
+
+    payloadLeft.forEach(
+        (deletion, left) ->
+            assertThat(expiredPointAfter(peer, deletion))
+                .as(deletion.toString())
+                .map(point -> (Object) Payloads.decode(requireNonNull(point.payload())))
+                .contains(left));
+    var vectors = new UpdateRequest.DeleteVectors(null, Filter.ALL, List.of(""), null);
+    assertThat(expiredPointAfter(peer, vectors).orElseThrow().vectors()).isEmpty();
+    assertThat(expiredPointAfter(peer, new UpdateRequest.Delete(all, null))).isEmpty();
+  }
+
+  /** Runs a deletion that matches both points, and returns point 0 once it no longer expires. */
+  private Optional<PointRecord> expiredPointAfter(TestNode peer, UpdateRequest deletion) {
+    configure("sampo_expiry", Map.of("field", "meta.at", "after_sec", HOUR.toSeconds()));
+    write(peer, upsert(ids(0, 2), START));
+    for (int id = 0; id < 2; id++) {
+      var meta = Map.of("at", (id == 0 ? START.minus(HOUR) : START).toString(), "mail", "m");
+      var payload = Payloads.encode(Map.of("user", "u", "meta", meta));
+      write(
+          peer,
+          new UpdateRequest.OverwritePayload(
+              payload, new PointSelector.Ids(ids(id, id + 1)), null));
+    }
+    var read = new ReadRequest.Retrieve(ids(0, 2), PayloadSelector.ALL, VectorSelector.ALL, null);
+    Supplier<List<PointRecord>> points =
+        () -> get(peer.node().points().retrieve("c", read, ReadOptions.DEFAULT));
+    var before = points.get();
+
+    assertThat(write(peer, deletion).changed()).isOne();
+
+    assertThat(points.get()).doesNotContainAnyElementsOf(before);
+    assertThat(visible(peer)).doesNotContain(PointId.num(0));
+    configure("sampo_expiry", Map.of());
+    return points.get().stream().filter(point -> point.id().equals(PointId.num(0))).findFirst();
   }
 
   /**

@@ -16,9 +16,11 @@ import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,13 +48,37 @@ public final class NestedPayloadEditResolver {
   public static UpdateOperation set(
       LocalShardReader view, List<PointId> ids, Payload payload, JsonPath key, Reservation memory) {
     PayloadEditor.checkDepth(payload, key); // older peers forward writes without checking this
-    return resolved(view, ids, memory, old -> TopLevelPayloadDiff.set(old, payload, key));
+    return resolved(view, ids, memory, (_, old) -> TopLevelPayloadDiff.set(old, payload, key));
   }
 
   /** Turns deleting the nested {@code keys} into writes of whole top-level payload keys. */
   public static UpdateOperation delete(
       LocalShardReader view, List<PointId> ids, List<JsonPath> keys, Reservation memory) {
-    return resolved(view, ids, memory, old -> TopLevelPayloadDiff.delete(old, keys));
+    return resolved(view, ids, memory, (_, old) -> TopLevelPayloadDiff.delete(old, keys));
+  }
+
+  /**
+   * Turns a removal from payloads into writes of top-level keys. The points that are not {@code
+   * visible} have expired, and keep their value at {@code expiryField}, or they would never expire.
+   */
+  public static UpdateOperation keepExpired(
+      LocalShardReader stored,
+      List<PointId> ids,
+      List<PointId> visible,
+      JsonPath expiryField,
+      UnaryOperator<Payload> removal,
+      Reservation memory) {
+    var unexpired = new HashSet<>(visible);
+    return resolved(
+        stored,
+        ids,
+        memory,
+        (id, old) -> {
+          var edited = removal.apply(old);
+          return TopLevelPayloadDiff.between(
+              old,
+              unexpired.contains(id) ? edited : PayloadEditor.restore(edited, old, expiryField));
+        });
   }
 
   /** Runs {@code edit} on each point's payload and returns the resulting top-level key writes. */
@@ -60,7 +86,7 @@ public final class NestedPayloadEditResolver {
       LocalShardReader view,
       List<PointId> ids,
       Reservation memory,
-      Function<Payload, TopLevelPayloadDiff> edit) {
+      BiFunction<PointId, Payload, TopLevelPayloadDiff> edit) {
     memory.grow((long) BYTES_PER_POINT * ids.size());
     var points = new ArrayList<PayloadKeyEdit>(ids.size());
     var meter = new AllocationTracker(memory);
@@ -70,7 +96,7 @@ public final class NestedPayloadEditResolver {
         points.add(new PayloadKeyEdit(id, Payload.EMPTY, List.of()));
         continue;
       }
-      var edited = edit.apply(payload);
+      var edited = edit.apply(id, payload);
       meter.charge(edited.set().cbor().length);
       points.add(new PayloadKeyEdit(id, edited.set(), edited.removed()));
     }

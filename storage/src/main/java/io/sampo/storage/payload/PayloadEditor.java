@@ -61,6 +61,34 @@ public final class PayloadEditor {
     return PayloadKeyRemover.apply(payload, keys);
   }
 
+  /** Puts the value that {@code original} has at a path of keys back into an edited payload. */
+  public static Payload restore(Payload edited, Payload original, JsonPath path) {
+    return restore(edited, original, path.steps());
+  }
+
+  private static Payload restore(Payload edited, Payload original, List<JsonPath.Step> steps) {
+    var name = ((JsonPath.Step.Key) steps.getFirst()).name();
+    if (steps.size() == 1) {
+      return join(edited, original, name::equals);
+    }
+    var inner =
+        restore(object(edited, name), object(original, name), steps.subList(1, steps.size()));
+    var member = new CborWriter();
+    member.beginMap();
+    member.key(name);
+    copy(inner.cbor(), 0, member);
+    member.end();
+    return join(edited, member.toPayload(), name::equals);
+  }
+
+  /** Returns the object at a top-level key, or an empty one. */
+  private static Payload object(Payload payload, String name) {
+    var at = valuesByName(payload, name::equals).get(name);
+    return at == null || !Cbor.isMap(payload.cbor(), at)
+        ? Payload.EMPTY
+        : new Payload(Arrays.copyOfRange(payload.cbor(), at, Cbor.skip(payload.cbor(), at)));
+  }
+
   /**
    * Returns a copy of the payload in which the top-level keys selected by {@code taken} come from
    * {@code other}. A selected key that {@code other} lacks is removed. Values are copied without

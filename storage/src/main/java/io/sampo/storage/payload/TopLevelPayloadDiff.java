@@ -35,6 +35,14 @@ public record TopLevelPayloadDiff(Payload set, List<String> removed) {
     return of(payload, PayloadEditor.delete(payload, keys), roots, whole);
   }
 
+  /** Returns the top-level key changes that turn one payload into another. */
+  public static TopLevelPayloadDiff between(Payload before, Payload after) {
+    var kept = PayloadEditor.names(after);
+    var removed = new LinkedHashSet<>(PayloadEditor.names(before));
+    removed.removeAll(kept);
+    return of(before, after, kept, removed);
+  }
+
   private static TopLevelPayloadDiff of(
       Payload before, Payload after, Set<String> edited, Set<String> removed) {
     var old = PayloadEditor.valuesByName(before, edited::contains);

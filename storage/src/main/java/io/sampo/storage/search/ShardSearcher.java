@@ -9,6 +9,7 @@ import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
@@ -125,6 +126,11 @@ public record ShardSearcher(
       step.set(ProfileDetail.WORK_NANOS, System.nanoTime() - startNanos).end(e);
       throw e;
     }
+  }
+
+  @Override
+  public Optional<JsonPath> expiryField() {
+    return Optional.ofNullable(expiry).map(ExpiryCutoff::field);
   }
 
   /** Returns the searcher whose segments hold only the rows that the request may see. */

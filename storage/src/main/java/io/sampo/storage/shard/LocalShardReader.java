@@ -1,6 +1,7 @@
 package io.sampo.storage.shard;
 
 import io.sampo.storage.model.ExpiryCutoff;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ReplicatedPoint;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,11 @@ public interface LocalShardReader extends ShardReader {
    */
   default LocalShardReader withoutExpired(ExpiryCutoff cutoff) {
     return this;
+  }
+
+  /** Returns the payload field by which this view hides expired points, if it does. */
+  default Optional<JsonPath> expiryField() {
+    return Optional.empty();
   }
 
   /**

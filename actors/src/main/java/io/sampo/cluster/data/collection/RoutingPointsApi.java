@@ -1,10 +1,12 @@
 package io.sampo.cluster.data.collection;
 
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.collection.read.EditedPointsCheck;
 import io.sampo.cluster.data.collection.read.FacetAndDistanceMatrixExecutor;
 import io.sampo.cluster.data.collection.read.GroupQueryExecutor;
 import io.sampo.cluster.data.collection.read.QueryExecutor;
@@ -15,6 +17,7 @@ import io.sampo.cluster.data.collection.read.RetrieveAndScrollExecutor;
 import io.sampo.cluster.data.collection.read.ScatterGather;
 import io.sampo.cluster.data.collection.read.StreamingReadResourceTracker;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.collection.routing.UpdateSelections;
 import io.sampo.cluster.data.collection.write.ShardUpdateDispatcher;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.shard.actor.SystemClockScheduler;
@@ -64,6 +67,7 @@ final class RoutingPointsApi implements PointsApi {
   private final ChangeRequirement requirement;
   private final ReshardingReadRetrier reshardingRetrier;
   private final RetrieveAndScrollExecutor records;
+  private final EditedPointsCheck edited;
   private final QueryExecutor queries;
   private final GroupQueryExecutor grouped;
   private final FacetAndDistanceMatrixExecutor aggregations;
@@ -91,6 +95,7 @@ final class RoutingPointsApi implements PointsApi {
     this.reshardingRetrier =
         new ReshardingReadRetrier(routes, peers, SystemClockScheduler.INSTANCE);
     this.records = new RetrieveAndScrollExecutor(routes, reshardingRetrier);
+    this.edited = new EditedPointsCheck(routes, reshardingRetrier);
     this.queries = new QueryExecutor(routes, seeds, reads);
     this.grouped = new GroupQueryExecutor(queries, records);
     this.aggregations = new FacetAndDistanceMatrixExecutor(routes, seeds, reads);
@@ -130,8 +135,22 @@ final class RoutingPointsApi implements PointsApi {
           if (options.usage() != null) {
             PointCountAndBytes.charge(request, options.usage());
           }
-          return updates.write(target, rings, request, options);
+          var written = updates.write(target, rings, request, options);
+          return UpdateSelections.editsSeveralKeys(request)
+              ? written.thenCompose(result -> checkEdited(target.entry(), request, result))
+              : written;
         });
+  }
+
+  /** Reports a missing point in the cases in which a shard does for a single shard key. */
+  private CompletionStage<UpdateResult> checkEdited(
+      CollectionEntry entry, UpdateRequest edit, UpdateResult result) {
+    return result.status() == UpdateResult.Status.COMPLETED
+            || entry.config().settings().isLinearizable()
+        ? edited
+            .run(entry.name(), edit, deadline("Retrieve", ReadOptions.DEFAULT))
+            .thenApply(_ -> result)
+        : CompletableFuture.completedStage(result);
   }
 
   @Override

@@ -5,6 +5,8 @@ import io.sampo.shard.model.WriteEffect;
 import io.sampo.storage.engine.NestedPayloadEditResolver;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -15,6 +17,7 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.payload.PayloadEditor;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -51,7 +54,7 @@ final class ReplicaWriteRequestFactory {
 
   /** Returns true if the request changes parts of points that it lists by id. */
   static boolean editsListedPoints(UpdateRequest request) {
-    return !editedIds(request).isEmpty();
+    return !UpdateSelections.editedIds(request).isEmpty();
   }
 
   private static boolean hasCondition(UpdateRequest request) {
@@ -78,7 +81,10 @@ final class ReplicaWriteRequestFactory {
    */
   static ReplicaWriteRequest of(
       UpdateRequest request, boolean findsMissing, UnaryOperator<LocalShardReader> hideExpired) {
-    var edited = findsMissing ? editedIds(request) : List.<PointId>of();
+    var edited =
+        findsMissing || UpdateSelections.editsSeveralKeys(request)
+            ? UpdateSelections.editedIds(request)
+            : List.<PointId>of();
     if (!readsPoints(request) && edited.isEmpty()) {
       return new ReplicaWriteRequest.Resolved(
           operation(request, UpdateSelections.ids(request).orElseThrow()));
@@ -111,16 +117,6 @@ final class ReplicaWriteRequestFactory {
         });
   }
 
-  /** Returns the ids that the request names and that must exist. */
-  private static List<PointId> editedIds(UpdateRequest request) {
-    if (request instanceof UpdateRequest.DeleteVectors(var ids, _, _, _) && ids != null) {
-      return ids;
-    }
-    return request instanceof UpdateRequest.Upsert || request instanceof UpdateRequest.Delete
-        ? List.of()
-        : UpdateSelections.ids(request).orElse(List.of());
-  }
-
   /** Returns the operation on these points, for a request whose content needs no resolving. */
   private static UpdateOperation operation(UpdateRequest request, List<PointId> ids) {
     return switch (request) {
@@ -146,10 +142,12 @@ final class ReplicaWriteRequestFactory {
       Reservation memory) {
     var existing = edited.isEmpty() ? Set.<PointId>of() : existing(view, edited);
     var absent = edited.stream().filter(id -> !existing.contains(id)).toList();
-    var missing = absent.isEmpty() ? null : absent.getFirst();
+    // Another shard key may have the point, so the peer that split the request reports it.
+    boolean skipsAbsent = UpdateSelections.editsSeveralKeys(request);
+    var missing = absent.isEmpty() || skipsAbsent ? null : absent.getFirst();
     // An expired point is still stored, and an edit of its payload could revive it.
-    var expired = absent.isEmpty() ? Set.<PointId>of() : existing(stored, absent);
-    var selection = select(UpdateSelections.without(request, expired), view, memory);
+    var skipped = absent.isEmpty() || skipsAbsent ? Set.copyOf(absent) : existing(stored, absent);
+    var selection = select(UpdateSelections.without(request, skipped), stored, view, memory);
     var changed = selection.changed();
     return new ReplicaWriteRequest.Resolved(
         selection.operation(),
@@ -165,14 +163,14 @@ final class ReplicaWriteRequestFactory {
   private record Selection(UpdateOperation operation, Collection<PointId> changed) {}
 
   private static Selection select(
-      UpdateRequest request, LocalShardReader view, Reservation memory) {
+      UpdateRequest request, LocalShardReader stored, LocalShardReader view, Reservation memory) {
     return switch (request) {
       case UpdateRequest.Upsert(var points, var mode, var filter, _) ->
           upsert(view, points, mode, filter);
       case UpdateRequest.UpdateVectors(var points, var filter, _) ->
           updateVectors(view, points, filter);
       case UpdateRequest.DeleteVectors(var ids, var filter, var names, _) ->
-          deleteVectors(view, ids == null ? List.of() : ids, filter, names, memory);
+          deleteVectors(stored, view, ids == null ? List.of() : ids, filter, names, memory);
       case UpdateRequest.SetPayload(var payload, var points, var key, _) -> {
         var ids = ids(view, points, memory);
         yield new Selection(
@@ -181,23 +179,63 @@ final class ReplicaWriteRequestFactory {
                 : NestedPayloadEditResolver.set(view, ids, payload, key, memory),
             ids);
       }
-      case UpdateRequest.DeletePayload(var keys, var points, _) -> {
+      case UpdateRequest.OverwritePayload(_, var points, _) -> {
         var ids = ids(view, points, memory);
-        yield new Selection(
-            NestedPayloadEditResolver.isNested(keys)
-                ? NestedPayloadEditResolver.delete(view, ids, keys, memory)
-                : operation(request, ids),
-            ids);
+        yield new Selection(operation(request, ids), ids);
       }
-      case UpdateRequest.Delete(var points, _) -> byIds(request, ids(view, points, memory));
-      case UpdateRequest.OverwritePayload(_, var points, _) ->
-          byIds(request, ids(view, points, memory));
-      case UpdateRequest.ClearPayload(var points, _) -> byIds(request, ids(view, points, memory));
+      case UpdateRequest.Delete(var points, _) -> removal(request, points, stored, view, memory);
+      case UpdateRequest.DeletePayload(_, var points, _) ->
+          removal(request, points, stored, view, memory);
+      case UpdateRequest.ClearPayload(var points, _) ->
+          removal(request, points, stored, view, memory);
     };
   }
 
-  private static Selection byIds(UpdateRequest request, List<PointId> ids) {
-    return new Selection(operation(request, ids), ids);
+  /** Selects the deletion of points, or of some or all of their payload. */
+  private static Selection removal(
+      UpdateRequest request,
+      PointSelector points,
+      LocalShardReader stored,
+      LocalShardReader view,
+      Reservation memory) {
+    var visible = ids(view, points, memory);
+    var all = withExpired(stored, view, points, visible, memory);
+    var field =
+        view.expiryField().filter(path -> all.size() > visible.size() && mayRemove(request, path));
+    if (field.isPresent()) {
+      UnaryOperator<Payload> edit =
+          request instanceof UpdateRequest.DeletePayload delete
+              ? old -> PayloadEditor.delete(old, delete.keys())
+              : _ -> Payload.EMPTY;
+      return new Selection(
+          NestedPayloadEditResolver.keepExpired(stored, all, visible, field.get(), edit, memory),
+          visible);
+    }
+    return new Selection(
+        request instanceof UpdateRequest.DeletePayload(var keys, _, _)
+                && NestedPayloadEditResolver.isNested(keys)
+            ? NestedPayloadEditResolver.delete(stored, all, keys, memory)
+            : operation(request, all),
+        visible);
+  }
+
+  private static boolean mayRemove(UpdateRequest request, JsonPath field) {
+    return request instanceof UpdateRequest.ClearPayload
+        || (request instanceof UpdateRequest.DeletePayload delete
+            && delete.keys().stream().anyMatch(key -> key.root().equals(field.root())));
+  }
+
+  /**
+   * Adds the expired points that a filter matches to the visible ones. A deletion must reach them,
+   * or a longer expiry would bring the data back.
+   */
+  private static List<PointId> withExpired(
+      LocalShardReader stored,
+      LocalShardReader view,
+      PointSelector points,
+      List<PointId> visible,
+      Reservation memory) {
+    return view.expiryField().isEmpty() ? visible : ids(stored, points, memory);
   }
 
   private static List<PointId> ids(
@@ -251,6 +289,7 @@ final class ReplicaWriteRequestFactory {
   }
 
   private static Selection deleteVectors(
+      LocalShardReader stored,
       LocalShardReader view,
       List<PointId> ids,
       @Nullable Filter filter,
@@ -258,7 +297,11 @@ final class ReplicaWriteRequestFactory {
       Reservation memory) {
     var matching =
         filter == null ? List.<PointId>of() : ids(view, new PointSelector.Matching(filter), memory);
-    var all = Stream.concat(matching.stream(), ids.stream()).toList();
+    var reached =
+        filter == null
+            ? matching
+            : withExpired(stored, view, new PointSelector.Matching(filter), matching, memory);
+    var all = Stream.concat(reached.stream(), ids.stream()).toList();
     var operation = new UpdateOperation.DeleteVectors(all, names);
     if (filter == null || ids.isEmpty()) {
       return new Selection(operation, matching);

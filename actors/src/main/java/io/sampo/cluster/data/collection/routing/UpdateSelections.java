@@ -39,6 +39,24 @@ public final class UpdateSelections {
     };
   }
 
+  /** Returns the ids that the request names and that must exist. */
+  public static List<PointId> editedIds(UpdateRequest request) {
+    if (request instanceof UpdateRequest.DeleteVectors(var ids, _, _, _) && ids != null) {
+      return ids;
+    }
+    return request instanceof UpdateRequest.Upsert || request instanceof UpdateRequest.Delete
+        ? List.of()
+        : ids(request).orElse(List.of());
+  }
+
+  /** Returns true for an edit by id whose points need to exist in only one of several keys. */
+  public static boolean editsSeveralKeys(UpdateRequest request) {
+    var selector = request.shardKey();
+    return selector != null
+        && selector.keys().stream().distinct().count() > 1
+        && !editedIds(request).isEmpty();
+  }
+
   static boolean hasFilter(UpdateRequest request) {
     return !(request instanceof UpdateRequest.Upsert) && ids(request).isEmpty();
   }
