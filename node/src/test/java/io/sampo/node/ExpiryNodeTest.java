@@ -86,6 +86,9 @@ class ExpiryNodeTest {
       var lookup = "{'query': %d, 'lookup_from': {'collection': 'all'}}";
       call(node, "POST /collections/live/points/query", lookup.formatted(1), 200);
       call(node, "POST /collections/live/points/query", lookup.formatted(2), 404);
+      var misspelt = "{'query': %d, 'lookup_from': {'collection': 'all', 'vector': 'none'}}";
+      call(node, "POST /collections/live/points/query", misspelt.formatted(1), 400);
+      call(node, "POST /collections/live/points/query", misspelt.formatted(2), 404);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.query.GroupLookups;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetRequest;
@@ -27,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The points API for one request of a client whose token is bound to shard keys. */
@@ -204,12 +204,14 @@ public final class TenantPointsApi implements PointsApi {
   }
 
   private static List<PointGroup> withLookups(List<PointGroup> groups, List<PointRecord> found) {
-    var byId = found.stream().collect(Collectors.toMap(PointRecord::id, point -> point));
+    var lookups = new GroupLookups(found.stream().map(ScoredPoint::unscored).toList());
     return groups.stream()
         .map(
             group ->
                 new PointGroup(
-                    group.id(), group.hits(), group.id().point().map(byId::get).orElse(null)))
+                    group.id(),
+                    group.hits(),
+                    lookups.of(group).map(ScoredPoint::toRecord).orElse(null)))
         .toList();
   }
 

@@ -69,7 +69,7 @@ record RequestRateLimiter(PointsApi points, RateLimits rates) {
             query.shardKey());
     return points
         .retrieve(entry.name(), lookup, options)
-        .thenApply(found -> found.stream().mapToLong(RequestRateLimiter::extra).sum())
+        .thenApply(found -> found.stream().mapToLong(RequestRateLimiter::extra).max().orElse(0))
         .exceptionally(_ -> 0L);
   }
 

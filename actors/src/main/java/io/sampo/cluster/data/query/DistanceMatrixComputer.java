@@ -43,7 +43,8 @@ public final class DistanceMatrixComputer {
    * Prepares a matrix with up to {@code limit} neighbors per point. Fewer than two points give an
    * empty matrix.
    *
-   * @param points the sample, with the vector {@code using} loaded
+   * @param points the sample, with the vector {@code using} loaded; an id repeats for each shard
+   *     key
    */
   public DistanceMatrixComputer(
       List<ScoredPoint> points, String using, Distance distance, int limit, Reservation memory) {

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.query;
 
-import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ScoredPoint;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,13 +73,13 @@ public sealed interface Fusion {
    * other fields come from its first occurrence.
    */
   default List<ScoredPoint> merge(List<List<ScoredPoint>> lists) {
-    var sums = new LinkedHashMap<PointId, ScoredPoint>();
+    var sums = new LinkedHashMap<PointAddress, ScoredPoint>();
     for (int list = 0; list < lists.size(); list++) {
       var hits = lists.get(list);
       var scores = scores(hits, list);
       for (int i = 0; i < scores.length; i++) {
         sums.merge(
-            hits.get(i).id(),
+            PointAddress.of(hits.get(i)),
             hits.get(i).with(scores[i]),
             (known, other) -> known.with(known.score() + other.score()));
       }

@@ -6,12 +6,12 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointGroup;
-import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -54,13 +54,13 @@ public final class GroupCollector {
   private final int size;
   private final boolean overPrefetch;
   private final Reservation memory;
-  private final Map<PointGroup.Id, Map<PointId, ScoredPoint>> groups = new LinkedHashMap<>();
+  private final Map<PointGroup.Id, Map<PointAddress, ScoredPoint>> groups = new LinkedHashMap<>();
 
   /**
-   * The point ids that earlier rounds of the grouped query returned. Tracked only if the query has
-   * a prefetch.
+   * The points that earlier rounds of the grouped query returned. Tracked only if the query has a
+   * prefetch.
    */
-  private final Set<PointId> seen = new HashSet<>();
+  private final Set<PointAddress> seen = new HashSet<>();
 
   private int limit;
   private int rounds;
@@ -99,14 +99,13 @@ public final class GroupCollector {
     return isExhausted || ((isFilling || groups.size() >= wanted) && unfilled().isEmpty());
   }
 
-  /** Returns the next query's extra filter, which skips hits that cannot improve the groups. */
-  public Filter filter() {
-    return seen.isEmpty()
-        ? groupFilter()
-        : groupFilter().and(Filter.mustNot(new Condition.HasId(Set.copyOf(seen))));
+  /** Returns the points that the next query must not find again. */
+  public Set<PointAddress> seen() {
+    return Collections.unmodifiableSet(seen);
   }
 
-  private Filter groupFilter() {
+  /** Returns the next query's extra filter, which skips hits that cannot improve the groups. */
+  public Filter filter() {
     if (isFilling) {
       return new Filter(matches(unfilled()), null, null, null);
     }
@@ -122,13 +121,14 @@ public final class GroupCollector {
   /** Adds hits to their groups. They must be best first and include the {@code group_by} field. */
   public void add(List<ScoredPoint> hits) {
     for (var hit : hits) {
-      if (overPrefetch && seen.add(hit.id())) {
+      var address = PointAddress.of(hit);
+      if (overPrefetch && seen.add(address)) {
         memory.grow(ResultHeapSizeEstimator.HIT_BYTES);
       }
       var bare = hit.bare();
       for (var id : ids.of(Objects.requireNonNullElse(hit.payload(), Payload.EMPTY))) {
         var group = group(id);
-        if (group != null && group.size() < size && group.putIfAbsent(hit.id(), bare) == null) {
+        if (group != null && group.size() < size && group.putIfAbsent(address, bare) == null) {
           memory.grow(ResultHeapSizeEstimator.RANKED_HIT_BYTES);
         }
       }
@@ -136,7 +136,7 @@ public final class GroupCollector {
   }
 
   /** Returns a group's hits, adding the group if new; null if the group limit is reached. */
-  private @Nullable Map<PointId, ScoredPoint> group(PointGroup.Id id) {
+  private @Nullable Map<PointAddress, ScoredPoint> group(PointGroup.Id id) {
     if (groups.size() < wanted && !groups.containsKey(id)) {
       memory.grow(
           GROUP_BYTES + (id instanceof PointGroup.Id.Text(var text) ? 2L * text.length() : 0));

@@ -1,12 +1,11 @@
 package io.sampo.cluster.data.query;
 
-import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Deduplicates the hits of several prefetches, and records each point's score in every prefetch.
@@ -20,24 +19,25 @@ public final class MergedPrefetchHits {
    */
   public record Scored(ScoredPoint hit, float[] scores) {}
 
-  /** Returns the candidates by point id, in order of first appearance. */
-  public static Map<PointId, Scored> of(List<List<ScoredPoint>> lists, Deadline deadline) {
-    var points = new LinkedHashMap<PointId, Scored>();
+  /** Returns the candidates in order of first appearance. */
+  public static Collection<Scored> of(List<List<ScoredPoint>> lists, Deadline deadline) {
+    var points = new LinkedHashMap<PointAddress, Scored>();
     for (int list = 0; list < lists.size(); list++) {
       deadline.check();
       for (var hit : lists.get(list)) {
-        var known = points.get(hit.id());
+        var address = PointAddress.of(hit);
+        var known = points.get(address);
         if (known == null) {
           deadline.memory().grow((long) lists.size() * Float.BYTES);
           known = new Scored(hit, new float[lists.size()]);
           Arrays.fill(known.scores(), Float.NaN);
-          points.put(hit.id(), known);
+          points.put(address, known);
         }
         if (Float.isNaN(known.scores()[list])) {
           known.scores()[list] = hit.score();
         }
       }
     }
-    return points;
+    return points.values();
   }
 }

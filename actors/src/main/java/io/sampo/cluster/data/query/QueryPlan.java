@@ -30,11 +30,17 @@ public final class QueryPlan {
   private static final float DEFAULT_B = 0.75f;
 
   private final QueryVectorValidator vectors;
+  private final ExcludedPoints without;
   private final LongSupplier seeds;
   private final boolean withPrefetchScores;
 
-  private QueryPlan(QueryVectorValidator vectors, LongSupplier seeds, boolean withPrefetchScores) {
+  private QueryPlan(
+      QueryVectorValidator vectors,
+      ExcludedPoints without,
+      LongSupplier seeds,
+      boolean withPrefetchScores) {
     this.vectors = vectors;
+    this.without = without;
     this.seeds = seeds;
     this.withPrefetchScores = withPrefetchScores;
   }
@@ -42,18 +48,21 @@ public final class QueryPlan {
   /**
    * Plans a query, and rejects vectors that do not match the collection.
    *
-   * @param without an extra filter that excludes the input points
+   * @param without the points that no stage may find
    * @param seeds supplies seeds for random sampling
    */
   public static QueryStage of(
-      QueryRequest request, QueryVectorValidator vectors, Filter without, LongSupplier seeds) {
-    return new QueryPlan(vectors, seeds, request.withPrefetchScores())
+      QueryRequest request,
+      QueryVectorValidator vectors,
+      ExcludedPoints without,
+      LongSupplier seeds) {
+    return new QueryPlan(vectors, without, seeds, request.withPrefetchScores())
         .stage(
             new Prefetch(
                 request.prefetch(),
                 request.query(),
                 request.using(),
-                and(without, request.filter()),
+                Objects.requireNonNullElse(request.filter(), Filter.ALL),
                 request.params(),
                 request.scoreThreshold(),
                 wanted(request),
@@ -170,7 +179,7 @@ public final class QueryPlan {
   private QueryStage asking(Prefetch asked, List<QueryStage> inner) {
     var request = request(asked);
     return inner.isEmpty()
-        ? new QueryStage.Find(request, asked.limit())
+        ? new QueryStage.Find(request, asked.limit(), without)
         : new QueryStage.Rescore(inner, request, asked.limit());
   }
 

@@ -2,7 +2,6 @@ package io.sampo.cluster.data.query;
 
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -41,7 +40,7 @@ public sealed interface QueryStage {
   /** Returns the name of this stage in a profile. */
   default String label() {
     return switch (this) {
-      case Find(var request, _) -> request.label();
+      case Find(var request, _, _) -> request.label();
       case Rescore _ -> "rescore";
       case Fuse _ -> "fusion";
       case Compute _ -> "formula";
@@ -57,7 +56,7 @@ public sealed interface QueryStage {
    */
   default boolean isScored() {
     return switch (this) {
-      case Find(var request, _) -> request.isScored();
+      case Find(var request, _, _) -> request.isScored();
       case Rescore(_, var request, _) -> request.isScored();
       case WithPrefetchScores(var stage) -> stage.isScored();
       case Fuse _, Compute _, Rerank _, Diversify _ -> true;
@@ -68,7 +67,7 @@ public sealed interface QueryStage {
   /** Returns the best-first comparator. In an unordered stage, all hits compare equal. */
   default Comparator<ScoredPoint> order() {
     return switch (this) {
-      case Find(var request, _) -> ShardResultMerger.order(request);
+      case Find(var request, _, _) -> ShardResultMerger.order(request);
       case Rescore(_, var call, _) -> ShardResultMerger.order(call);
       case Fuse _, Compute _, Rerank _ -> ShardResultMerger.byScore(true);
       case Diversify _, Shuffle _ -> (_, _) -> 0;
@@ -77,7 +76,7 @@ public sealed interface QueryStage {
   }
 
   /** A leaf stage that searches all selected shards. */
-  record Find(ShardQuery request, int limit) implements QueryStage {
+  record Find(ShardQuery request, int limit, ExcludedPoints without) implements QueryStage {
     @Override
     public List<QueryStage> inner() {
       return List.of();
@@ -171,17 +170,17 @@ public sealed interface QueryStage {
               hits.size()
                   * (ResultHeapSizeEstimator.RANKED_HIT_BYTES
                       + lists.size() * ResultHeapSizeEstimator.PREFETCH_RESULT_BYTES));
-      var results = HashMap.<PointId, List<PrefetchResult>>newHashMap(hits.size());
+      var results = HashMap.<PointAddress, List<PrefetchResult>>newHashMap(hits.size());
       hits.forEach(
           hit ->
               results.put(
-                  hit.id(),
+                  PointAddress.of(hit),
                   new ArrayList<>(Collections.nCopies(lists.size(), PrefetchResult.MISS))));
       for (int i = 0; i < lists.size(); i++) {
         deadline.check();
         boolean isScored = inner().get(i).isScored();
         for (var hit : lists.get(i)) {
-          var ofPoint = results.get(hit.id());
+          var ofPoint = results.get(PointAddress.of(hit));
           if (ofPoint != null) {
             ofPoint.set(
                 i,
@@ -192,7 +191,7 @@ public sealed interface QueryStage {
           }
         }
       }
-      return hits.stream().map(hit -> hit.withPrefetch(results.get(hit.id()))).toList();
+      return hits.stream().map(hit -> hit.withPrefetch(results.get(PointAddress.of(hit)))).toList();
     }
   }
 }

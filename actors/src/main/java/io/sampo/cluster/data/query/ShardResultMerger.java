@@ -2,10 +2,10 @@ package io.sampo.cluster.data.query;
 
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
-import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ScrollPage;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.shard.RandomSampleOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,8 +13,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** Merges per-shard results into one result. */
+/**
+ * Merges per-shard results into one result. Points of different shard keys that tie keep the order
+ * of their shards.
+ */
 public final class ShardResultMerger {
   private ShardResultMerger() {}
 
@@ -32,7 +36,7 @@ public final class ShardResultMerger {
         largerIsBetter
             ? byScore(true).thenComparing(ScoredPoint::id, Comparator.reverseOrder())
             : byScore(false).thenComparing(ScoredPoint::id);
-    return distinct(shards, order, ScoredPoint::id, limit);
+    return distinct(shards, order, PointAddress::of, limit);
   }
 
   private static boolean isBestFirst(List<ScoredPoint> hits, boolean largerIsBetter) {
@@ -64,29 +68,50 @@ public final class ShardResultMerger {
     return Comparator.comparingDouble(hit -> largerIsBetter ? -hit.score() : hit.score());
   }
 
-  /** Merges scroll pages in id order. Each shard must have been read with {@code limit + 1}. */
+  /** Merges the shards' points in id order, and returns the first {@code limit}. */
+  public static List<PointRecord> byId(List<List<PointRecord>> shards, int limit) {
+    return shards.size() == 1
+        ? first(shards.getFirst(), limit)
+        : distinct(shards, Comparator.comparing(PointRecord::id), PointAddress::of, limit);
+  }
+
+  /**
+   * Merges scroll pages in id order. Each shard must have been read with {@code limit + 1}. The
+   * next page starts at an id, so this one has the points of all shard keys for its last id, even
+   * beyond the limit.
+   */
   public static ScrollPage page(List<List<PointRecord>> shards, int limit) {
-    int withNext = (int) Math.min(limit + 1L, Integer.MAX_VALUE);
-    var merged =
-        shards.size() == 1
-            ? first(shards.getFirst(), withNext)
-            : distinct(shards, Comparator.comparing(PointRecord::id), PointRecord::id, withNext);
-    return merged.size() > limit
-        ? new ScrollPage(merged.subList(0, limit), merged.get(limit).id())
+    var merged = byId(shards, (int) Math.min((long) limit + shards.size(), Integer.MAX_VALUE));
+    int end = limit;
+    while (end > 0
+        && end < merged.size()
+        && merged.get(end).id().equals(merged.get(end - 1).id())) {
+      end++;
+    }
+    return end < merged.size()
+        ? new ScrollPage(merged.subList(0, end), merged.get(end).id())
         : new ScrollPage(merged, null);
+  }
+
+  /** Returns the seed of a shard key's sample, so that equal ids are drawn independently. */
+  public static long seedOf(@Nullable ShardKey key, long seed) {
+    return key == null ? seed : seed + key.shown().hashCode();
   }
 
   /** Returns the first distinct hits in the pseudo-random order defined by the seed. */
   public static List<ScoredPoint> sampled(List<List<ScoredPoint>> lists, long seed, int limit) {
     var order =
-        Comparator.comparingLong((ScoredPoint hit) -> RandomSampleOrder.place(seed, hit.id()));
-    return distinct(lists, order, ScoredPoint::id, limit);
+        Comparator.comparingLong(
+            (ScoredPoint hit) -> RandomSampleOrder.place(seedOf(hit.shardKey(), seed), hit.id()));
+    return distinct(lists, order, PointAddress::of, limit);
   }
 
   /** Merges the samples of shards, and removes the keys from their scores. */
   public static List<ScoredPoint> drawn(List<List<ScoredPoint>> shards, long seed, int limit) {
-    var order = Comparator.comparingDouble((ScoredPoint hit) -> RandomSampleOrder.key(seed, hit));
-    return distinct(shards, order, ScoredPoint::id, limit).stream()
+    var order =
+        Comparator.comparingDouble(
+            (ScoredPoint hit) -> RandomSampleOrder.key(seedOf(hit.shardKey(), seed), hit));
+    return distinct(shards, order, PointAddress::of, limit).stream()
         .map(hit -> hit.with(1))
         .toList();
   }
@@ -128,17 +153,17 @@ public final class ShardResultMerger {
   }
 
   private static <T> List<T> distinct(
-      List<List<T>> lists, Comparator<T> order, Function<T, PointId> id, int limit) {
+      List<List<T>> lists, Comparator<T> order, Function<T, PointAddress> address, int limit) {
     var all = new ArrayList<T>();
     lists.forEach(all::addAll);
     all.sort(order);
-    var seen = new HashSet<PointId>();
+    var seen = new HashSet<PointAddress>();
     var result = new ArrayList<T>();
     for (T item : all) {
       if (result.size() == limit) {
         break;
       }
-      if (seen.add(id.apply(item))) {
+      if (seen.add(address.apply(item))) {
         result.add(item);
       }
     }

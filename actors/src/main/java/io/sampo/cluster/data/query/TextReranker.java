@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record TextReranker(JsonPath field, TextScorer scorer, @Nullable Float scoreThreshold) {
   /** Returns the distinct points of the prefetches. */
   public List<ScoredPoint> candidates(List<List<ScoredPoint>> lists, Deadline deadline) {
-    return MergedPrefetchHits.of(lists, deadline).values().stream()
+    return MergedPrefetchHits.of(lists, deadline).stream()
         .map(merged -> scored(merged.hit(), 0))
         .toList();
   }

@@ -106,7 +106,10 @@ class GroupCollectorTest {
     round(grouping, List.of(hit(2, "a"), hit(3, "a"), hit(4, "b")));
 
     assertThat(grouping.isDone()).isFalse();
-    assertThat(grouping.filter().toString()).contains("AnyKeyword", "HasId");
+    assertThat(grouping.filter().toString()).contains("AnyKeyword");
+    assertThat(grouping.seen())
+        .map(PointAddress::id)
+        .containsExactlyInAnyOrder(PointId.num(2), PointId.num(3), PointId.num(4));
     round(grouping, List.of(hit(1, "b")));
     assertThat(grouping.isDone()).isTrue();
     assertThat(shown(grouping.groups(ShardResultMerger.byScore(true))).toString())

@@ -71,7 +71,7 @@ class QueryPlanTest {
   }
 
   private static QueryStage plan(QueryRequest request) {
-    return QueryPlan.of(request, VECTORS, Filter.ALL, () -> 42);
+    return QueryPlan.of(request, VECTORS, ExcludedPoints.NONE, () -> 42);
   }
 
   @Test
@@ -101,7 +101,8 @@ class QueryPlanTest {
     var middle = (QueryStage.Rescore) ((QueryStage.Rescore) stage).inner().getFirst();
     assertThat(middle.inner())
         .containsExactly(
-            new QueryStage.Find(new ShardQuery.ById(only(1).and(only(2)).and(only(3))), 7));
+            new QueryStage.Find(
+                new ShardQuery.ById(only(1).and(only(2)).and(only(3))), 7, ExcludedPoints.NONE));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.collection.read;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.query.DistanceMatrixComputer;
+import io.sampo.cluster.data.query.ExcludedPoints;
 import io.sampo.cluster.data.query.ShardQuery;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.DistanceMatrix;
@@ -94,7 +95,11 @@ public final class FacetAndDistanceMatrixExecutor {
             PayloadSelector.NONE, new VectorSelector.Named(List.of(using)));
     var distance = new QueryVectorValidator(params).distance(using);
     return shards
-        .find(new ShardQuery.Sampled(seeds.getAsLong(), having), request.sample(), vector)
+        .find(
+            new ShardQuery.Sampled(seeds.getAsLong(), having),
+            request.sample(),
+            ExcludedPoints.NONE,
+            vector)
         .thenCompose(
             points ->
                 HitPayloadAndVectorLoader.all(

@@ -4,19 +4,18 @@ import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.read.QueryExecutor.Prepared;
 import io.sampo.cluster.data.query.GroupCollector;
+import io.sampo.cluster.data.query.GroupLookups;
 import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointGroup;
-import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.shard.Deadline;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,7 +66,8 @@ public final class GroupQueryExecutor {
         queries.plan(
             prepared.of(
                 QueryPlan.round(
-                    prepared.request(), grouping.filter(), grouping.limit(), request.groupSize())));
+                    prepared.request(), grouping.filter(), grouping.limit(), request.groupSize()),
+                grouping.seen()));
     var scratch = ChildMemoryReservation.within(deadline.memory());
     var round = deadline.reserving(scratch).loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES);
     return queries
@@ -96,14 +96,11 @@ public final class GroupQueryExecutor {
     return lookUp(groups, lookup, source, options, read.deadline())
         .thenCompose(
             found -> {
-              var byId = new HashMap<PointId, ScoredPoint>();
-              found.hits().forEach(point -> byId.put(point.id(), point));
+              var lookups = new GroupLookups(found.hits());
               var rankings = new ArrayList<RankedHits>(2 * groups.size());
               for (var group : groups) {
                 rankings.add(new RankedHits(group.hits(), source));
-                rankings.add(
-                    new RankedHits(
-                        group.id().point().map(byId::get).stream().toList(), found.source()));
+                rankings.add(new RankedHits(lookups.of(group).stream().toList(), found.source()));
               }
               return HitPayloadAndVectorLoader.pages(rankings, read::deadline);
             })

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.collection.read;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardReadTarget;
+import io.sampo.cluster.data.query.PointAddress;
 import io.sampo.cluster.data.query.PointIdToVectorRewriter;
 import io.sampo.cluster.data.query.PointIdToVectorRewriter.LookupTarget;
 import io.sampo.storage.model.PayloadSelector;
@@ -17,10 +18,10 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,64 +39,91 @@ final class InputVectorResolver {
     this.deadline = deadline;
   }
 
+  /**
+   * A query whose inputs are all vectors.
+   *
+   * @param own the points of the queried collection that they were taken from
+   */
+  record Resolved(QueryRequest request, Set<PointAddress> own) {}
+
   /** Replaces the query's point ids with their vectors. Fails if a point or vector is missing. */
-  CompletionStage<QueryRequest> resolve(
-      QueryRequest request, Map<LookupTarget, Set<PointId>> points) {
+  CompletionStage<Resolved> resolve(QueryRequest request) {
+    var points = PointIdToVectorRewriter.of(request);
     if (points.isEmpty()) {
-      return CompletableFuture.completedFuture(request);
+      return CompletableFuture.completedFuture(new Resolved(request, Set.of()));
     }
-    var lookups = new LinkedHashMap<LookupTarget, CompletableFuture<Map<PointId, VectorValue>>>();
+    var lookups =
+        new LinkedHashMap<LookupTarget, CompletableFuture<Map<PointAddress, VectorValue>>>();
+    var ownPlaces = new HashSet<LookupTarget>();
     points.forEach(
-        (place, ids) -> lookups.put(place, vectors(request, place, ids).toCompletableFuture()));
+        (place, ids) -> {
+          var holder = holder(place);
+          lookups.put(place, vectors(holder, request, place, ids).toCompletableFuture());
+          if (holder.entry().uuid().equals(queried.entry().uuid())) {
+            ownPlaces.add(place);
+          }
+        });
     return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture[]::new))
         .thenApply(
             _ -> {
               var found = new HashMap<LookupTarget, Map<PointId, VectorValue>>();
-              lookups.forEach((place, vectors) -> found.put(place, vectors.join()));
-              return PointIdToVectorRewriter.resolved(request, found);
+              var own = new HashSet<PointAddress>();
+              lookups.forEach(
+                  (place, vectors) -> {
+                    var byId = found.computeIfAbsent(place, _ -> new HashMap<>());
+                    vectors.join().forEach((point, vector) -> byId.put(point.id(), vector));
+                    if (ownPlaces.contains(place)) {
+                      own.addAll(vectors.join().keySet());
+                    }
+                  });
+              return new Resolved(PointIdToVectorRewriter.resolved(request, found), own);
             });
   }
 
-  /** Returns true if the input vectors are looked up in the queried collection itself. */
-  boolean isOwn(LookupTarget place) {
-    return holder(place).entry().name().equals(queried.entry().name());
-  }
-
-  private CompletionStage<Map<PointId, VectorValue>> vectors(
-      QueryRequest request, LookupTarget place, Set<PointId> ids) {
-    var holder = holder(place);
+  private CompletionStage<Map<PointAddress, VectorValue>> vectors(
+      CollectionRoutes holder, QueryRequest request, LookupTarget place, Set<PointId> ids) {
     var selected = new VectorSelector.Named(List.of(place.vector()));
     var params = holder.entry().config().params();
     var lookup = place.lookup();
-    RequestVectorValidator.selected(params, selected);
     var holders = holder.holders(lookup == null ? request.shardKey() : lookup.shardKey(), ids);
+    var loaded =
+        RequestVectorValidator.exists(params, place.vector()) ? selected : VectorSelector.NONE;
     return ScatterGather.over(holders.keySet(), ReadOptions.DEFAULT)
         .ask(
             source ->
                 new ShardReadRequest.Retrieve(
-                    holders.getOrDefault(source.shard(), List.of()),
-                    PayloadSelector.NONE,
-                    selected),
+                    holders.getOrDefault(source.shard(), List.of()), PayloadSelector.NONE, loaded),
             ShardReadTarget::keyed,
             deadline)
-        .thenApply(shards -> vectors(shards, place, ids));
+        .thenApply(
+            shards -> {
+              // As in Qdrant, an unknown vector name is an error only once a point is found.
+              if (shards.stream().anyMatch(found -> !found.isEmpty())) {
+                RequestVectorValidator.selected(params, selected);
+              }
+              return vectors(shards, place, ids);
+            });
   }
 
-  private static Map<PointId, VectorValue> vectors(
+  /** Takes each id's vector from the first shard key whose point has it. */
+  private static Map<PointAddress, VectorValue> vectors(
       List<List<PointRecord>> shards, LookupTarget place, Set<PointId> ids) {
-    var points = new HashMap<PointId, PointRecord>();
-    shards.forEach(found -> found.forEach(point -> points.putIfAbsent(point.id(), point)));
-    var vectors = new HashMap<PointId, VectorValue>();
+    var existing = new HashSet<PointId>();
+    var taken = new HashSet<PointId>();
+    var vectors = new HashMap<PointAddress, VectorValue>();
+    for (var found : shards) {
+      for (var point : found) {
+        existing.add(point.id());
+        var vector = point.vectors() == null ? null : point.vectors().get(place.vector());
+        if (vector != null && taken.add(point.id())) {
+          vectors.put(PointAddress.of(point), vector);
+        }
+      }
+    }
     for (var id : ids) {
-      var point = points.get(id);
-      if (point == null) {
-        throw new PointNotFoundException(id);
+      if (!taken.contains(id)) {
+        throw existing.contains(id) ? missingVector(place) : new PointNotFoundException(id);
       }
-      var vector = Objects.requireNonNullElse(point.vectors(), Map.<String, VectorValue>of());
-      if (!vector.containsKey(place.vector())) {
-        throw missingVector(place);
-      }
-      vectors.put(id, vector.get(place.vector()));
     }
     return vectors;
   }

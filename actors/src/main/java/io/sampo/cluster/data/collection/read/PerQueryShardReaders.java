@@ -2,6 +2,7 @@ package io.sampo.cluster.data.collection.read;
 
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.collection.routing.ShardReadTarget;
+import io.sampo.cluster.data.query.ExcludedPoints;
 import io.sampo.cluster.data.query.MergedPrefetchHits;
 import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.cluster.data.query.ShardQuery;
@@ -42,8 +43,13 @@ record PerQueryShardReaders(CollectionRoutes collection, ScatterGather all, Dead
    * a round trip.
    */
   CompletionStage<List<ScoredPoint>> find(
-      ShardQuery request, int limit, PayloadAndVectorSelector selection) {
-    return ask(all, _ -> request.filter(), request, limit, selection);
+      ShardQuery request, int limit, ExcludedPoints without, PayloadAndVectorSelector selection) {
+    return ask(
+        all,
+        source -> without.narrow(source.shard().key(), request.filter()),
+        request,
+        limit,
+        selection);
   }
 
   /** Rescores the given hits, querying only the shards that own them. */
@@ -91,7 +97,7 @@ record PerQueryShardReaders(CollectionRoutes collection, ScatterGather all, Dead
                   deadline)
               .thenApply(
                   found ->
-                      ShardResultMerger.page(found, limit).points().stream()
+                      ShardResultMerger.byId(found, limit).stream()
                           .map(ScoredPoint::unscored)
                           .toList());
       case ShardQuery.Ordered(var order, _) ->
@@ -110,7 +116,12 @@ record PerQueryShardReaders(CollectionRoutes collection, ScatterGather all, Dead
       case ShardQuery.Sampled(var seed, _) ->
           shards
               .ask(
-                  source -> new ShardReadRequest.Sample(seed, filters.apply(source), limit, true),
+                  source ->
+                      new ShardReadRequest.Sample(
+                          ShardResultMerger.seedOf(source.shard().key(), seed),
+                          filters.apply(source),
+                          limit,
+                          true),
                   ShardReadTarget::keyedHits,
                   deadline)
               .thenApply(found -> ShardResultMerger.drawn(found, seed, limit));
@@ -144,10 +155,10 @@ record PerQueryShardReaders(CollectionRoutes collection, ScatterGather all, Dead
     var byShard = new IdentityHashMap<ScatterGather.Source, List<ShardReadRequest.Candidate>>();
     MergedPrefetchHits.of(lists, deadline)
         .forEach(
-            (id, found) ->
+            found ->
                 byShard
                     .computeIfAbsent(owner(found.hit()), _ -> new ArrayList<>())
-                    .add(new ShardReadRequest.Candidate(id, found.scores())));
+                    .add(new ShardReadRequest.Candidate(found.hit().id(), found.scores())));
     return new ScatterGather(all.sources().stream().filter(byShard::containsKey).toList())
         .ask(
             source ->

@@ -6,15 +6,14 @@ import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.query.ExcludedPoints;
+import io.sampo.cluster.data.query.PointAddress;
 import io.sampo.cluster.data.query.PointIdToVectorRewriter;
 import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.cluster.data.query.QueryValidator;
 import io.sampo.storage.memory.ChildMemoryReservation;
-import io.sampo.storage.model.Condition;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.Query;
 import io.sampo.storage.model.QueryRequest;
@@ -24,15 +23,14 @@ import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.search.QueryVectorValidator;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Executes the stages of a query: scatters to the shards, merges their results, and loads the
@@ -58,15 +56,18 @@ public final class QueryExecutor {
   /**
    * A query ready to plan: its input point ids are resolved to vectors and its shards are open.
    *
-   * @param without a filter that excludes the input points from the results
+   * @param without the points that are excluded from the results, such as the input points
    */
   record Prepared(
       QueryRequest request,
       PerQueryShardReaders shards,
       QueryVectorValidator vectors,
-      Filter without) {
-    Prepared of(QueryRequest other) {
-      return new Prepared(other, shards, vectors, without);
+      Set<PointAddress> without) {
+    /** Returns another query on the same shards, which also excludes the points {@code seen}. */
+    Prepared of(QueryRequest other, Set<PointAddress> seen) {
+      var excluded = new HashSet<>(without);
+      excluded.addAll(seen);
+      return new Prepared(other, shards, vectors, excluded);
     }
 
     PayloadAndVectorSelector selection() {
@@ -130,22 +131,21 @@ public final class QueryExecutor {
     for (var lookup : PointIdToVectorRewriter.lookups(request)) {
       InputVectorResolver.lookedUp(routes, lookup);
     }
-    var inputs = new InputVectorResolver(routes, target, shards.deadline());
-    var points = PointIdToVectorRewriter.of(request);
-    return inputs
-        .resolve(request, points)
+    return new InputVectorResolver(routes, target, shards.deadline())
+        .resolve(request)
         .thenApply(
             resolved ->
                 new Prepared(
-                    resolved,
+                    resolved.request(),
                     shards,
                     new QueryVectorValidator(target.entry().config().params()),
-                    without(inputs, points)));
+                    resolved.own()));
   }
 
   /** Plans the stages of a query. Fails if its vectors do not match the collection. */
   QueryStage plan(Prepared prepared) {
-    return QueryPlan.of(prepared.request(), prepared.vectors(), prepared.without(), seeds);
+    return QueryPlan.of(
+        prepared.request(), prepared.vectors(), ExcludedPoints.of(prepared.without()), seeds);
   }
 
   /**
@@ -166,20 +166,6 @@ public final class QueryExecutor {
               deadline.memory().grow(ranking.heapBytes());
               return ranking;
             });
-  }
-
-  /**
-   * Builds a filter that excludes the query's input points from the results. Input points looked up
-   * in another collection are not excluded.
-   */
-  private static Filter without(
-      InputVectorResolver inputs, Map<PointIdToVectorRewriter.LookupTarget, Set<PointId>> points) {
-    var own =
-        points.entrySet().stream()
-            .filter(entry -> inputs.isOwn(entry.getKey()))
-            .flatMap(entry -> entry.getValue().stream())
-            .collect(Collectors.toUnmodifiableSet());
-    return own.isEmpty() ? Filter.ALL : Filter.mustNot(new Condition.HasId(own));
   }
 
   private CompletionStage<List<ScoredPoint>> run(
@@ -209,7 +195,8 @@ public final class QueryExecutor {
       PerQueryShardReaders shards,
       PayloadAndVectorSelector selection) {
     return switch (stage) {
-      case QueryStage.Find(var request, var limit) -> shards.find(request, limit, selection);
+      case QueryStage.Find(var request, var limit, var without) ->
+          shards.find(request, limit, without, selection);
       case QueryStage.Rescore(_, var request, var limit) ->
           shards.rescore(lists, request, limit, selection);
       case QueryStage.Fuse fuse -> CompletableFuture.completedFuture(fuse.merge(lists));

@@ -48,7 +48,7 @@ public final class RequestVectorValidator {
     }
   }
 
-  private static boolean exists(CollectionParams params, String name) {
+  static boolean exists(CollectionParams params, String name) {
     return params.vectors().byName().containsKey(name) || params.sparseVectors().containsKey(name);
   }
 

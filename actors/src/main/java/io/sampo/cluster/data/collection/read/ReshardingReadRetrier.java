@@ -46,7 +46,9 @@ public record ReshardingReadRetrier(
     return read(
         collection,
         () -> {
-          long version = routes.readVersion(collection);
+          // Later pages are of the same collection, even if an alias moves.
+          var name = routes.of(collection).entry().name();
+          long version = routes.readVersion(name);
           return read.get()
               .thenApply(
                   first ->
@@ -55,7 +57,7 @@ public record ReshardingReadRetrier(
                               load.get()
                                   .thenApply(
                                       page -> {
-                                        if (routes.readVersion(collection) != version) {
+                                        if (routes.readVersion(name) != version) {
                                           throw resharded(collection);
                                         }
                                         return page;

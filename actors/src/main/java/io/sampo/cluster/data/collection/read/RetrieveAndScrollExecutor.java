@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.collection.read;
 
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
@@ -18,13 +19,17 @@ import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import io.sampo.storage.shard.ShardReadRequest;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs retrieve and scroll requests across shards. Never blocks. */
 public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divided) {
@@ -83,14 +88,27 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
                     request.vectors()),
             ShardReadTarget::keyed,
             deadline.loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES))
-        .thenApply(
-            lists -> {
-              var found = new HashMap<PointId, PointRecord>();
-              lists.forEach(
-                  points -> points.forEach(point -> found.putIfAbsent(point.id(), point)));
-              return RankedHits.ofRecords(
-                  ids.stream().map(found::get).filter(Objects::nonNull).toList(), source);
-            });
+        .thenApply(lists -> RankedHits.ofRecords(inOrder(ids, lists, deadline), source));
+  }
+
+  /** Orders points like their ids, and those with the same id like their shard keys. */
+  private static List<PointRecord> inOrder(
+      Set<PointId> ids, List<List<PointRecord>> shards, Deadline deadline) {
+    var found = new HashMap<PointId, List<PointRecord>>();
+    int count = 0;
+    for (var points : shards) {
+      count += points.size();
+      points.forEach(
+          point -> found.computeIfAbsent(point.id(), _ -> new ArrayList<>(1)).add(point));
+    }
+    deadline
+        .memory()
+        .grow(Math.max(0, count - ids.size()) * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
+    var ordered = new ArrayList<PointRecord>(count);
+    for (var id : ids) {
+      found.getOrDefault(id, List.of()).forEach(ordered::add);
+    }
+    return ordered;
   }
 
   /**
@@ -105,32 +123,68 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
       ReadOptions options,
       StreamingReadResourceTracker read,
       int step) {
-    int left = request.orderBy() == null ? request.limit() - step : 0;
-    var first = left > 0 ? request.from(request.offset(), step) : request;
+    return scroll(collection, null, request, options, read, step);
+  }
+
+  /**
+   * A page of one step of a scroll.
+   *
+   * @param listed the number of points in all pages of the step
+   */
+  private record Step(ScrollPage page, int listed, CollectionEntry collection) {}
+
+  /**
+   * Runs a scroll from one of its steps on.
+   *
+   * @param uuid the collection of the earlier steps, so that no response mixes two of them
+   */
+  private CompletionStage<ResultPage<ScrollPage>> scroll(
+      String collection,
+      @Nullable UUID uuid,
+      ReadRequest.Scroll request,
+      ReadOptions options,
+      StreamingReadResourceTracker read,
+      int step) {
+    boolean hasSteps = request.orderBy() == null && request.limit() > step;
+    var first = hasSteps ? request.from(request.offset(), step) : request;
     var memory = ChildMemoryReservation.within(read.deadline().memory());
     return divided
         .pages(
             collection,
-            () -> step(collection, first, options, () -> read.deadline().reserving(memory)))
+            () -> {
+              var target = routes.of(collection);
+              if (uuid != null && !uuid.equals(target.entry().uuid())) {
+                throw new RejectedException(Rejection.NotFound.collection(collection));
+              }
+              return step(target, first, options, () -> read.deadline().reserving(memory));
+            })
         .thenApply(
-            page -> {
+            done -> {
+              var page = done.map(Step::page);
               var next = page.content().next();
-              return left <= 0 || next == null
+              int left = request.limit() - done.content().listed();
+              var entry = done.content().collection();
+              return !hasSteps || left <= 0 || next == null
                   ? page
                   : page.followedBy(
                       () -> {
                         memory.close();
-                        return scroll(collection, request.from(next, left), options, read, step);
+                        return scroll(
+                            entry.name(),
+                            entry.uuid(),
+                            request.from(next, left),
+                            options,
+                            read,
+                            step);
                       });
             });
   }
 
-  private CompletionStage<ResultPage<ScrollPage>> step(
-      String collection,
+  private static CompletionStage<ResultPage<Step>> step(
+      CollectionRoutes target,
       ReadRequest.Scroll request,
       ReadOptions options,
       Supplier<Deadline> deadlines) {
-    var target = routes.of(collection);
     RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
     int limit = Math.min(request.limit(), Integer.MAX_VALUE - 1);
     var order = request.orderBy();
@@ -171,8 +225,13 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
                       : new ScrollPage(
                           ShardResultMerger.ordered(lists, order.direction(), limit), null);
               var next = found.next();
+              int listed = found.points().size();
               return pages(RankedHits.ofRecords(found.points(), source), deadlines)
-                  .thenApply(page -> page.map(points -> new ScrollPage(points, next)));
+                  .thenApply(
+                      page ->
+                          page.map(
+                              points ->
+                                  new Step(new ScrollPage(points, next), listed, target.entry())));
             });
   }
 
