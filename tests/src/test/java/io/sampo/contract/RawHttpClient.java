@@ -70,7 +70,7 @@ public final class RawHttpClient implements Closeable {
   }
 
   /** Sends a request with a binary body. */
-  Response sendBytes(
+  public Response sendBytes(
       String method, String target, Map<String, String> headers, Optional<byte[]> bytes)
       throws IOException {
     boolean reused = socket != null;

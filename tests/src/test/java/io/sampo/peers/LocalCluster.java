@@ -120,7 +120,8 @@ public final class LocalCluster implements AutoCloseable {
     delete(peer.process().folder().resolve("snapshots"));
   }
 
-  static void delete(Path folder) {
+  /** Deletes a directory with all its files. */
+  public static void delete(Path folder) {
     if (!Files.exists(folder)) {
       return;
     }

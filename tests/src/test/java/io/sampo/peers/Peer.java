@@ -133,6 +133,15 @@ public final class Peer implements AutoCloseable {
     var arguments = new ArrayList<>(flags);
     arguments.addAll(List.of("--uri", uri()));
     join.ifPresent(first -> arguments.addAll(List.of("--bootstrap", first)));
+    launch(arguments, true);
+  }
+
+  /** Starts the process as a node outside any cluster, without waiting. */
+  public void launchStandalone() {
+    launch(List.of(), false);
+  }
+
+  private void launch(List<String> arguments, boolean clustered) {
     process.arguments(arguments);
     var environment = new TreeMap<>(settings);
     environment.put("SAMPO_BUILD", "never");
@@ -142,7 +151,7 @@ public final class Peer implements AutoCloseable {
     clock.ifPresent(own -> environment.putAll(own.environment()));
     // The bootstrap peer starts at the same time, and competes for the same CPUs.
     environment.putIfAbsent("QDRANT__CLUSTER__CONSENSUS__BOOTSTRAP_TIMEOUT_SEC", "60");
-    environment.put("QDRANT__CLUSTER__ENABLED", "true");
+    environment.put("QDRANT__CLUSTER__ENABLED", Boolean.toString(clustered));
     environment.put("QDRANT__CLUSTER__P2P__PORT", Integer.toString(p2pPort));
     environment.put("QDRANT__CLUSTER__P2P__CONTROL_PORT", Integer.toString(controlPort));
     process.environment(environment);

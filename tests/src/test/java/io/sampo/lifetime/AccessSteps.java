@@ -1,0 +1,87 @@
+package io.sampo.lifetime;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Steps with aliases and tokens. */
+final class AccessSteps {
+  /** The actions of {@link Route#ALIASES}. */
+  static final String CREATE = "create_alias";
+
+  static final String RENAME = "rename_alias";
+  static final String DELETE = "delete_alias";
+
+  private AccessSteps() {}
+
+  /** Creates, renames or deletes the alias through which the life reads and writes. */
+  static void changeAlias(Life life, Dice dice) {
+    var old = life.alias;
+    var name = life.newName();
+    if (old == null) {
+      pointAlias(life, name);
+      return;
+    }
+    boolean renames = dice.oneIn(2);
+    var action =
+        renames
+            ? Json.object(RENAME, Json.object("old_alias_name", old, "new_alias_name", name))
+            : Json.object(DELETE, Json.object("alias_name", old));
+    life.ensure(request(action), () -> !aliases(life).contains(old));
+    life.alias = renames ? name : null;
+    life.client.read(Route.COUNT.at(old).members()).require(404);
+  }
+
+  /** Points the alias at the life's collection, wherever it pointed before. */
+  static void pointAlias(Life life, String alias) {
+    var target = Json.object("collection_name", life.collection, "alias_name", alias);
+    life.ensure(request(Json.object(CREATE, target)), () -> aliases(life).contains(alias));
+    life.alias = alias;
+  }
+
+  private static Request request(JsonNode action) {
+    return Route.ALIASES.at().patient().members("actions", List.of(action));
+  }
+
+  private static List<String> aliases(Life life) {
+    return life.read(Route.LIST_ALIASES.at(life.collection)).findValuesAsText("alias_name");
+  }
+
+  /** Returns the weakest token that may write to the key. */
+  static String writeToken(Life life, String key) {
+    if (!life.traits.keyed()) {
+      return Tokens.of(life.address(), "prw");
+    }
+    var keys = Keys.TENANTS.contains(key) ? List.of(key, Keys.SHARED) : List.of(key);
+    return Tokens.ofKeys(life.address(), keys);
+  }
+
+  /** Checks that tokens read what they should, and change nothing beyond their rights. */
+  static void useTokens(Life life, Dice dice) {
+    var key = dice.pick(life.model.writableKeys());
+    var deletion =
+        Route.DELETE.at(life.address()).body(Keys.select(key, Json.object("filter", Map.of())));
+    var tokens = new ArrayList<String>();
+    tokens.add(Tokens.of(life.address(), "r"));
+    tokens.add(Tokens.of(life.newName(), "rw"));
+    if (life.traits.keyed()) {
+      tokens.add(Tokens.ofKeys(life.address(), List.of("other")));
+    }
+    life.insist(deletion.header(Tokens.HEADER, dice.pick(tokens))).require(403);
+
+    var own = life.model.keys.stream().filter(one -> !one.equals(Keys.SHARED)).toList();
+    var keys = dice.some(own, 2);
+    var token = keys.isEmpty() ? tokens.getFirst() : Tokens.ofKeys(life.address(), keys);
+    if (!keys.isEmpty() || life.shards.movingTenant() == null) {
+      var scroll = Route.SCROLL.at(life.address()).members("limit", Life.EVERYTHING);
+      var found = Json.elements(life.read(scroll.header(Tokens.HEADER, token)).path("points"));
+      Violation.requireEqual(
+          "a token reads other points",
+          found.stream().map(life::placeOf).sorted().toList(),
+          life.model.points.keySet().stream()
+              .filter(place -> keys.isEmpty() || keys.contains(place.key()))
+              .toList());
+    }
+  }
+}

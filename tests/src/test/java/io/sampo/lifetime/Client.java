@@ -1,0 +1,83 @@
+package io.sampo.lifetime;
+
+import io.sampo.peers.RequestOutcome;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Sends the requests of one life to the peers in turn, and records those that change something.
+ * Only an outage excuses a server error. Thread-safe.
+ */
+final class Client {
+  private final Servers servers;
+  private final Outages outages;
+  private final List<String> log = Collections.synchronizedList(new ArrayList<>());
+  private final AtomicInteger turns = new AtomicInteger();
+  private final AtomicInteger changesBeforeKill = new AtomicInteger(-1);
+  private volatile boolean late;
+
+  Client(Servers servers, Outages outages) {
+    this.servers = servers;
+    this.outages = outages;
+  }
+
+  /** Lets an outage fall into one of the next changes. */
+  void arm(Plan.Kill kill) {
+    late = kill.late() && servers.count() > 1;
+    changesBeforeKill.set(kill.skipped());
+  }
+
+  boolean isArmed() {
+    return changesBeforeKill.get() >= 0;
+  }
+
+  /** Sends a change once. */
+  Response attempt(Request request) {
+    boolean killed = changesBeforeKill.getAndDecrement() == 0;
+    var response = send(request, killed ? outages.join(late) : outages.awaitCalm());
+    note(request + " -> " + (response.unknown() ? "unknown" : response.status()));
+    return response;
+  }
+
+  /** Sends a change that is safe to repeat until its outcome is known. */
+  Response insist(Request request) {
+    var response = attempt(request);
+    while (response.unknown()) {
+      response = attempt(request);
+    }
+    return response;
+  }
+
+  /** Sends a read, and again after an outage. */
+  Response read(Request request) {
+    var response = send(request, outages.awaitCalm());
+    while (response.unknown()) {
+      response = send(request, outages.awaitCalm());
+    }
+    return response;
+  }
+
+  private Response send(Request request, Outages.Turn turn) {
+    int peer = request.peer();
+    if (peer == Request.ANY_PEER) {
+      peer = turns.getAndIncrement() % servers.count();
+      peer = peer == turn.absent() ? (peer + 1) % servers.count() : peer;
+    }
+    var outcome = servers.send(peer, request);
+    turn.done().run();
+    boolean excused = outages.happenedSince(turn.epoch());
+    return outcome instanceof RequestOutcome.Responded(int status, var text)
+        ? new Response(request, status, text, excused && (status >= 500 || status == 408))
+        : new Response(request, 0, outcome.toString(), excused);
+  }
+
+  void note(String line) {
+    log.add(line);
+  }
+
+  List<String> log() {
+    return List.copyOf(log);
+  }
+}

@@ -1,0 +1,162 @@
+package io.sampo.lifetime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.storage.schema.CollectionSetting;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Fails if the API gains a way to change a collection that no step of a life uses. */
+class CoverageTest {
+  private static final JsonNode API = description();
+
+  /** Patterns of the routes that need no step, each with the reason. */
+  private static final Map<String, String> EXEMPT_ROUTES =
+      Map.of(
+          "POST /collections/\\{}/(points/(query|search|recommend|discover)(/.*)?|changes"
+              + "|shards/\\{}/points.*)|POST /(inference/describe|audit/logs)",
+          "they only read",
+          "\\w+ /(issues|quotas|logger|debugger|cluster/.*|backups/schedules/\\{}|snapshots.*)",
+          "they concern the whole node or cluster, which the lives share",
+          "\\w+ (/collections/\\{})?/standby.*",
+          "they need a second cluster",
+          "POST /collections/\\{}/shards/\\{}/snapshot/partial/.*",
+          "they let a shard follow one of another server",
+          "POST /collections/\\{}/shards/\\{}/replicas/promote",
+          "it needs a lost peer, and gives up acknowledged writes",
+          "POST /collections/\\{}/shards/\\{}/cleanup",
+          "it only waits for a resharding");
+
+  private static final Map<String, String> EXEMPT_COMMANDS =
+      Map.of(
+          "(create|drop)_sharding_key",
+          "they are other names for the routes of shard keys",
+          "finish_migrating_points|commit_(read|write)_hash_ring|finish_resharding",
+          "they only wait for a resharding",
+          "(abort|restart)_transfer",
+          "the transfer of a tiny shard ends first; `./dev sim replicas` has them");
+
+  @Test
+  void everyUpdateRouteHasAStep() {
+    var described = new TreeSet<String>();
+    for (var path : API.path("paths").properties()) {
+      var template = path.getKey().replaceAll("\\{\\w+}", "{}");
+      Json.names(path.getValue())
+          .forEach(method -> described.add(method.toUpperCase(Locale.ROOT) + " " + template));
+    }
+    var used = Arrays.stream(Route.values()).map(Route::template).toList();
+
+    assertThat(described).containsAll(used);
+    described.removeIf(route -> route.startsWith("GET "));
+    assertCovered(described, used, EXEMPT_ROUTES);
+  }
+
+  @Test
+  void everyCommandInABodyHasAStep() {
+    var commands = Arrays.stream(Shards.Command.values()).map(Shards.Command::json).toList();
+    assertCovered(
+        Json.names(schema("ShardOperation").path("properties")), commands, EXEMPT_COMMANDS);
+    assertCovered(
+        Json.names(schema("Operations").at("/properties/operations/items/properties")),
+        Update.ROUTES.stream().map(Update::nameInBatch).toList(),
+        Map.of());
+    var actions = new TreeSet<String>();
+    schema("AliasChanges")
+        .at("/properties/actions/items/anyOf")
+        .forEach(action -> actions.addAll(Json.names(action.path("properties"))));
+    assertCovered(
+        actions, List.of(AccessSteps.CREATE, AccessSteps.RENAME, AccessSteps.DELETE), Map.of());
+  }
+
+  @Test
+  void everyChangeableSettingHasAStep() {
+    var described = new TreeSet<String>();
+    addLeaves(schema("CollectionChange"), "", described);
+    described.removeIf(path -> path.startsWith("/metadata"));
+    CollectionSetting.all().forEach(setting -> described.add("/metadata/" + setting.key()));
+    var changed = new TreeSet<String>();
+    for (var setting : Setting.ALL) {
+      setting.values().forEach(value -> addPaths(value, "/" + setting.path(), changed));
+    }
+
+    assertThat(described).contains("/vectors/*/hnsw_config/m", "/sparse_vectors/*/modifier");
+    assertCovered(described, changed, Map.of());
+  }
+
+  @Test
+  void everyDatatypeAndIndexTypeIsDrawn() {
+    var dice = new Dice(1);
+    var shapes = Stream.generate(() -> Shape.drawDense(dice)).limit(200).toList();
+    var vector = schema("VectorParams").path("properties");
+    assertCovered(
+        words(vector.path("datatype")), shapes.stream().map(Shape::datatype).toList(), Map.of());
+    assertCovered(
+        words(vector.path("distance")), shapes.stream().map(Shape::distance).toList(), Map.of());
+    var indexes = Payloads.INDEXES.values().stream().flatMap(List::stream).map(Json::quoted);
+    assertCovered(
+        words(schema("FieldType")),
+        indexes.map(index -> index.path("type").asText()).toList(),
+        Map.of());
+  }
+
+  private static void assertCovered(
+      Collection<String> described, Collection<String> used, Map<String, String> exemptions) {
+    var unused = described.stream().filter(name -> !used.contains(name)).toList();
+    assertThat(described).isNotEmpty();
+    assertThat(unused)
+        .as("what has no step; see \"Add a step of a collection's life\" in docs/RECIPES.md")
+        .allMatch(name -> exemptions.keySet().stream().anyMatch(name::matches));
+    assertThat(exemptions.keySet())
+        .as("the exemptions are still needed")
+        .allMatch(pattern -> unused.stream().anyMatch(name -> name.matches(pattern)));
+  }
+
+  private static void addLeaves(JsonNode schema, String path, Set<String> leaves) {
+    if (schema.has("$ref")) {
+      addLeaves(API.at(schema.path("$ref").asText().substring(1)), path, leaves);
+    } else if (schema.has("anyOf")) {
+      schema.path("anyOf").forEach(choice -> addLeaves(choice, path, leaves));
+    } else if (schema.has("properties")) {
+      schema
+          .path("properties")
+          .properties()
+          .forEach(p -> addLeaves(p.getValue(), path + "/" + p.getKey(), leaves));
+    } else if (schema.path("additionalProperties").isObject()) {
+      addLeaves(schema.path("additionalProperties"), path + "/*", leaves);
+    } else {
+      leaves.add(path);
+    }
+  }
+
+  private static void addPaths(JsonNode value, String path, Set<String> paths) {
+    paths.add(path);
+    value.properties().forEach(p -> addPaths(p.getValue(), path + "/" + p.getKey(), paths));
+  }
+
+  private static List<String> words(JsonNode schema) {
+    return Json.elements(schema.path("enum")).stream().map(JsonNode::asText).toList();
+  }
+
+  private static JsonNode schema(String name) {
+    return API.at("/components/schemas").required(name);
+  }
+
+  private static JsonNode description() {
+    try (var in = CoverageTest.class.getResourceAsStream("/io/sampo/http/routes/openapi.json")) {
+      return new ObjectMapper().readTree(in);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.sampo.lifetime;
+
+import io.sampo.peers.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/** {@code ./dev lifetime}: runs all seeds, lists their failures by kind, and shrinks some. */
+public final class LifetimeMain {
+  private static final int MOST_SHRUNK = 3;
+  private static final int MOST_PRINTED_LINES = 40;
+  private static final int WIDTH = 400;
+  private static final int SEEDS_PER_LINE = 50;
+
+  private LifetimeMain() {}
+
+  public static void main(String[] arguments) throws IOException {
+    Options options;
+    try {
+      options = Options.parse(arguments);
+    } catch (IllegalArgumentException e) {
+      System.err.println(e.getMessage() + "\n" + Options.USAGE);
+      System.exit(2);
+      return;
+    }
+    var folder = Files.createTempDirectory("sampo-lifetime");
+    System.out.println("The servers' files and the failures' requests are in " + folder);
+    boolean passed = run(folder, options);
+    if (passed) {
+      LocalCluster.delete(folder);
+    }
+    System.exit(passed ? 0 : 1);
+  }
+
+  private static boolean run(Path folder, Options options) {
+    long began = System.nanoTime();
+    try (var runner = new Runner(folder, options)) {
+      runner.start();
+      var ended = new AtomicInteger();
+      var failures =
+          runner.run(
+              options.plans(),
+              failure -> {
+                failure.ifPresent(one -> System.out.println(cut(one.summary())));
+                failure.ifPresent(one -> write(folder, "", one));
+                int count = ended.incrementAndGet();
+                if (count % SEEDS_PER_LINE == 0) {
+                  System.out.printf("%d seeds after %d s%n", count, secondsSince(began));
+                }
+              });
+      System.out.printf(
+          "%n%d of %d seeds failed, with %d restarts in %d s%n",
+          failures.size(), options.seeds(), runner.restarts(), secondsSince(began));
+      var kinds =
+          failures.stream()
+              .collect(Collectors.groupingBy(Failure::kind, TreeMap::new, Collectors.toList()));
+      kinds.forEach(
+          (kind, same) ->
+              System.out.println(
+                  cut(kind + ": seeds " + same.stream().map(one -> one.plan().seed()).toList())));
+      var errors = runner.loggedErrors();
+      errors.stream()
+          .limit(MOST_PRINTED_LINES)
+          .forEach(line -> System.out.println("Logged: " + cut(line)));
+      kinds.values().stream()
+          .map(same -> Collections.min(same, Comparator.comparingInt(f -> f.requests().size())))
+          .limit(options.shrinkRounds() == 0 ? 0 : MOST_SHRUNK)
+          .forEach(failure -> shrink(folder, options, runner, failure));
+      return failures.isEmpty() && errors.isEmpty();
+    }
+  }
+
+  private static void shrink(Path folder, Options options, Runner runner, Failure failure) {
+    System.out.println("\nShrinking " + options.commandFor(failure.plan().seed()));
+    var shrunk =
+        Shrinker.shrink(failure, options.shrinkRounds(), plans -> runner.run(plans, _ -> {}));
+    var lines = shrunk.requests();
+    lines.stream()
+        .skip(Math.max(0, lines.size() - MOST_PRINTED_LINES))
+        .forEach(line -> System.out.println("  " + cut(line)));
+    System.out.println(cut(shrunk.summary()) + "\nIn full: " + write(folder, "-shrunk", shrunk));
+  }
+
+  private static Path write(Path folder, String suffix, Failure failure) {
+    try {
+      var file = folder.resolve("seed-" + failure.plan().seed() + suffix + ".txt");
+      return Files.writeString(file, failure.report());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Shortens a line in its middle, since a request's status is at its end. */
+  private static String cut(String line) {
+    return line.length() <= WIDTH
+        ? line
+        : line.substring(0, WIDTH * 3 / 4) + " … " + line.substring(line.length() - WIDTH / 4);
+  }
+
+  private static long secondsSince(long nanos) {
+    return Duration.ofNanos(System.nanoTime() - nanos).toSeconds();
+  }
+}

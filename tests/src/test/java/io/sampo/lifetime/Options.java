@@ -1,0 +1,93 @@
+package io.sampo.lifetime;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * The options of {@code ./dev lifetime}.
+ *
+ * @param parallel the number of seeds that run side by side
+ * @param shrinkRounds the most rounds that shrinking may take for one failure
+ */
+record Options(
+    int seeds,
+    long from,
+    int steps,
+    int peers,
+    int parallel,
+    int shrinkRounds,
+    boolean kills,
+    boolean standalone,
+    Set<Step> without) {
+  static final String USAGE =
+      "dev lifetime [--seeds N] [--from S] [--steps N] [--peers 1|3] [--parallel N]"
+          + " [--shrink ROUNDS] [--without kills,cluster,STEP...]";
+
+  static Options parse(String... arguments) {
+    var given = new HashMap<String, String>();
+    for (int i = 0; i < arguments.length; i += 2) {
+      if (i + 1 == arguments.length) {
+        throw new IllegalArgumentException(arguments[i] + " needs a value");
+      }
+      given.put(arguments[i], arguments[i + 1]);
+    }
+    int peers = number(given, "--peers", 1, 1);
+    var omitted =
+        Objects.requireNonNullElse(given.remove("--without"), "").toUpperCase(Locale.ROOT);
+    var names = new HashSet<>(List.of(omitted.split(",")));
+    names.remove("");
+    var options =
+        new Options(
+            number(given, "--seeds", 100, 1),
+            number(given, "--from", 1, 0),
+            number(given, "--steps", 100, 1),
+            peers,
+            number(given, "--parallel", peers == 1 ? 100 : 50, 1),
+            number(given, "--shrink", 8, 0),
+            !names.remove("KILLS"),
+            names.remove("CLUSTER"),
+            names.stream().map(Step::valueOf).collect(Collectors.toSet()));
+    if (options.standalone() && peers > 1) {
+      throw new IllegalArgumentException("several peers need a cluster");
+    }
+    if (!given.isEmpty()) {
+      throw new IllegalArgumentException("unknown options " + given.keySet());
+    }
+    return options;
+  }
+
+  private static int number(Map<String, String> given, String name, int usual, int least) {
+    var text = given.remove(name);
+    int number = text == null ? usual : Integer.parseInt(text);
+    if (number < least) {
+      throw new IllegalArgumentException(name + " must be at least " + least);
+    }
+    return number;
+  }
+
+  List<Plan> plans() {
+    return LongStream.range(from, from + seeds).mapToObj(seed -> Plan.draw(seed, this)).toList();
+  }
+
+  /** Returns the command that runs one of the seeds alone. */
+  String commandFor(long seed) {
+    var omitted = new TreeSet<String>();
+    without.forEach(step -> omitted.add(step.name().toLowerCase(Locale.ROOT)));
+    if (!kills) {
+      omitted.add("kills");
+    }
+    if (standalone) {
+      omitted.add("cluster");
+    }
+    return "./dev lifetime --from %d --seeds 1 --steps %d --peers %d".formatted(seed, steps, peers)
+        + (omitted.isEmpty() ? "" : " --without " + String.join(",", omitted));
+  }
+}

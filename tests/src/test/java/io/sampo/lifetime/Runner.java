@@ -1,0 +1,137 @@
+package io.sampo.lifetime;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** Runs plans side by side on shared servers. */
+final class Runner implements AutoCloseable {
+  private final Servers servers;
+  private final Outages outages;
+  private final int parallel;
+  private final AtomicInteger lives = new AtomicInteger();
+
+  Runner(Path folder, Options options) {
+    servers = new Servers(folder, options.peers(), options.standalone());
+    parallel = options.parallel();
+    outages = new Outages(servers, Math.max(1, parallel * 3 / 4), options.from());
+  }
+
+  void start() {
+    servers.start();
+    outages.start();
+  }
+
+  Set<Route> usedRoutes() {
+    return servers.usedRoutes();
+  }
+
+  List<String> loggedErrors() {
+    return servers.loggedErrors();
+  }
+
+  int restarts() {
+    return outages.epoch() / 2;
+  }
+
+  /** Runs the plans, and returns their failures. The listener hears of each life's end. */
+  List<Failure> run(List<Plan> plans, Consumer<Optional<Failure>> listener) {
+    var slots = new Semaphore(parallel);
+    var results = new ArrayList<CompletableFuture<Optional<Failure>>>();
+    for (var plan : plans) {
+      slots.acquireUninterruptibly();
+      var name = "s" + plan.seed() + "r" + lives.incrementAndGet();
+      outages.expect(name, hasKill(plan.entries()));
+      results.add(
+          Waits.start(
+              () -> {
+                try {
+                  var failure = live(name, plan);
+                  listener.accept(failure);
+                  return failure;
+                } finally {
+                  outages.expect(name, false);
+                  slots.release();
+                }
+              }));
+    }
+    return results.stream().flatMap(result -> Waits.join(result).stream()).toList();
+  }
+
+  private static boolean hasKill(List<Plan.Entry> entries) {
+    return entries.stream().anyMatch(entry -> entry.kill() != null);
+  }
+
+  private Optional<Failure> live(String name, Plan plan) {
+    var life = new Life(name, plan.traits(), servers, outages);
+    var entries = plan.entries();
+    var done = new ArrayList<Plan.Entry>();
+    int epoch = outages.epoch();
+    try {
+      DefinitionSteps.create(life, new Dice(~plan.seed()));
+      life.check();
+      for (var entry : entries) {
+        epoch = outages.epoch();
+        done.add(entry);
+        take(life, entry, epoch);
+        markOutage(done, epoch);
+        var rest = entries.subList(done.size(), entries.size());
+        outages.expect(name, life.client.isArmed() || hasKill(rest));
+      }
+      epoch = outages.epoch();
+      life.client.note("# the end");
+      life.shards.awaitQuiet();
+      life.check();
+      Probes.all(life, new Dice(plan.seed()));
+      life.copies.cleanUp();
+      return Optional.empty();
+    } catch (RuntimeException e) {
+      markOutage(done, epoch);
+      var kind = e instanceof Violation violation ? violation.kind() : "the test broke";
+      var message = e instanceof Violation ? e.getMessage() : e + " " + List.of(e.getStackTrace());
+      return Optional.of(new Failure(plan.with(done), kind, "" + message, life.client.log()));
+    }
+  }
+
+  private void take(Life life, Plan.Entry entry, int epoch) {
+    var dice = new Dice(entry.seed());
+    var step = entry.step();
+    life.client.note("# " + step);
+    life.overlaps = entry.overlaps();
+    if (entry.kill() != null) {
+      life.client.arm(entry.kill());
+    }
+    step.action.accept(life, dice.fork());
+    boolean restarted = outages.happenedSince(epoch);
+    if (restarted || step.scope == Step.Scope.ALL) {
+      life.check();
+      life.writer.deleteReturned(dice);
+    } else if (step.scope == Step.Scope.POINTS
+        || (step.scope == Step.Scope.SOME && dice.oneIn(3))) {
+      life.checkPoints();
+    }
+    if (outages.happenedSince(epoch)) {
+      Probes.all(life, dice);
+    }
+  }
+
+  /** Records an outage that other lives have caused, so that a repetition has it too. */
+  private void markOutage(List<Plan.Entry> done, int epoch) {
+    if (outages.happenedSince(epoch) && !done.isEmpty() && done.getLast().kill() == null) {
+      done.add(done.removeLast().with(new Plan.Kill(0, false)));
+    }
+  }
+
+  @Override
+  public void close() {
+    try (servers) {
+      outages.close();
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.sampo.lifetime;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.contract.RawHttpClient;
+import io.sampo.peers.LocalCluster;
+import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The peers that all lives share. One thread restarts them; any thread may send requests. */
+final class Servers implements AutoCloseable {
+  static final Duration IDLE = Duration.ofSeconds(2);
+
+  private static final int HEAP_MEGABYTES = 1024;
+  private static final Duration RESPONSE_LIMIT = Waits.LIMIT.plusSeconds(30);
+  private static final String BOUNDARY = "lifetime-7f3a9c1e5b";
+
+  private final LocalCluster cluster;
+  private final List<Peer> peers;
+  private final boolean standalone;
+  private final List<Long> ids = new ArrayList<>();
+  private final Set<Route> used = ConcurrentHashMap.newKeySet();
+
+  Servers(Path folder, int count, boolean standalone) {
+    this.standalone = standalone;
+    cluster = LocalCluster.direct(folder, count);
+    peers = cluster.peers();
+    for (var peer : peers) {
+      peer.heap(HEAP_MEGABYTES);
+      peer.set("service.api_key", Tokens.KEY);
+      peer.set("service.jwt_rbac", "true");
+      peer.set("storage.residency.idle_sec", Long.toString(IDLE.toSeconds()));
+      peer.set("storage.snapshots_config.archive_interval_sec", "1");
+      // A peer that waits for a processor must not count as down.
+      peer.set("cluster.consensus.silence_limit_ms", "5000");
+    }
+  }
+
+  /** Starts the peers that are down, and waits until they all follow one leader. */
+  void start() {
+    peers.stream()
+        .filter(peer -> !peer.isRunning())
+        .forEach(standalone ? Peer::launchStandalone : Peer::launch);
+    peers.forEach(peer -> peer.process().awaitReady(Waits.LIMIT));
+    if (!standalone) {
+      Waits.until("the peers agree", this::disagreement);
+    }
+    if (ids.isEmpty()) {
+      peers.forEach(peer -> ids.add(view(peer).path("peer_id").asLong()));
+    }
+  }
+
+  private Optional<String> disagreement() {
+    var views = peers.stream().map(Servers::view).toList();
+    var leaders = views.stream().map(view -> view.at("/raft_info/leader")).distinct().toList();
+    return Waits.unless(
+        leaders.size() == 1
+            && leaders.getFirst().isNumber()
+            && views.stream().allMatch(view -> view.at("/raft_info/is_voter").asBoolean())
+            && views.stream().allMatch(view -> view.path("peers").size() == peers.size())
+            && peers.stream().allMatch(Peer::isReady),
+        views);
+  }
+
+  private static JsonNode view(Peer peer) {
+    var key = Map.of(Tokens.HEADER, Tokens.KEY);
+    var url = peer.process().url();
+    return RequestOutcome.to(url, "GET", "/cluster", key, Optional.empty(), RESPONSE_LIMIT)
+            instanceof RequestOutcome.Responded response
+        ? response.result()
+        : MissingNode.getInstance();
+  }
+
+  void kill(int peer) {
+    peers.get(peer).kill();
+  }
+
+  void stop(int peer) {
+    peers.get(peer).terminate();
+  }
+
+  int count() {
+    return peers.size();
+  }
+
+  /** Returns the peers' ids in the cluster, by their numbers here. */
+  List<Long> ids() {
+    return List.copyOf(ids);
+  }
+
+  int numberOf(long id) {
+    return standalone ? 0 : ids.indexOf(id);
+  }
+
+  /** Returns the errors in the peers' logs. No step or outage is a reason for one. */
+  List<String> loggedErrors() {
+    return peers.stream()
+        .flatMap(peer -> peer.process().output().lines())
+        .filter(line -> line.contains("Z ERROR "))
+        .toList();
+  }
+
+  URI url(int peer) {
+    return peers.get(peer).process().url();
+  }
+
+  Path folder(int peer) {
+    return peers.get(peer).process().folder();
+  }
+
+  /** Returns the routes on which a request has succeeded. */
+  Set<Route> usedRoutes() {
+    return Set.copyOf(used);
+  }
+
+  RequestOutcome send(int peer, Request request) {
+    var headers = new HashMap<>(request.headers());
+    headers.putIfAbsent(Tokens.HEADER, Tokens.KEY);
+    var body = Optional.ofNullable(request.body()).map(JsonNode::toString);
+    var method = request.route().method();
+    var outcome =
+        request.upload() == null
+            ? RequestOutcome.to(url(peer), method, request.target(), headers, body, RESPONSE_LIMIT)
+            : upload(peer, request.target(), headers, request.upload());
+    if (outcome.isOk()) {
+      used.add(request.route());
+    }
+    return outcome;
+  }
+
+  private RequestOutcome upload(int peer, String target, Map<String, String> headers, Path file) {
+    headers.put("Content-Type", "multipart/form-data; boundary=" + BOUNDARY);
+    var head = "--" + BOUNDARY + "\r\nContent-Disposition: form-data; name=\"snapshot\"\r\n\r\n";
+    try (var http = new RawHttpClient(url(peer), RESPONSE_LIMIT)) {
+      var form = new ByteArrayOutputStream();
+      form.write(head.getBytes(StandardCharsets.UTF_8));
+      Files.copy(file, form);
+      form.write(("\r\n--" + BOUNDARY + "--\r\n").getBytes(StandardCharsets.UTF_8));
+      var response = http.sendBytes("POST", target, headers, Optional.of(form.toByteArray()));
+      return new RequestOutcome.Responded(response.status(), response.text());
+    } catch (IOException e) {
+      return new RequestOutcome.Lost(e.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

@@ -1,0 +1,271 @@
+package io.sampo.lifetime;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Steps that change a life's shard keys, shards and replicas. Reshardings and moves run in the
+ * background while later steps go on, until one of those needs {@link #awaitQuiet}.
+ */
+final class Shards {
+  /** The commands of {@link Route#SHARD_COMMAND} that steps use. */
+  enum Command {
+    START_RESHARDING,
+    ABORT_RESHARDING,
+    REPLICATE_POINTS,
+    MOVE_SHARD,
+    REPLICATE_SHARD,
+    DROP_REPLICA;
+
+    String json() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  private final Life life;
+
+  /** The numbers of shards that a key may have when its resharding has ended. */
+  private final Map<String, Set<Integer>> reshardedTo = new TreeMap<>();
+
+  /** The tenant whose own key exists, but does not serve it for certain. */
+  private @Nullable String tenant;
+
+  private boolean moving;
+  private int movingSince;
+
+  Shards(Life life) {
+    this.life = life;
+  }
+
+  @Nullable String movingTenant() {
+    return moving ? tenant : null;
+  }
+
+  Layout layout() {
+    return Layout.of(life.client.read(Route.LAYOUT.at(life.collection)).result());
+  }
+
+  /** Returns the number of shards of each key that serves requests. */
+  NavigableMap<String, Integer> counts() {
+    var counts = layout().shardCounts();
+    counts.keySet().removeIf(key -> key.equals(tenant));
+    return counts;
+  }
+
+  Set<String> keys() {
+    return counts().keySet();
+  }
+
+  boolean mayBeResharding() {
+    return !reshardedTo.isEmpty();
+  }
+
+  /** Describes the layout if a replica is still to recover from an outage. */
+  Optional<String> unrecovered() {
+    var layout = layout();
+    return Waits.unless(
+        layout.replicas().stream()
+            .allMatch(
+                replica ->
+                    replica.key().equals(tenant)
+                        || replica.state().matches("Active.*|Resharding.*")),
+        layout);
+  }
+
+  /** Forgets the background work of a collection that is deleted. */
+  void forget() {
+    reshardedTo.clear();
+    tenant = null;
+    moving = false;
+  }
+
+  /** Waits until background work has ended, and checks its result. */
+  Layout awaitQuiet() {
+    Waits.until(
+        "resharding and transfers have ended",
+        () -> {
+          life.recover();
+          var layout = layout();
+          if (life.model.setting(Setting.DEFERS).asBoolean() && (moving || mayBeResharding())) {
+            life.checkPoints(); // points that reach a new shard must not hide there
+          }
+          return Waits.unless(isQuiet(layout), layout);
+        });
+    var layout = layout();
+    reshardedTo.forEach(
+        (key, allowed) -> {
+          if (!allowed.contains(layout.shardCounts().getOrDefault(key, 0))) {
+            throw new Violation("the number of shards differs", layout + ", expected " + allowed);
+          }
+        });
+    reshardedTo.clear();
+    if (moving) {
+      finishMove(Objects.requireNonNull(tenant), layout);
+      return awaitQuiet();
+    }
+    return layout;
+  }
+
+  private boolean isQuiet(Layout layout) {
+    int wanted = Math.min(life.model.setting(Setting.REPLICAS).asInt(1), life.servers.count());
+    return !layout.busy()
+        && layout.byShard().values().stream()
+            .allMatch(
+                shard ->
+                    (shard.getFirst().key().equals(tenant)
+                            && shard.getFirst().state().equals("Partial"))
+                        || (shard.size() >= wanted
+                            && shard.stream().allMatch(Layout.Replica::isActive)));
+  }
+
+  /** Like {@link #awaitQuiet}, and also moves a tenant whose key is still empty. */
+  Layout settle() {
+    var layout = awaitQuiet();
+    if (tenant == null) {
+      return layout;
+    }
+    startMove(tenant);
+    return awaitQuiet();
+  }
+
+  void createKey(Dice dice) {
+    var missing = Keys.PLAIN.stream().filter(key -> !life.model.keys.contains(key)).toList();
+    for (var key : dice.some(missing, 1)) {
+      createKey(dice, key, dice.between(1, 2));
+      life.writer.fill(dice, key);
+    }
+  }
+
+  void createKey(Dice dice, String key, int shards) {
+    var request = Route.CREATE_KEY.at(life.collection).patient();
+    life.define(
+        dice,
+        request.members("shard_key", Keys.json(key), "shards_number", shards),
+        model -> model.keys.add(key));
+  }
+
+  void dropKey(Dice dice) {
+    awaitQuiet();
+    for (var key : dice.some(ownKeys(), 1)) {
+      life.define(
+          dice,
+          Route.DELETE_KEY.at(life.collection).patient().members("shard_key", Keys.json(key)),
+          model -> {
+            model.keys.remove(key);
+            model.removeIf((place, _) -> place.key().equals(key));
+          });
+      life.writer.forgetKeysOf(key);
+    }
+  }
+
+  private List<String> ownKeys() {
+    return life.model.keys.stream().filter(key -> !key.equals(Keys.SHARED)).toList();
+  }
+
+  /** Creates the key to which a tenant will move. */
+  void prepareMove(Dice dice) {
+    var shared = Keys.TENANTS.stream().filter(key -> !life.model.keys.contains(key)).toList();
+    if (tenant == null && !shared.isEmpty()) {
+      var key = dice.pick(shared);
+      var body = Json.object("shard_key", key, "shards_number", 1, "replication_factor", 1);
+      life.recover();
+      tenant = key;
+      life.ensure(
+          Route.CREATE_KEY.at(life.collection).patient().body(body.put("initial_state", "Partial")),
+          () -> layout().shardCounts().containsKey(key));
+    }
+  }
+
+  void move(Dice dice) {
+    awaitQuiet();
+    prepareMove(dice);
+    if (tenant != null) {
+      startMove(tenant);
+    }
+  }
+
+  private void startMove(String key) {
+    var filter = Condition.among(Keys.places(key, life.traits)).json();
+    var body = Json.object("from_shard_key", Keys.SHARED, "to_shard_key", key, "filter", filter);
+    moving = true;
+    movingSince = life.outages.awaitCalm().epoch();
+    var response = life.attempt(command(Command.REPLICATE_POINTS, body));
+    if (!response.unknown()) {
+      response.require(200);
+    }
+  }
+
+  private void finishMove(String key, Layout layout) {
+    if (layout.replicas().stream().noneMatch(one -> one.key().equals(key) && one.isActive())) {
+      if (!life.outages.happenedSince(movingSince)) {
+        throw new Violation("a tenant's move was aborted", layout.toString());
+      }
+      startMove(key);
+      return;
+    }
+    var ids = Place.json(Keys.places(key, life.traits));
+    var request = Route.DELETE.at(life.collection).waiting();
+    life.insist(request.members("points", ids, "shard_key", Keys.SHARED)).require(200);
+    life.model = life.model.with(model -> model.keys.add(key));
+    tenant = null;
+    moving = false;
+  }
+
+  void reshard(Dice dice) {
+    var counts = awaitQuiet().shardCounts();
+    for (var key : dice.some(life.traits.keyed() ? ownKeys() : List.of(Keys.NONE), 1)) {
+      int from = counts.getOrDefault(key, 0);
+      int to = dice.pick(IntStream.rangeClosed(1, 3).filter(n -> n != from).boxed().toList());
+      var body = Json.object("shard_number", to);
+      if (life.traits.keyed()) {
+        body.set("shard_key", Keys.json(key));
+      }
+      life.ensure(
+          command(Command.START_RESHARDING, body),
+          () -> {
+            life.recover();
+            var layout = layout();
+            return layout.resharding() || layout.shardCounts().getOrDefault(key, 0) == to;
+          });
+      reshardedTo.put(key, Set.of(to));
+      if (dice.oneIn(6)) {
+        // It is too late once the points are handed over.
+        life.insist(command(Command.ABORT_RESHARDING, Json.object())).require(200, 400);
+        reshardedTo.put(key, Set.of(from, to));
+      }
+    }
+  }
+
+  /** Moves a replica to a peer that has none of its shard, or drops one that has a twin. */
+  void moveReplica(Dice dice) {
+    var shard = dice.pick(settle().byShard().values());
+    var source = dice.pick(shard);
+    var others = new ArrayList<>(life.servers.ids());
+    shard.forEach(replica -> others.remove((Long) replica.peer()));
+    var body = Json.object("shard_id", source.shard());
+    Command command;
+    if (others.isEmpty()) {
+      command = Command.DROP_REPLICA;
+      body.put("peer_id", source.peer());
+    } else {
+      command = dice.oneIn(3) ? Command.REPLICATE_SHARD : Command.MOVE_SHARD;
+      body.put("from_peer_id", source.peer()).put("to_peer_id", dice.pick(others));
+      body.put("method", dice.pick(List.of("snapshot", "stream_records")));
+    }
+    life.ensure(command(command, body), () -> true); // either way, the points stay the same
+  }
+
+  private Request command(Command command, ObjectNode body) {
+    return Route.SHARD_COMMAND.at(life.collection).patient().members(command.json(), body);
+  }
+}

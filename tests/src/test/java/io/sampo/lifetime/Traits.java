@@ -1,0 +1,20 @@
+package io.sampo.lifetime;
+
+/**
+ * What stays the same throughout a life.
+ *
+ * @param keyed whether the collection has shard keys
+ * @param repeatsIds whether two shard keys have points with the same ids
+ * @param defers whether it starts with {@code prevent_unoptimized}, and has enough points for that
+ *     to hide some
+ */
+record Traits(int peers, boolean standalone, boolean keyed, boolean repeatsIds, boolean defers) {
+  static Traits draw(Dice dice, Options options) {
+    boolean keyed = dice.below(5) < 2 && !options.standalone();
+    return new Traits(options.peers(), options.standalone(), keyed, dice.oneIn(2), dice.oneIn(5));
+  }
+
+  int idsPerKey() {
+    return (defers ? 3 : 1) * (keyed ? 12 : 24);
+  }
+}

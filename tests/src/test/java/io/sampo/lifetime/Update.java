@@ -1,0 +1,33 @@
+package io.sampo.lifetime;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * One operation on points, and what it does.
+ *
+ * @param changed the number of points that meet its condition, or -1 if it has none
+ * @param missesPoint whether it names a point that does not exist
+ */
+record Update(
+    Route route, ObjectNode body, Consumer<Model> effect, int changed, boolean missesPoint) {
+  static final int UNCONDITIONAL = -1;
+
+  /** The routes of single operations. Their names in lower case are those in a batch. */
+  static final List<Route> ROUTES =
+      List.of(
+          Route.UPSERT,
+          Route.DELETE,
+          Route.UPDATE_VECTORS,
+          Route.DELETE_VECTORS,
+          Route.SET_PAYLOAD,
+          Route.OVERWRITE_PAYLOAD,
+          Route.DELETE_PAYLOAD,
+          Route.CLEAR_PAYLOAD);
+
+  static String nameInBatch(Route route) {
+    return route.name().toLowerCase(Locale.ROOT);
+  }
+}
