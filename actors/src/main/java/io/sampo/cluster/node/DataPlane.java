@@ -3,6 +3,7 @@ package io.sampo.cluster.node;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
+import io.sampo.cluster.data.hosting.CatalogSchemas;
 import io.sampo.cluster.data.hosting.CollectionFolderMigration;
 import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
 import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
@@ -14,6 +15,7 @@ import io.sampo.cluster.data.hosting.ReplicaStateReporter;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.recall.RecallSampler;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ReplicaSettings;
@@ -64,6 +66,7 @@ final class DataPlane {
   private final NodeExecutors executors;
   private final MetadataServices plane;
   private final Catalog catalog;
+  private final CatalogSchemas schemas;
   private final ReplicaRegistry registry;
   private final ShardFolders folders;
   private final CollectionInfoFileWriter copies;
@@ -86,7 +89,8 @@ final class DataPlane {
     executors = node.executors();
     plane = node.plane();
     catalog = node.catalog();
-    registry = new ReplicaRegistry(SystemClockScheduler.INSTANCE, settings.memory());
+    schemas = new CatalogSchemas(catalog);
+    registry = new ReplicaRegistry(SystemClockScheduler.INSTANCE, settings.memory(), schemas);
     settings.metrics().watch(registry);
     folders = new ShardFolders(settings.storagePath());
     CollectionFolderMigration.run(folders, catalog.state());
@@ -242,6 +246,10 @@ final class DataPlane {
             settings.mode().recoveryMode().isEmpty(),
             registry,
             executors.joins());
+    schemas.compareAllWhen(
+        this::mayCompareVectors,
+        SystemClockScheduler.INSTANCE,
+        () -> host.tell(new LocalReplicaManager.Command.Reconcile()));
     replication.start();
     registry.onClosed(replication.sets()::evict); // after the listeners that fill this cache
     expiredPoints.start(executors.gathers());
@@ -254,9 +262,15 @@ final class DataPlane {
     reporter.reportAll();
   }
 
+  private boolean mayCompareVectors() {
+    return plane.peers().isUpToDate()
+        && plane.gateway().allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
+  }
+
   /** Flushes and closes all shards. */
   CompletionStage<Void> stop() {
     scrubber.close();
+    schemas.close();
     var stopped = new CompletableFuture<Void>();
     host.tell(new LocalReplicaManager.Command.Stop(stopped));
     return stopped;

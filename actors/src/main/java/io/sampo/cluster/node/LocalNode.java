@@ -14,7 +14,6 @@ import io.sampo.cluster.data.feed.ClusterFeed;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.hosting.IncarnationFence;
-import io.sampo.cluster.data.hosting.PayloadIndexReconciler;
 import io.sampo.cluster.data.hosting.RaftStateFileWriter;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.operations.cluster.ClusterApi;
@@ -209,11 +208,6 @@ public final class LocalNode {
     data.registry().onOpened(openings::opened);
     IncarnationFence.start(catalog, data.registry(), context.self());
     data.openShards(loaded);
-    var keeper =
-        new PayloadIndexReconciler(
-            catalog, data.registry(), apis.updates(), context.self(), executors().chores());
-    catalog.listenToCollections(_ -> keeper.schedule());
-    loaded.whenComplete((_, _) -> keeper.schedule());
     loaded.whenComplete(
         (_, _) ->
             context

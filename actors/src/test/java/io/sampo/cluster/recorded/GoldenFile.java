@@ -57,7 +57,8 @@ public record GoldenFile<T>(
    */
   private static String released(String shown) {
     return shown.replaceAll(
-        "(?: null| 0| false| \\(0 \\(\\)(?: null)?(?: 0)?\\)| \\(\\)| \\(\\(\\)\\))+\\)", ")");
+        "(?: null| 0| false| \\(0 (?:0 )?\\(\\)(?: null)?(?: 0)*\\)| \\(\\)| \\(\\(\\)\\))+\\)",
+        ")");
   }
 
   /** Returns the lines of a golden file, or an empty list if it does not exist. */

@@ -6,6 +6,8 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.schema.VectorVersions;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
@@ -93,6 +95,11 @@ final class ModelledEngine implements ShardEngine {
   @Override
   public ShardStats stats() {
     throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public ShardSchema schema() {
+    return new ShardSchema(Map.of(), VectorVersions.NONE, Map.of());
   }
 
   @Override

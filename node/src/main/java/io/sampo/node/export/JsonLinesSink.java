@@ -3,9 +3,9 @@ package io.sampo.node.export;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.node.importer.CollectionDefinition;
 import io.sampo.node.load.ExportHeader;
+import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.Input;
 import io.sampo.node.rows.JsonValues;
-import io.sampo.node.rows.VectorShape;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.LinkedHashMap;
@@ -24,7 +24,7 @@ final class JsonLinesSink implements PointSink {
 
   JsonLinesSink(OutputStream stream, CollectionDefinition collection) throws IOException {
     out = JsonValues.generator(stream);
-    unnamed = VectorShape.ofCollection(collection.config()).keySet().equals(Set.of(""));
+    unnamed = ColumnShape.ofCollection(collection.config()).keySet().equals(Set.of(""));
     header = new ExportHeader(collection, Map.of()).toJson();
   }
 

@@ -16,10 +16,10 @@ import dev.hardwood.writer.WriterConfig;
 import io.sampo.node.importer.CollectionDefinition;
 import io.sampo.node.load.ExportHeader;
 import io.sampo.node.rows.BadValueException;
+import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.Input;
 import io.sampo.node.rows.JsonValues;
 import io.sampo.node.rows.RowVector;
-import io.sampo.node.rows.VectorShape;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -64,7 +64,7 @@ final class ParquetSink implements PointSink {
     if (CollectionDefinition.hasCustomSharding(collection.config())) {
       addKey(schema, "shard_key", keyType);
     }
-    VectorShape.ofCollection(collection.config())
+    ColumnShape.ofCollection(collection.config())
         .forEach((name, shape) -> addVector(schema, name(name), shape));
     addKey(schema, "payload", KeyType.JSON);
     var config =
@@ -109,7 +109,7 @@ final class ParquetSink implements PointSink {
     }
   }
 
-  private static void addVector(FileSchema.Builder schema, String column, VectorShape shape) {
+  private static void addVector(FileSchema.Builder schema, String column, ColumnShape shape) {
     Consumer<FileSchema.ElementBuilder> floats =
         element -> element.primitive(PhysicalType.FLOAT, RepetitionType.REQUIRED);
     switch (shape.kind()) {

@@ -1,10 +1,10 @@
 package io.sampo.node.load;
 
 import io.sampo.node.rows.BadValueException;
+import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.JsonValues;
 import io.sampo.node.rows.Row;
 import io.sampo.node.rows.RowVector;
-import io.sampo.node.rows.VectorShape;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ final class ColumnProfile {
   /** The first value of each kind and its location, in the order of the rows. */
   private final Map<ValueKind, String> examples = new LinkedHashMap<>();
 
-  private final Map<VectorShape, Long> shapes = new LinkedHashMap<>();
+  private final Map<ColumnShape, Long> shapes = new LinkedHashMap<>();
   private long values;
   private long chars;
   private boolean hasPointFraction;
@@ -129,7 +129,7 @@ final class ColumnProfile {
   }
 
   /** Returns the most frequent shape of its vectors. */
-  Optional<VectorShape> shape() {
+  Optional<ColumnShape> shape() {
     return shapes.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
   }
 
@@ -139,7 +139,7 @@ final class ColumnProfile {
         .filter(
             shape ->
                 2 * shapes.getOrDefault(shape, 0L) > values
-                    && (hasVectorFraction || shape.equals(VectorShape.SPARSE)))
+                    && (hasVectorFraction || shape.equals(ColumnShape.SPARSE)))
         .isPresent();
   }
 

@@ -3,7 +3,7 @@ package io.sampo.node.load;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.admin.TextSearch;
 import io.sampo.node.importer.CollectionDefinition;
-import io.sampo.node.rows.VectorShape;
+import io.sampo.node.rows.ColumnShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ record LoadPlan(
     Map<String, ColumnType> types,
     Set<String> skipped) {
   /** A vector of the collection. The unnamed one has the empty name. */
-  record Vector(String name, VectorShape shape) {}
+  record Vector(String name, ColumnShape shape) {}
 
   /** A text column, with the model and options of each vector. */
   record Text(String column, Map<String, JsonNode> documents) {

@@ -8,8 +8,8 @@ import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.TextSearch;
 import io.sampo.node.importer.CollectionConfigRequestBuilder;
 import io.sampo.node.importer.CollectionDefinition;
+import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.DataException;
-import io.sampo.node.rows.VectorShape;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -52,7 +52,7 @@ record LoadPlanner(
     var recorded = TextSearch.of(config);
     var model = recorded.isPresent() ? Optional.<String>empty() : texts.chooseModel();
     var vectors =
-        new VectorPlanner(survey, VectorShape.ofCollection(config), present.isPresent())
+        new VectorPlanner(survey, ColumnShape.ofCollection(config), present.isPresent())
             .plan(options.vectors(), payload, model.isPresent());
     vectors
         .values()

@@ -10,9 +10,9 @@ import io.sampo.node.admin.RestClient;
 import io.sampo.node.importer.CollectionConfigRequestBuilder;
 import io.sampo.node.importer.CollectionDefinition;
 import io.sampo.node.importer.CollectionSchemaUpdateRequest;
+import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.DataException;
 import io.sampo.node.rows.JsonValues;
-import io.sampo.node.rows.VectorShape;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,13 +82,13 @@ final class LoadTarget {
    * Has the server embed a probe. This is not retried, so that a wrong model or provider is
    * reported at once.
    */
-  VectorShape shapeOf(String model) throws AdminException, DataException, InterruptedException {
+  ColumnShape shapeOf(String model) throws AdminException, DataException, InterruptedException {
     try {
       var result = client.post("/inference/describe", Map.of("model", model));
       return switch (result.path("type").asText()) {
-        case "sparse" -> VectorShape.SPARSE;
-        case "multi" -> new VectorShape(VectorShape.Kind.MULTI, result.path("size").asInt());
-        default -> new VectorShape(VectorShape.Kind.DENSE, result.path("size").asInt());
+        case "sparse" -> ColumnShape.SPARSE;
+        case "multi" -> new ColumnShape(ColumnShape.Kind.MULTI, result.path("size").asInt());
+        default -> new ColumnShape(ColumnShape.Kind.DENSE, result.path("size").asInt());
       };
     } catch (AdminException e) {
       if (isUnknownRoute(e)) {

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.TextSearch;
+import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.DataException;
-import io.sampo.node.rows.VectorShape;
 import io.sampo.storage.schema.TextIndexLanguages;
 import java.util.List;
 import java.util.Locale;
@@ -91,14 +91,14 @@ record TextPlanner(Survey survey, LoadOptions options, LoadTarget target) {
       settings.put("language", requireLanguage(options.language().toLowerCase(Locale.ROOT)));
     }
     documents.put(BM25_VECTOR, bm25);
-    if (add(config, new LoadPlan.Vector(BM25_VECTOR, VectorShape.SPARSE), exists)) {
+    if (add(config, new LoadPlan.Vector(BM25_VECTOR, ColumnShape.SPARSE), exists)) {
       config.withObject("/params/sparse_vectors/" + BM25_VECTOR).put("modifier", "idf");
     }
     if (model.isPresent()) {
       documents.put(MODEL_VECTOR, config.objectNode().put("model", model.get()));
       var shape =
           options.dimensions() != null
-              ? new VectorShape(VectorShape.Kind.DENSE, options.dimensions())
+              ? new ColumnShape(ColumnShape.Kind.DENSE, options.dimensions())
               : target.shapeOf(model.get());
       add(config, new LoadPlan.Vector(MODEL_VECTOR, shape), exists);
     }
@@ -123,7 +123,7 @@ record TextPlanner(Survey survey, LoadOptions options, LoadTarget target) {
   /** Returns true if the vector is new. */
   private boolean add(ObjectNode config, LoadPlan.Vector vector, boolean exists)
       throws DataException {
-    var present = VectorShape.ofCollection(config).get(vector.name());
+    var present = ColumnShape.ofCollection(config).get(vector.name());
     if (exists ? !vector.shape().equals(present) : present != null) {
       throw new DataException(
           "--text needs the vector '%s' (%s), which %s"

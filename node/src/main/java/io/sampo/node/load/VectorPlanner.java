@@ -1,8 +1,8 @@
 package io.sampo.node.load;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.DataException;
-import io.sampo.node.rows.VectorShape;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,13 +20,13 @@ final class VectorPlanner {
   private static final int MIN_DIMENSIONS = 16;
 
   private final Survey survey;
-  private final Map<String, VectorShape> defined;
+  private final Map<String, ColumnShape> defined;
   private final boolean exists;
 
   /**
    * Creates a planner for a collection that has, or was exported with, the {@code defined} vectors.
    */
-  VectorPlanner(Survey survey, Map<String, VectorShape> defined, boolean exists) {
+  VectorPlanner(Survey survey, Map<String, ColumnShape> defined, boolean exists) {
     this.survey = survey;
     this.defined = defined;
     this.exists = exists;
@@ -73,7 +73,7 @@ final class VectorPlanner {
                     survey
                         .profile(column)
                         .shape()
-                        .filter(shape -> !shape.equals(VectorShape.SPARSE))
+                        .filter(shape -> !shape.equals(ColumnShape.SPARSE))
                         .isPresent())
             .count();
     var vectors = new LinkedHashMap<String, LoadPlan.Vector>();
@@ -105,7 +105,7 @@ final class VectorPlanner {
                         || defined.containsKey(column)
                         || (profile.holdsEmbeddings()
                             && (shape.size() >= MIN_DIMENSIONS
-                                || shape.equals(VectorShape.SPARSE))))
+                                || shape.equals(ColumnShape.SPARSE))))
             .isPresent();
   }
 
@@ -139,7 +139,7 @@ final class VectorPlanner {
                 ? column
                 : fitting.size() == 1
                     ? fitting.getFirst()
-                    : mayBeUnnamed && defined.isEmpty() && !shape.equals(VectorShape.SPARSE)
+                    : mayBeUnnamed && defined.isEmpty() && !shape.equals(ColumnShape.SPARSE)
                         ? ""
                         : survey.key(column));
     if ((exists || defined.containsKey(name)) && !shape.equals(defined.get(name))) {
@@ -157,11 +157,11 @@ final class VectorPlanner {
 
   /** Adds a vector to a collection's {@code config}, unless it has one of that name. */
   static void define(ObjectNode config, LoadPlan.Vector vector, String distance) {
-    if (VectorShape.ofCollection(config).containsKey(vector.name())) {
+    if (ColumnShape.ofCollection(config).containsKey(vector.name())) {
       return;
     }
     var params = config.withObjectProperty("params");
-    if (vector.shape().equals(VectorShape.SPARSE)) {
+    if (vector.shape().equals(ColumnShape.SPARSE)) {
       params.withObjectProperty("sparse_vectors").putObject(vector.name());
       return;
     }
@@ -172,7 +172,7 @@ final class VectorPlanner {
     var named = params.withObjectProperty("vectors");
     var dense = vector.name().isEmpty() && named.isEmpty() ? named : named.putObject(vector.name());
     dense.put("size", vector.shape().size()).put("distance", distance);
-    if (vector.shape().kind() == VectorShape.Kind.MULTI) {
+    if (vector.shape().kind() == ColumnShape.Kind.MULTI) {
       dense.putObject("multivector_config").put("comparator", "max_sim");
     }
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A vector in a row. */
 public sealed interface RowVector {
-  VectorShape shape();
+  ColumnShape shape();
 
   /** Returns the arrays of its numbers. */
   List<float[]> parts();
@@ -16,8 +16,8 @@ public sealed interface RowVector {
   /** A dense vector. */
   record Dense(float[] values) implements RowVector {
     @Override
-    public VectorShape shape() {
-      return new VectorShape(VectorShape.Kind.DENSE, values.length);
+    public ColumnShape shape() {
+      return new ColumnShape(ColumnShape.Kind.DENSE, values.length);
     }
 
     @Override
@@ -29,16 +29,16 @@ public sealed interface RowVector {
   /** One or more vectors of the same length. */
   record Multi(List<float[]> parts) implements RowVector {
     @Override
-    public VectorShape shape() {
-      return new VectorShape(VectorShape.Kind.MULTI, parts.getFirst().length);
+    public ColumnShape shape() {
+      return new ColumnShape(ColumnShape.Kind.MULTI, parts.getFirst().length);
     }
   }
 
   /** A sparse vector. */
   record Sparse(List<Long> indices, float[] values) implements RowVector {
     @Override
-    public VectorShape shape() {
-      return VectorShape.SPARSE;
+    public ColumnShape shape() {
+      return ColumnShape.SPARSE;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.port.Replicator;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,13 +47,16 @@ final class GroupCommitBatch {
    * rejects it or detects a duplicate.
    */
   static GroupCommitBatch decide(
-      ReplicaFsmState state, List<PendingUpdate> waiting, WriteTimestampAssigner clock) {
+      ReplicaFsmState state,
+      List<PendingUpdate> waiting,
+      WriteTimestampAssigner clock,
+      SchemaReconciler schema) {
     var group = new GroupCommitBatch(state, PendingUpdate.bytes(waiting));
-    waiting.forEach(update -> group.decide(update, clock));
+    waiting.forEach(update -> group.decide(update, clock, schema));
     return group;
   }
 
-  private void decide(PendingUpdate update, WriteTimestampAssigner clock) {
+  private void decide(PendingUpdate update, WriteTimestampAssigner clock, SchemaReconciler schema) {
     // The clock is read first, so that a pause after the check cannot make the timestamp later.
     long startMillis = Objects.requireNonNullElseGet(update.startMillis(), clock::millis);
     if (!update.checkMayBegin()) {
@@ -81,6 +85,14 @@ final class GroupCommitBatch {
         effect = first.effect();
       } else {
         update.fail(RequestId.KEY_REUSED);
+        return;
+      }
+    }
+    if (!(update.draft() instanceof ReplicaWriteRequest.Copied)) {
+      try {
+        tag = schema.admit(operation, tag);
+      } catch (RejectedException e) {
+        update.fail(e);
         return;
       }
     }

@@ -13,12 +13,14 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.port.SchemaSource;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.ShardSchema;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardEngine;
@@ -59,6 +61,9 @@ final class LocalReplica implements ReplicaHandle {
   /** Timeout of a request to the actor; long enough for a slow disk. */
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(30);
 
+  /** How long another replica's update waits for this peer to learn of its vectors. */
+  static final Duration SCHEMA_TIMEOUT = Duration.ofSeconds(5);
+
   private final ReplicaId id;
   private final WalDeltaReader history;
   private final Executor reads;
@@ -87,6 +92,9 @@ final class LocalReplica implements ReplicaHandle {
   /** True if the next actor may continue with the last clock id, because no write was in flight. */
   private volatile boolean keepsClock;
 
+  /** The {@link SettingsHash} that the closed replica must have. */
+  private volatile long wantedSettings;
+
   /** The version vector when the replica last closed. */
   private volatile @Nullable VersionVector closedAt;
 
@@ -106,6 +114,7 @@ final class LocalReplica implements ReplicaHandle {
       Runnable onUsed,
       Predicate<ReplicaId> readable,
       Function<ReplicaId, Optional<ExpiryCutoff>> expiry,
+      SchemaSource schemas,
       Scheduler scheduler,
       WriteBackpressure backlog,
       Supplier<ReplicaHost> host,
@@ -208,12 +217,15 @@ final class LocalReplica implements ReplicaHandle {
     }
   }
 
-  /** Flushes the replica and summarizes it. */
-  CompletionStage<ResidentEngine.Closable> prepareToClose() {
+  /** Flushes the replica and summarizes it, with the configuration that its engine has. */
+  CompletionStage<ResidentEngine.Closable> prepareToClose(CollectionConfig config) {
     long used = files.usedNanos();
+    long settings = SettingsHash.of(config);
+    wantedSettings = settings;
     return this.<ReplicaFsmState>ask(ShardReplica.Command.Flush::new)
         .thenApplyAsync(
-            flushed -> files.summarize(flushed, dependencies.expiry().apply(id), used), reads);
+            flushed -> files.summarize(flushed, dependencies.expiry().apply(id), settings, used),
+            reads);
   }
 
   /**
@@ -314,12 +326,28 @@ final class LocalReplica implements ReplicaHandle {
 
   /** Publishes a closed replica's assignment. Its state reaches the WAL when it opens. */
   void follow(LocalReplicaAssignment assignment) {
+    wantedSettings = SettingsHash.of(assignment.config());
     if (assignment.alone()) {
       markCaughtUp();
     }
     if (assignment.state() != state) {
       become(assignment.state());
     }
+  }
+
+  Optional<ShardSchema> wantedSchema() {
+    return dependencies.schemas().of(id.collection());
+  }
+
+  @Override
+  public boolean isOutdated() {
+    return files.describe(
+        engine -> differs(engine.schema()),
+        summary -> summary.settings() != wantedSettings || differs(summary.schema()));
+  }
+
+  private boolean differs(ShardSchema applied) {
+    return wantedSchema().filter(wanted -> !wanted.isMetBy(applied)).isPresent();
   }
 
   private void arrive() {
@@ -430,6 +458,7 @@ final class LocalReplica implements ReplicaHandle {
       var _ = gate.acquire(); // the queue keeps the order of the updates until the replica is open
       update.applied().whenComplete((_, _) -> gate.release());
       offer(update);
+      limitWaitForSchema(update);
     }
     var submission = update.submission();
     if (!isCopy) {
@@ -443,17 +472,46 @@ final class LocalReplica implements ReplicaHandle {
         submission.effect());
   }
 
+  /** Fails an update whose vectors this peer's catalog lacks for too long. */
+  private void limitWaitForSchema(PendingUpdate update) {
+    long version = update.terms().tag().vectorVersion();
+    if (version == 0
+        || version <= files.describe(ShardEngine::schema, ReplicaSummary::schema).version()) {
+      return;
+    }
+    dependencies
+        .scheduler()
+        .pause(SCHEMA_TIMEOUT)
+        .thenRun(
+            () -> {
+              if (queue.removeIfEarly(update)) {
+                reportMissedWrite();
+                update.fail(
+                    new Rejection.ShardUnavailable(
+                        "this peer lacks a change of the collection's vectors"));
+                drain();
+              }
+            });
+  }
+
+  /** Makes the actor compare its schema with the catalog's, and take the queued updates. */
+  void drain() {
+    var live = actor;
+    if (live != null) {
+      live.accept(new ShardReplica.Command.Drain());
+    }
+  }
+
   private void offer(PendingUpdate update) {
     if (closed) {
       update.fail(CLOSED);
       return;
     }
     boolean isFirst = queue.offer(update);
-    var live = actor;
     if (closed) {
       queue.failAll(CLOSED); // closed concurrently
-    } else if (isFirst && live != null) {
-      live.accept(new ShardReplica.Command.Drain());
+    } else if (isFirst) {
+      drain();
     }
   }
 

@@ -81,6 +81,9 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     record Adopt(ReplicaId id, Path frozen, BooleanSupplier wanted, CompletableFuture<Void> done)
         implements Command {}
 
+    /** Compares all replicas with schemas that have changed although the catalog has not. */
+    record Reconcile() implements Command {}
+
     /** Flushes and stops all replicas; {@code done} completes when all are closed. */
     record Stop(CompletableFuture<Void> done) implements Command {}
   }
@@ -189,6 +192,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       case Command.SetDesired want -> onWant(want);
       case Command.Await(var replicas, var settled) -> hosted.whenSettled(replicas, settled);
       case Command.Adopt adopt -> onAdopt(adopt);
+      case Command.Reconcile _ -> hosted.all().forEach(this::reconcile);
       case Command.Stop stop -> onStop(stop);
       case OfResidency(var message) -> residency.handle(message);
       case Opened opened -> onOpened(opened);
@@ -283,8 +287,17 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     if (replica.applyConfig()) {
       running.configure(desired.id(), desired.config());
     }
+    running.reconcile(desired.id());
     if (before.state() != desired.state()) {
       running.become(replica, desired.state());
+    }
+  }
+
+  private void reconcile(ReplicaLifecycleState replica) {
+    if (replica.stage() == Stage.RUNNING) {
+      running.reconcile(replica.id());
+    } else if (replica.stage() == Stage.CLOSED) {
+      residency.update(replica);
     }
   }
 

@@ -27,6 +27,9 @@ public final class ReceiptCodec {
   /** The bit of that byte which shows that the tag's time follows. */
   private static final int HAS_TIME = 1 << 31;
 
+  /** The bit which shows that the version of the vectors follows. 0.3.0 cannot read it. */
+  private static final int HAS_VECTOR_VERSION = 1 << 30;
+
   private static final byte ABSENT = 0;
   private static final byte NUMBER = 1;
   private static final byte UUID_ID = 2;
@@ -46,11 +49,14 @@ public final class ReceiptCodec {
   public static void putTag(ByteBuffer out, WriteTag tag) {
     var origin = tag.origin();
     int head = tag.receipts().size() | (origin == null ? 0 : origin.code() << ORIGIN_SHIFT);
-    out.putLong(tag.epoch());
-    if (tag.millis() == 0) {
-      out.putInt(head);
-    } else {
-      out.putInt(head | HAS_TIME).putLong(tag.millis());
+    head |=
+        (tag.millis() == 0 ? 0 : HAS_TIME) | (tag.vectorVersion() == 0 ? 0 : HAS_VECTOR_VERSION);
+    out.putLong(tag.epoch()).putInt(head);
+    if (tag.millis() != 0) {
+      out.putLong(tag.millis());
+    }
+    if (tag.vectorVersion() != 0) {
+      out.putLong(tag.vectorVersion());
     }
     putEach(out, tag.receipts());
   }
@@ -59,13 +65,15 @@ public final class ReceiptCodec {
     long epoch = in.getLong();
     int head = in.getInt();
     long millis = (head & HAS_TIME) == 0 ? 0 : in.getLong();
-    head &= ~HAS_TIME;
+    long vectorVersion = (head & HAS_VECTOR_VERSION) == 0 ? 0 : in.getLong();
+    head &= ~(HAS_TIME | HAS_VECTOR_VERSION);
     int origin = head >>> ORIGIN_SHIFT;
     return new WriteTag(
         epoch,
         readEach(in, head - (origin << ORIGIN_SHIFT)),
         origin == 0 ? null : Origin.ofCode(origin),
-        millis);
+        millis,
+        vectorVersion);
   }
 
   private static void putAll(ByteBuffer out, List<Receipt> receipts) {

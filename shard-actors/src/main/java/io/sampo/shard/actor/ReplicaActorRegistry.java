@@ -123,6 +123,14 @@ final class ReplicaActorRegistry {
     }
   }
 
+  /** Makes the replica compare its schema with the catalog's. */
+  void reconcile(ReplicaId id) {
+    var known = running.get(id);
+    if (known != null && known.replica().isOutdated()) {
+      known.replica().drain();
+    }
+  }
+
   /** Flushes and stops the actor. Updates wait until it is started again. */
   void pause(ReplicaId id) {
     var known = running.get(id);

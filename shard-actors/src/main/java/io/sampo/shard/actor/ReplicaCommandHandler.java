@@ -8,6 +8,8 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
 import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -65,6 +67,7 @@ final class ReplicaCommandHandler {
   private final UpdateBatcher updates;
   private final WriteTimestampAssigner clock;
   private final FlushScheduler flushes;
+  private final SchemaReconciler schema;
 
   /**
    * The batch of updates being written to the WAL. It is kept across an actor restart, so that its
@@ -78,6 +81,7 @@ final class ReplicaCommandHandler {
    */
   private Command.@Nullable Become pendingStateChange;
 
+  private boolean replayed;
   private boolean live;
 
   ReplicaCommandHandler(LocalReplica replica, ReplicaSettings settings, Shell shell) {
@@ -93,6 +97,7 @@ final class ReplicaCommandHandler {
             () -> shell.tell(new Command.Drain()),
             resolution -> shell.tell(new Command.Resolved(resolution)));
     this.clock = new WriteTimestampAssigner(settings.self(), settings.time(), replica::nextClock);
+    this.schema = new SchemaReconciler(replica, settings.space());
     this.flushes =
         new FlushScheduler(
             replica, settings, outcome -> shell.tell(new Command.FlushEnded(outcome)));
@@ -110,7 +115,7 @@ final class ReplicaCommandHandler {
 
   /** Returns the state after the event. During WAL replay, also applies it to the engine. */
   ReplicaFsmState evolve(ReplicaFsmState state, ReplicaEvent event) {
-    if (!live && event instanceof OperationLogged taken) {
+    if (!replayed && event instanceof OperationLogged taken) {
       replay(taken);
     }
     return ReplicaStateMachine.evolve(newest(state), event);
@@ -130,9 +135,34 @@ final class ReplicaCommandHandler {
     }
   }
 
+  /**
+   * Returns true if the replica has replayed its WAL for the first time, and must handle {@link
+   * Command.Reconcile} instead of calling {@link #begin}. No read then sees an outdated schema.
+   */
+  boolean mustReconcile() {
+    schema.refresh();
+    return !replayed && settings.space().availableBytes() > 0 && schema.findDue().isPresent();
+  }
+
+  private Step reconcileAndBegin(ReplicaFsmState state) {
+    replayed = true;
+    var event = schema.findDue().map(due -> schema.begin(state, due)).orElse(null);
+    if (event == null) {
+      return run(() -> begin(state));
+    }
+    return new Step.Persist(
+        List.of(event),
+        after -> {
+          replay(event);
+          begin(after);
+        });
+  }
+
   /** Starts serving, after the WAL has been replayed. */
   void begin(ReplicaFsmState state) {
+    replayed = true;
     live = true;
+    schema.refresh();
     flushes.begin();
     updates.begin();
     clock.begin(state);
@@ -149,7 +179,9 @@ final class ReplicaCommandHandler {
   Step handle(ReplicaFsmState current, Command command) {
     var state = newest(current);
     return switch (command) {
-      case Command.Drain _ -> log(state, updates.next());
+      case Command.Drain _ ->
+          schema.findDue().isPresent() ? reconcile(state, _ -> {}) : log(state, updates.next());
+      case Command.Reconcile _ -> reconcileAndBegin(state);
       case Command.Resolved(var resolution) -> log(state, updates.resolved(resolution));
       case Command.Become become -> become(state, become);
       case Command.Adopt adopt -> adopt(state, adopt);
@@ -159,9 +191,9 @@ final class ReplicaCommandHandler {
         yield new Step.Persist(List.of(new RestartedEmpty(operation)), this::begin);
       }
       case Command.FlushEnded(var outcome) -> run(() -> flushEnded(outcome));
-      case Command.GetState(var response) -> run(() -> response.complete(state));
+      case Command.GetState(var response) -> reconcile(state, response::complete);
       case Command.Freeze(var folder, var frozen) ->
-          run(() -> frozen.complete(flushes.freeze(state, folder)));
+          reconcile(state, now -> frozen.complete(flushes.freeze(now, folder)));
       case Command.Flush(var flushed) -> run(() -> flushes.flush(state, flushed));
       case Command.Stop(var done) -> run(() -> flushAndStop(state, done));
       case Command.Abandon _ -> new Step.Stop();
@@ -173,12 +205,33 @@ final class ReplicaCommandHandler {
     return Step.NONE;
   }
 
+  /** Logs the catalog's schema if it differs from the replica's, and then runs {@code next}. */
+  private Step reconcile(ReplicaFsmState state, Consumer<ReplicaFsmState> next) {
+    var due = schema.findDue().orElse(null);
+    if (due == null) {
+      return run(() -> next.accept(state));
+    }
+    var event = schema.begin(state, due);
+    return new Step.Persist(
+        List.of(event),
+        after -> {
+          schema.assume(due);
+          replica.logged(after);
+          worker.apply(
+              event,
+              PendingUpdate.of(
+                  new ReplicaWriteRequest.Local(event.update()), false, WriteTerms.NONE));
+          next.accept(after);
+          updates.wakeIfPending();
+        });
+  }
+
   /** Persists the accepted updates as one write. */
   private Step log(ReplicaFsmState state, List<PendingUpdate> waiting) {
     if (waiting.isEmpty()) {
       return Step.NONE;
     }
-    var group = GroupCommitBatch.decide(state, waiting, clock);
+    var group = GroupCommitBatch.decide(state, waiting, clock, schema);
     group.send(replica.id(), settings.copying());
     var events = group.events();
     if (events.isEmpty()) {
@@ -244,6 +297,10 @@ final class ReplicaCommandHandler {
   private Step flush(ReplicaFsmState state) {
     flushes.flush(state);
     replica.engine().retryIndexes();
+    schema.refresh();
+    if (schema.findDue().isPresent()) {
+      shell.tell(new Command.Drain());
+    }
     return pendingStateChange != null
             && !pendingStateChange.done().isDone()
             && settings.space().availableBytes() > 0

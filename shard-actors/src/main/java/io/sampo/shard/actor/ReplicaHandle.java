@@ -112,6 +112,14 @@ public interface ReplicaHandle {
     return List.of();
   }
 
+  /**
+   * Returns true until the replica has the catalog's vectors, payload indexes and settings. It does
+   * not open the replica.
+   */
+  default boolean isOutdated() {
+    return false;
+  }
+
   /** Returns true if no reachable replica is known to be ahead of this one. */
   boolean isCaughtUp();
 
@@ -201,7 +209,7 @@ public interface ReplicaHandle {
    */
   CompletionStage<WalDelta> loggedAfter(long operation, long maxBytes);
 
-  /** Completes when all operations logged so far are applied. */
+  /** Completes when all operations logged so far, and the catalog's schema, are applied. */
   CompletionStage<Void> settled();
 
   /** Takes a point-in-time copy of the shard's files in {@code folder}, with all logged writes. */

@@ -4,7 +4,6 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.schema.CollectionConfig;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -90,14 +89,8 @@ final class ReplicaLifecycleState {
     return !before.equals(applied);
   }
 
-  /** Returns true if a change of the configuration gives the closed replica work to do. */
-  boolean isReconfigured() {
-    var config = desired.config();
-    return !config.params().equals(applied.params())
-        || !config.hnsw().equals(applied.hnsw())
-        || !config.optimizers().equals(applied.optimizers())
-        || !Objects.equals(config.quantization(), applied.quantization())
-        || !config.settings().expiry().equals(applied.settings().expiry());
+  CollectionConfig appliedConfig() {
+    return applied;
   }
 
   boolean isWanted() {

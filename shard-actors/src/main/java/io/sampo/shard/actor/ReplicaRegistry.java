@@ -2,6 +2,7 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.port.SchemaSource;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.Rejection;
@@ -63,11 +64,11 @@ public final class ReplicaRegistry {
   }
 
   public ReplicaRegistry(Scheduler scheduler) {
-    this(scheduler, MemoryBudget.unlimited());
+    this(scheduler, MemoryBudget.unlimited(), SchemaSource.NONE);
   }
 
   /** Creates a registry whose replicas and unapplied writes count against the memory budget. */
-  public ReplicaRegistry(Scheduler scheduler, MemoryBudget memory) {
+  public ReplicaRegistry(Scheduler scheduler, MemoryBudget memory, SchemaSource schemas) {
 
     this.backlog = new WriteBackpressure(memory, scheduler);
     this.overhead = memory.open(MemoryBudget.Use.INDEX);
@@ -79,10 +80,15 @@ public final class ReplicaRegistry {
             activity::increment,
             this::isReadable,
             this::expiryOf,
+            schemas,
             scheduler,
             backlog,
             () -> host,
             this::clientView);
+  }
+
+  public SchemaSource schemas() {
+    return dependencies.schemas();
   }
 
   public WriteBackpressure backlog() {

@@ -4,6 +4,10 @@ import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.operation.OperationCodec;
+import io.sampo.storage.schema.ShardSchema;
 import io.sampo.storage.shard.OptimizerReport;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardComponentMemoryUsage.Kind;
@@ -26,30 +30,66 @@ import java.util.zip.CRC32C;
  * @param lastOperation the sequence number of the last WAL event; a later one outdates the summary
  * @param earliestDatetimeMicros a lower bound of the datetimes by which the points expire
  * @param details the encoded info and statistics, which take a fraction of the heap in this form
+ * @param encodedSchema the vectors and payload indexes; empty in a summary of 0.3.0
+ * @param settings the {@link SettingsHash} of the configuration that the replica last had
  */
 record ReplicaSummary(
     long lastOperation,
     ReplicaPosition position,
     long earliestDatetimeMicros,
     ShardStatusAndSize size,
-    byte[] details) {
+    byte[] details,
+    byte[] encodedSchema,
+    long settings) {
 
   /** A summary as it is stored, with the shard incarnation of the replica's files. */
   record Stored(ReplicaSummary summary, long incarnation) {}
 
-  private static final byte FORMAT = 1;
+  private static final byte FORMAT = 2;
+  private static final byte FORMAT_WITHOUT_SCHEMA = 1;
 
   /** Covers the fields of a fixed size. */
   private static final int HEADER_BYTES = 128;
 
   static ReplicaSummary of(
-      ReplicaFsmState state, long earliestDatetimeMicros, ShardInfo info, ShardStats stats) {
+      ReplicaFsmState state,
+      long earliestDatetimeMicros,
+      ShardInfo info,
+      ShardStats stats,
+      ShardSchema schema,
+      long settings) {
     return new ReplicaSummary(
         state.lastOperation(),
         state.position(),
         earliestDatetimeMicros,
         info.summary(),
-        ShardStatsCodec.write(info, stats.segments()));
+        ShardStatsCodec.write(info, stats.segments()),
+        encode(schema),
+        settings);
+  }
+
+  private static byte[] encode(ShardSchema schema) {
+    return OperationCodec.toBytes(new UpdateOperation.SetSchema(schema), Stamp.BEGINNING, 0);
+  }
+
+  boolean hasSchema() {
+    return encodedSchema.length > 0;
+  }
+
+  ShardSchema schema() {
+    var logged = OperationCodec.read(ByteBuffer.wrap(encodedSchema));
+    return ((UpdateOperation.SetSchema) logged.operation()).schema();
+  }
+
+  ReplicaSummary with(ShardSchema schema, long otherSettings) {
+    return new ReplicaSummary(
+        lastOperation,
+        position,
+        earliestDatetimeMicros,
+        size,
+        details,
+        encode(schema),
+        otherSettings);
   }
 
   ShardInfo info() {
@@ -99,7 +139,11 @@ record ReplicaSummary(
   byte[] encode(ReplicaId id, long incarnation) {
     var vector = position.versionVector();
     var out =
-        ByteBuffer.allocate(HEADER_BYTES + VersionVectorCodec.size(vector) + details.length)
+        ByteBuffer.allocate(
+                HEADER_BYTES
+                    + VersionVectorCodec.size(vector)
+                    + encodedSchema.length
+                    + details.length)
             .order(ByteOrder.LITTLE_ENDIAN);
     out.putInt(0)
         .put(FORMAT)
@@ -110,7 +154,8 @@ record ReplicaSummary(
     VersionVectorCodec.put(out, vector);
     out.putLong(earliestDatetimeMicros);
     ShardStatsCodec.putText(out, size.status().name());
-    out.putLong(size.points()).putLong(size.bytes()).put(details);
+    out.putLong(size.points()).putLong(size.bytes());
+    out.putLong(settings).putInt(encodedSchema.length).put(encodedSchema).put(details);
     var bytes = Arrays.copyOf(out.array(), out.position());
     ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(checksum(bytes));
     return bytes;
@@ -119,9 +164,11 @@ record ReplicaSummary(
   /** Returns empty if the bytes are torn, of another format, or of another collection. */
   static Optional<Stored> decode(ReplicaId id, byte[] bytes) {
     var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    if (bytes.length <= Integer.BYTES
-        || in.getInt() != checksum(bytes)
-        || in.get() != FORMAT
+    if (bytes.length <= Integer.BYTES || in.getInt() != checksum(bytes)) {
+      return Optional.empty();
+    }
+    byte format = in.get();
+    if ((format != FORMAT && format != FORMAT_WITHOUT_SCHEMA)
         || !new UUID(in.getLong(), in.getLong()).equals(id.collection())) {
       return Optional.empty();
     }
@@ -133,10 +180,14 @@ record ReplicaSummary(
     var size =
         new ShardStatusAndSize(
             CollectionInfo.Status.valueOf(ShardStatsCodec.getText(in)), in.getLong(), in.getLong());
+    long settings = format == FORMAT ? in.getLong() : SettingsHash.UNKNOWN;
+    var schema = new byte[format == FORMAT ? in.getInt() : 0];
+    in.get(schema);
     var details = Arrays.copyOfRange(bytes, in.position(), bytes.length);
     return Optional.of(
         new Stored(
-            new ReplicaSummary(lastOperation, position, earliest, size, details), incarnation));
+            new ReplicaSummary(lastOperation, position, earliest, size, details, schema, settings),
+            incarnation));
   }
 
   private static int checksum(byte[] bytes) {

@@ -118,7 +118,7 @@ final class ResidencyController implements ReplicaHost {
     for (var id : scheduler.evict()) {
       var local = local(id);
       local
-          .prepareToClose()
+          .prepareToClose(Objects.requireNonNull(hosted.get(id)).appliedConfig())
           .whenComplete((closable, _) -> owner.tell(new Prepared(local, closable)));
     }
     for (var next = scheduler.admit(); next.isPresent(); next = scheduler.admit()) {
@@ -138,7 +138,7 @@ final class ResidencyController implements ReplicaHost {
   private boolean isAbandoned(ReplicaLifecycleState replica) {
     var local = setup.registry().local(replica.id());
     return local != null
-        && !replica.isReconfigured()
+        && !local.isOutdated()
         && !setup.registry().isSuperseded(replica.id())
         && local.files().gate().withdraw();
   }
@@ -251,14 +251,17 @@ final class ResidencyController implements ReplicaHost {
     }
     if (setup.registry().isSuperseded(replica.id())) {
       owner.supersede(replica);
-    } else if (local.residency().phase() == Residency.Phase.OPENING || replica.isReconfigured()) {
+    } else if (local.residency().phase() == Residency.Phase.OPENING) {
       enqueue(replica, local.residency().leases() > 0);
+    } else if (local.isOutdated()) {
+      replica.enter(Stage.QUEUED);
+      scheduler.enqueueOutdated(replica.id());
     }
   }
 
   private void onFreeze(Freeze freeze) {
     var replica = hosted.get(freeze.id());
-    if (replica == null || replica.stage() != Stage.CLOSED) {
+    if (replica == null || replica.stage() != Stage.CLOSED || local(freeze.id()).isOutdated()) {
       freeze.files().complete(Optional.empty());
       return;
     }

@@ -21,6 +21,9 @@ final class ResidencyScheduler {
   /** Replicas that open at once. The others queue, where requests can overtake background work. */
   static final int MAX_OPENING = 32;
 
+  /** An outdated replica opens only while fewer others do, which leaves the CPUs to requests. */
+  static final int MAX_OPENING_FOR_OUTDATED = 4;
+
   /** Replicas that close at once, so that their flushes leave room for those of the others. */
   private static final int MAX_CLOSING = 32;
 
@@ -46,6 +49,7 @@ final class ResidencyScheduler {
   private final Usage usage;
   private final SequencedSet<ReplicaId> urgent = new LinkedHashSet<>();
   private final SequencedSet<ReplicaId> background = new LinkedHashSet<>();
+  private final SequencedSet<ReplicaId> outdated = new LinkedHashSet<>();
 
   /** The replicas that hold files, including the opening and the closing ones. */
   private final Set<ReplicaId> resident = new HashSet<>();
@@ -90,6 +94,7 @@ final class ResidencyScheduler {
 
   /** Queues a replica for opening, or moves it ahead if a request now waits for it. */
   void enqueue(ReplicaId id, boolean isUrgent) {
+    outdated.remove(id);
     if (isUrgent) {
       background.remove(id);
       urgent.add(id);
@@ -98,11 +103,18 @@ final class ResidencyScheduler {
     }
   }
 
+  /** Queues a closed replica that only has to catch up with the catalog. */
+  void enqueueOutdated(ReplicaId id) {
+    outdated.add(id);
+  }
+
   /** Returns the next replica to open, if there is room or no closing replica will make any. */
   Optional<ReplicaId> admit() {
-    var queue = urgent.isEmpty() ? background : urgent;
+    boolean isDemanded = !urgent.isEmpty() || !background.isEmpty();
+    var demanded = urgent.isEmpty() ? background : urgent;
+    var queue = isDemanded ? demanded : outdated;
     if (queue.isEmpty()
-        || opening.size() >= MAX_OPENING
+        || opening.size() >= (isDemanded ? MAX_OPENING : MAX_OPENING_FOR_OUTDATED)
         || (resident.size() >= settings.maxOpen() && !closing.isEmpty())) {
       return Optional.empty();
     }
@@ -133,7 +145,8 @@ final class ResidencyScheduler {
 
   /** Forgets a replica that holds no files, and need not be opened. */
   void remove(ReplicaId id) {
-    List.of(urgent, background, resident, opening, closing, skipped).forEach(set -> set.remove(id));
+    List.of(urgent, background, outdated, resident, opening, closing, skipped)
+        .forEach(set -> set.remove(id));
   }
 
   /** Finds the replicas that have become idle. */

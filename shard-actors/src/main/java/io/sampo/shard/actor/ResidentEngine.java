@@ -99,7 +99,8 @@ final class ResidentEngine {
   }
 
   /** Summarizes the engine, which has flushed this state. May scan payloads. */
-  Closable summarize(ReplicaFsmState flushed, Optional<ExpiryCutoff> expiry, long used) {
+  Closable summarize(
+      ReplicaFsmState flushed, Optional<ExpiryCutoff> expiry, long settings, long used) {
     return describe(
         open -> {
           var deadline = Deadline.in("Closing", TIMEOUT);
@@ -107,7 +108,7 @@ final class ResidentEngine {
               expiry.map(cutoff -> open.earliestDatetime(cutoff, deadline)).orElse(Long.MAX_VALUE);
           var stats = open.stats();
           return new Closable(
-              ReplicaSummary.of(flushed, earliest, open.info(), stats),
+              ReplicaSummary.of(flushed, earliest, open.info(), stats, open.schema(), settings),
               stats.after(earlier).totals(),
               used);
         },

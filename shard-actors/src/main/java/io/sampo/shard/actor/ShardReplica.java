@@ -32,6 +32,7 @@ import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The persistent actor of one shard replica. It replays the WAL, checks it against the segments,
@@ -41,7 +42,7 @@ final class ShardReplica
     extends EventSourcedBehavior<ShardReplica.Command, ReplicaEvent, ReplicaFsmState> {
 
   sealed interface Command {
-    /** Signals that updates are waiting in the queue. */
+    /** Signals that updates are waiting in the queue, or that the catalog's schema has changed. */
     record Drain() implements Command {}
 
     /**
@@ -87,6 +88,9 @@ final class ShardReplica
      * sends this to itself if its segments are gone.
      */
     record RestartEmpty(long operation) implements Command {}
+
+    /** Sent by the replica to itself if it must take the catalog's schema before it serves. */
+    record Reconcile() implements Command {}
   }
 
   /** First delay before the actor restarts after a failed WAL write. */
@@ -98,7 +102,9 @@ final class ShardReplica
   private final ReplicaCommandHandler logic;
   private final boolean mayRestartEmpty;
   private final Consumer<Throwable> onReplayFailed;
-  private boolean restartsEmpty;
+
+  /** The command that the replica must handle before all others, if any. */
+  private @Nullable Command first;
 
   /**
    * Creates the behavior of a replica.
@@ -207,29 +213,34 @@ final class ShardReplica
     var state = logic.newest(replayed);
     long logged = lastSequenceNumber(context);
     if (state.lastOperation() == 0 && logged > 0 && mayRestartEmpty) {
-      restartsEmpty = true;
-      context.getSelf().tell(new Command.RestartEmpty(logged + 1));
+      startWith(new Command.RestartEmpty(logged + 1));
     } else if (logged != state.lastOperation()) {
       onReplayFailed.accept(
           new IllegalStateException(
               "its log ends at operation %d, its segments and log together at %d: one of them was removed or replaced"
                   .formatted(logged, state.lastOperation())));
+    } else if (logic.mustReconcile()) {
+      startWith(new Command.Reconcile());
     } else {
+      first = null;
       logic.begin(state);
     }
+  }
+
+  private void startWith(Command command) {
+    first = command;
+    context.getSelf().tell(command);
   }
 
   @Override
   public CommandHandler<Command, ReplicaEvent, ReplicaFsmState> commandHandler() {
     var builder = newCommandHandlerBuilder();
     builder
-        .forState(_ -> restartsEmpty)
+        .forState(_ -> first != null)
         .onCommand(
-            Command.RestartEmpty.class,
+            command -> command.equals(first),
             (state, command) ->
-                effect(logic.handle(state, command))
-                    .thenRun(() -> restartsEmpty = false)
-                    .thenUnstashAll())
+                effect(logic.handle(state, command)).thenRun(() -> first = null).thenUnstashAll())
         .onAnyCommand(() -> Effect().stash());
     // Ignore commands if the WAL does not match the segments: nothing may be logged or flushed.
     builder.forState(_ -> !logic.isLive()).onAnyCommand(() -> Effect().none());

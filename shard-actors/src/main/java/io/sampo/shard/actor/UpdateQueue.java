@@ -28,6 +28,7 @@ final class UpdateQueue {
   private long bytes;
   private boolean signalled;
   private boolean suspended;
+  private long vectorVersion;
 
   /**
    * Enqueues the update, or fails it if the queue is full. Returns true if the caller must wake the
@@ -55,7 +56,7 @@ final class UpdateQueue {
   /** Removes the next {@linkplain UpdateGroup group} of updates for one WAL write. */
   synchronized List<PendingUpdate> takeGroup() {
     var group = new UpdateGroup();
-    while (!suspended && !waiting.isEmpty() && group.add(waiting.getFirst())) {
+    while (hasNext() && group.add(waiting.getFirst())) {
       bytes -= waiting.removeFirst().bytes();
     }
     signalled = !waiting.isEmpty();
@@ -68,7 +69,29 @@ final class UpdateQueue {
    */
   synchronized boolean hasMore() {
     signalled = !waiting.isEmpty();
-    return signalled && !suspended;
+    return hasNext();
+  }
+
+  private boolean hasNext() {
+    return !suspended
+        && !waiting.isEmpty()
+        && waiting.getFirst().terms().tag().vectorVersion() <= vectorVersion;
+  }
+
+  /** Sets the replica's version of the vectors. An update of a later one blocks the queue. */
+  synchronized void admitUpTo(long version) {
+    vectorVersion = version;
+  }
+
+  /** Removes an update that is still queued and has too late a version, and returns true if so. */
+  synchronized boolean removeIfEarly(PendingUpdate update) {
+    boolean isEarly =
+        update.terms().tag().vectorVersion() > vectorVersion
+            && waiting.removeIf(other -> other.logged().equals(update.logged()));
+    if (isEarly) {
+      bytes -= update.bytes();
+    }
+    return isEarly;
   }
 
   /** While the queue is suspended, updates wait for the replica's next actor. */

@@ -5,6 +5,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.operation.SchemaOperations;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
@@ -145,7 +146,13 @@ final class WalApplyWorker {
    * The caller must be the engine's only writer.
    */
   Optional<Rejection> applyOnCallingThread(OperationLogged taken) {
-    return errors.contain(() -> engine.apply(taken.operation(), taken.stamp(), taken.update()));
+    return errors.contain(
+        () ->
+            engine.apply(
+                taken.operation(),
+                taken.stamp(),
+                SchemaOperations.migrate(
+                    taken.update(), taken.tag().vectorVersion(), engine.schema())));
   }
 
   /**

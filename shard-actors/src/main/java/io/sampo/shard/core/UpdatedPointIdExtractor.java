@@ -31,6 +31,7 @@ public final class UpdatedPointIdExtractor {
           UpdateOperation.DeleteFieldIndex _,
           UpdateOperation.CreateVectorName _,
           UpdateOperation.DeleteVectorName _,
+          UpdateOperation.SetSchema _,
           UpdateOperation.Reset _ ->
           List.of();
     };

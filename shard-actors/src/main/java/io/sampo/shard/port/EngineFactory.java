@@ -2,6 +2,7 @@ package io.sampo.shard.port;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.ShardSchema;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
@@ -56,6 +57,11 @@ public interface EngineFactory {
   default void writeSummary(Path folder, byte[] summary) {}
 
   default Optional<byte[]> readSummary(Path folder) {
+    return Optional.empty();
+  }
+
+  /** Reads the schema of a closed shard. Returns empty if it cannot. */
+  default Optional<ShardSchema> readSchema(Path folder) {
     return Optional.empty();
   }
 

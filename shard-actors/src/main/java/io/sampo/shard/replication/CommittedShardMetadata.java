@@ -5,7 +5,6 @@ import io.sampo.shard.model.ShardLeader;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.CollectionSettings;
-import io.sampo.storage.schema.FieldSchema;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,7 +12,6 @@ import java.util.Set;
  * The committed metadata of a shard.
  *
  * @param params the parameters of its collection
- * @param indexes payload indexes by path
  * @param movesPoints whether points of its collection are migrating between shards
  * @param transfers ids of the running transfers to its replicas
  * @param fullCopyTargets peers whose replicas those transfers replace with a full copy
@@ -23,7 +21,6 @@ public record CommittedShardMetadata(
     String collection,
     Map<PeerId, ReplicaState> replicas,
     CollectionParams params,
-    Map<String, FieldSchema> indexes,
     boolean movesPoints,
     Set<Long> transfers,
     Set<PeerId> fullCopyTargets,

@@ -8,7 +8,6 @@ import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
-import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
@@ -16,11 +15,13 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.schema.ShardSchema;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -132,6 +133,9 @@ public final class ReplicaPointCopier {
     private final ReplicaHandle local;
     private final long untilNanos;
 
+    /** A page that was read before a change of the vectors may have values of deleted ones. */
+    private final WriteTerms sameVectors;
+
     Step(
         PeerId source,
         ReplicaId id,
@@ -145,6 +149,12 @@ public final class ReplicaPointCopier {
       this.id = id;
       this.local = local;
       this.untilNanos = untilNanos;
+      long lastDrop = lastDrop();
+      this.sameVectors = WriteTerms.when(() -> lastDrop() == lastDrop);
+    }
+
+    private long lastDrop() {
+      return schema().map(schema -> schema.versions().lastDrop()).orElse(0L);
     }
 
     CompletionStage<Progress> begin() {
@@ -156,25 +166,17 @@ public final class ReplicaPointCopier {
                       .thenApply(_ -> remember(new Progress(transfer, holding, null))));
     }
 
-    /** Deletes all points, and recreates the collection's vector names and payload indexes. */
+    /** Deletes all points. Beside a peer of 0.3.0, only this gives the replica missing vectors. */
     private CompletionStage<?> empty() {
       var done = apply(new UpdateOperation.Reset());
-      for (var vector : sets.vectors(id).entrySet()) {
-        var name = vector.getKey();
-        if (!name.isEmpty()) { // the unnamed vector is never added or deleted
-          done =
-              done.thenCompose(_ -> apply(new UpdateOperation.DeleteVectorName(name)))
-                  .thenCompose(
-                      _ -> apply(new UpdateOperation.CreateVectorName(name, vector.getValue())));
-        }
-      }
-      for (var index : sets.indexes(id).entrySet()) {
-        var field = JsonPath.of(index.getKey());
-        done =
-            done.thenCompose(
-                _ -> apply(new UpdateOperation.CreateFieldIndex(field, index.getValue())));
-      }
-      return done;
+      return schema()
+          .filter(schema -> schema.version() == 0)
+          .map(schema -> done.thenCompose(_ -> apply(new UpdateOperation.SetSchema(schema))))
+          .orElse(done);
+    }
+
+    private Optional<ShardSchema> schema() {
+      return replicas.schemas().of(id.collection());
     }
 
     /** Applies an operation to the local replica only. Fails if the transfer has ended. */
@@ -182,7 +184,10 @@ public final class ReplicaPointCopier {
       if (!complete && !sets.isFilledBy(id, transfer)) {
         return reject("transfer " + transfer + " is over");
       }
-      return local.submit(new ReplicaWriteRequest.Local(operation), true).here().applied();
+      return local
+          .submit(new ReplicaWriteRequest.Local(operation), true, sameVectors)
+          .here()
+          .applied();
     }
 
     private boolean accepts(Progress now) {

@@ -10,8 +10,6 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.CollectionSettings;
-import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.schema.NewVector;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -141,16 +139,6 @@ public final class ReplicaSetTracker {
   /** Returns the peers that have a replica of the shard's collection awaiting recovery. */
   public Set<PeerId> recovering(ReplicaId id) {
     return known(id).recovering();
-  }
-
-  /** Returns the collection's vectors by name, or none if the shard does not exist. */
-  public Map<String, NewVector> vectors(ReplicaId id) {
-    return committed.shard(id).map(shard -> NewVector.of(shard.params())).orElse(Map.of());
-  }
-
-  /** Returns the collection's payload indexes by path. */
-  public Map<String, FieldSchema> indexes(ReplicaId id) {
-    return committed.shard(id).map(CommittedShardMetadata::indexes).orElse(Map.of());
   }
 
   /** See {@link ReplicaMetadataView#retainedFrom}. */

@@ -195,7 +195,8 @@ class GroupCommitBatchTest {
   }
 
   private GroupCommitBatch decide(ReplicaFsmState state, List<PendingUpdate> waiting) {
-    return GroupCommitBatch.decide(state, waiting, clock);
+    return GroupCommitBatch.decide(
+        state, waiting, clock, new SchemaReconciler(fixture.replica, () -> Long.MAX_VALUE));
   }
 
   private static List<RemoteWriteCompletionFutures> copyAt(PeerId peer) {

@@ -8,6 +8,8 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.schema.VectorVersions;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
@@ -106,6 +108,11 @@ final class RecordingEngine implements ShardEngine {
   @Override
   public ShardStats stats() {
     return new ShardStats(0, Optimizations.NONE, List.of(), Usage.NONE);
+  }
+
+  @Override
+  public ShardSchema schema() {
+    return new ShardSchema(Map.of(), VectorVersions.NONE, Map.of());
   }
 
   @Override

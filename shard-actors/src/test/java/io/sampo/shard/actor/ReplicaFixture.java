@@ -7,6 +7,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RetainedWalReader;
+import io.sampo.shard.port.SchemaSource;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
@@ -56,6 +57,7 @@ final class ReplicaFixture {
               () -> {},
               _ -> true,
               _ -> Optional.empty(),
+              SchemaSource.NONE,
               SystemClockScheduler.INSTANCE,
               new WriteBackpressure(MemoryBudget.unlimited(), SystemClockScheduler.INSTANCE),
               () -> ReplicaHost.NONE,

@@ -60,7 +60,10 @@ class ReplicaFormatsTest {
                 6));
     var event =
         new OperationLogged(
-            1, STAMP, ReplicaWriteRequest.NO_OP, new WriteTag(11, receipts, Origin.CLUSTER, 12));
+            1,
+            STAMP,
+            ReplicaWriteRequest.NO_OP,
+            new WriteTag(11, receipts, Origin.CLUSTER, 12, 13));
     var replica = ReplicaFsmState.NEW.with(Receipts.NONE.with(receipts));
 
     assertThat(serializer.fromBinary(serializer.toBinary(event), serializer.manifest(event)))

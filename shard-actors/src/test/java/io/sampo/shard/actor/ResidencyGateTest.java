@@ -13,7 +13,12 @@ import org.junit.jupiter.api.Test;
 class ResidencyGateTest {
   private static final ReplicaSummary SUMMARY =
       ReplicaSummary.of(
-          ReplicaFixture.ACTIVE, Long.MAX_VALUE, new RecordingEngine().info(), ShardStats.EMPTY);
+          ReplicaFixture.ACTIVE,
+          Long.MAX_VALUE,
+          new RecordingEngine().info(),
+          ShardStats.EMPTY,
+          new RecordingEngine().schema(),
+          1);
 
   private final AtomicInteger demands = new AtomicInteger();
   private final ResidencyGate gate = new ResidencyGate(null, demands::incrementAndGet);

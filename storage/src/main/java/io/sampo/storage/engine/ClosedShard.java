@@ -2,8 +2,10 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.schema.ShardSchema;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
+import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -30,6 +32,13 @@ public record ClosedShard(Disk disk, Path folder) {
     } catch (StorageException _) {
       return Optional.empty(); // opening the shard reports the error, if there is one
     }
+  }
+
+  public ShardSchema readSchema() {
+    var manifest = readManifest();
+    var vectors = manifest.schema();
+    return new ShardSchema(
+        vectors.shapes(), vectors.versions(), PayloadIndexBuilder.schemas(manifest.indexes()));
   }
 
   /** Deletes the summary. Call it before the shard's files change. */

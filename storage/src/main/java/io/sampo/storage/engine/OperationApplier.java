@@ -15,7 +15,8 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.payload.PayloadEditor;
 import io.sampo.storage.payload.TopLevelPayloadDiff;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.schema.VectorShape;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -103,8 +104,10 @@ final class OperationApplier {
       case UpdateOperation.CreateFieldIndex create -> createIndex(create, logged);
       case UpdateOperation.DeleteFieldIndex(var field) ->
           shard.indexes().drop(field, shard.points().segments());
-      case UpdateOperation.CreateVectorName(var name, var vector) -> createVector(name, vector);
+      case UpdateOperation.CreateVectorName(var name, var vector) ->
+          createVector(name, vector.shape());
       case UpdateOperation.DeleteVectorName(var name) -> shard.dropVector(name);
+      case UpdateOperation.SetSchema(var schema) -> setSchema(schema, logged);
     }
     return Optional.empty();
   }
@@ -256,6 +259,22 @@ final class OperationApplier {
     }
   }
 
+  private void setSchema(ShardSchema wanted, LoggedOperation logged) {
+    shard.followVectors(wanted);
+    for (var field : List.copyOf(shard.indexes().schemas().keySet())) {
+      if (!wanted.indexes().containsKey(field)) {
+        shard.indexes().drop(field, shard.points().segments());
+      }
+    }
+    wanted
+        .indexes()
+        .forEach(
+            (field, schema) -> {
+              var create = new UpdateOperation.CreateFieldIndex(field, schema);
+              createIndex(create, new LoggedOperation(logged.number(), logged.stamp(), create));
+            });
+  }
+
   private void createIndex(UpdateOperation.CreateFieldIndex create, LoggedOperation logged) {
     var existing = shard.indexes().creation(create.field());
     if (existing == null || !existing.operation().equals(create)) {
@@ -263,30 +282,22 @@ final class OperationApplier {
     }
   }
 
-  private void createVector(String name, NewVector vector) {
+  private void createVector(String name, VectorShape vector) {
     var existing = shard.schema().find(name);
     if (existing == null) {
       shard.createVector(name, vector);
-    } else if (!existing.definition().equals(vector)) {
+    } else if (!existing.shape().equals(vector)) {
       throw new RejectedException(
-          new Rejection.BadInput(different(name, existing.definition(), vector)));
+          new Rejection.BadInput(different(name, existing.shape(), vector)));
     }
   }
 
-  private static String different(String name, NewVector existing, NewVector wanted) {
-    return switch (existing) {
-      case NewVector.Dense _ ->
-          switch (wanted) {
-            case NewVector.Dense _ ->
-                "Vector `" + name + "` already exists with a different configuration";
-            case NewVector.Sparse _ -> "Vector `" + name + "` already exists as a dense vector";
-          };
-      case NewVector.Sparse _ ->
-          switch (wanted) {
-            case NewVector.Dense _ -> "Vector `" + name + "` already exists as a sparse vector";
-            case NewVector.Sparse _ ->
-                "Sparse vector `" + name + "` already exists with a different configuration";
-          };
-    };
+  private static String different(String name, VectorShape existing, VectorShape wanted) {
+    if (existing instanceof VectorShape.Sparse) {
+      return "Vector `" + name + "` already exists as a sparse vector";
+    }
+    return wanted instanceof VectorShape.Sparse
+        ? "Vector `" + name + "` already exists as a dense vector"
+        : "Vector `" + name + "` already exists with a different configuration";
   }
 }

@@ -75,6 +75,7 @@ public final class OperationConverter {
           UpdateOperation.DeleteFieldIndex _,
           UpdateOperation.CreateVectorName _,
           UpdateOperation.DeleteVectorName _,
+          UpdateOperation.SetSchema _,
           UpdateOperation.Reset _ ->
           List.of();
     };
@@ -104,6 +105,7 @@ public final class OperationConverter {
           UpdateOperation.DeleteFieldIndex _,
           UpdateOperation.CreateVectorName _,
           UpdateOperation.DeleteVectorName _,
+          UpdateOperation.SetSchema _,
           UpdateOperation.Reset _ ->
           true;
     };

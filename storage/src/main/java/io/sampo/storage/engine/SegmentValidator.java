@@ -13,7 +13,7 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.payload.CborValidator;
 import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.FieldWriteTimestamps;
 import io.sampo.storage.segment.GraphIndexedFieldStorage;
@@ -160,7 +160,7 @@ record SegmentValidator(
         "an appendable segment has a vector index");
     if (field.isPlain()) {
       checkCount(SegmentFiles.vectors(field), field.encoding().bytes(field.size()), rows);
-    } else if (field.definition() instanceof NewVector.Sparse) {
+    } else if (field.shape() instanceof VectorShape.Sparse) {
       checkEnds(field, SPARSE_WEIGHT_BYTES, rows);
       entry
           .files()

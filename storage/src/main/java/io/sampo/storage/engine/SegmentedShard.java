@@ -9,9 +9,11 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.LoggedOperation;
+import io.sampo.storage.operation.SchemaOperations;
 import io.sampo.storage.optimizer.MergeThresholds;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.ShardSchema;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
@@ -67,6 +69,7 @@ public final class SegmentedShard implements ShardEngine {
   private final AtomicInteger placing = new AtomicInteger();
 
   private volatile ShardSearcher current;
+  private volatile ShardSchema schema;
   private volatile @Nullable StorageException failed;
   private Consumer<StorageFailure> damageListener = _ -> {};
 
@@ -85,6 +88,7 @@ public final class SegmentedShard implements ShardEngine {
     applier = new OperationApplier(writer);
     maintenance = new BackgroundIndexFileMaintainer(settings.memory(), settings.clock());
     current = writer.snapshot(operation);
+    schema = writer.shardSchema();
     optimizer =
         new ShardOptimizer(writing, writer, settings, thresholds(config), new OptimizerOwner());
     spiller = new ShardSpiller(writing, settings, new SpillOwner());
@@ -243,6 +247,9 @@ public final class SegmentedShard implements ShardEngine {
       }
       var rejection = applier.apply(new LoggedOperation(operation, stamp, update));
       current = writer.snapshot(operation);
+      if (SchemaOperations.changesSchema(update)) {
+        schema = writer.shardSchema();
+      }
       optimizer.wake();
       return rejection;
     } catch (StorageException e) {
@@ -278,6 +285,11 @@ public final class SegmentedShard implements ShardEngine {
   @Override
   public ShardSearcher view() {
     return current;
+  }
+
+  @Override
+  public ShardSchema schema() {
+    return schema;
   }
 
   @Override

@@ -39,7 +39,7 @@ final class ShardOpener {
         ShardWriter.create(
             folder,
             settings,
-            VectorSchema.of(VectorField.of(config.params())),
+            VectorSchema.of(VectorField.of(config.params())).withVersions(config.versions()),
             new VectorIndexPolicy(config));
     var manifest = writer.manifest(0, new byte[0]);
     var flush = new ShardFlusher(folder, settings, manifest);

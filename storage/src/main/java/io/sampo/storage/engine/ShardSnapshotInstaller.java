@@ -54,7 +54,8 @@ public final class ShardSnapshotInstaller {
             other.schema(),
             other.indexes(),
             renumbered(other.segments(), renumber),
-            renumbered(other.tombstones(), renumber));
+            renumbered(other.tombstones(), renumber),
+            other.modifiers());
     for (var segment : other.allSegments()) {
       link(
           SegmentFiles.folder(frozen, segment.number()),

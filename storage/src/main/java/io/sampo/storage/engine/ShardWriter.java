@@ -8,7 +8,8 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.FieldWriteTimestamps;
@@ -182,7 +183,6 @@ final class ShardWriter {
       points.deferral().release(points.segments());
     }
     indexing = changed;
-    schema = schema.withModifiersOf(changed.config().params());
   }
 
   /** Returns the shard's I/O usage meter. Thread-safe. */
@@ -242,8 +242,24 @@ final class ShardWriter {
     tombstones.sealWhenLarge();
   }
 
-  void createVector(String name, NewVector definition) {
-    schema = schema.with(name, definition).withModifiersOf(indexing.config().params());
+  void createVector(String name, VectorShape shape) {
+    schema = schema.with(name, shape);
+  }
+
+  /**
+   * Adds and drops vectors. It ignores a schema that is older than the shard's, and one without a
+   * version unless the shard is empty.
+   */
+  void followVectors(ShardSchema wanted) {
+    boolean isEmpty = points.segments().stream().allMatch(segment -> segment.rowCount() == 0);
+    if (wanted.version() >= schema.versions().version() && (wanted.version() > 0 || isEmpty)) {
+      schema = schema.following(wanted);
+    }
+  }
+
+  /** Returns the vectors and payload indexes. */
+  ShardSchema shardSchema() {
+    return new ShardSchema(schema.shapes(), schema.versions(), indexes.schemas());
   }
 
   void dropVector(String name) {
@@ -429,7 +445,8 @@ final class ShardWriter {
         schema,
         indexes.creations(),
         entries(points),
-        entries(tombstones));
+        entries(tombstones),
+        indexing.modifiers());
   }
 
   private static List<Manifest.SegmentEntry> entries(WritableSegmentSet group) {

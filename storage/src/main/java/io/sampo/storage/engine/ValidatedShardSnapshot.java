@@ -10,7 +10,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
-import io.sampo.storage.segment.ManifestValidator;
 import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentFiles.Layout;
@@ -99,7 +98,7 @@ public final class ValidatedShardSnapshot {
     for (var field : fields) {
       var wanted = vectors.get(field.name());
       if (wanted != null) {
-        if (!ManifestValidator.hasSameFileLayout(wanted, field.definition())) {
+        if (!wanted.shape().equals(field.shape())) {
           return false;
         }
         shared++;

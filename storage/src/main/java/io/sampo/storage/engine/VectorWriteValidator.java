@@ -1,8 +1,10 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
 import java.util.Collection;
@@ -16,7 +18,24 @@ public final class VectorWriteValidator {
   private final VectorSchema schema;
 
   public VectorWriteValidator(CollectionParams params) {
-    schema = VectorSchema.of(VectorField.of(params));
+    this(VectorShape.of(params));
+  }
+
+  public VectorWriteValidator(Map<String, VectorShape> shapes) {
+    schema = VectorSchema.of(VectorField.of(shapes));
+  }
+
+  /** Validates all vectors that an operation writes or deletes. */
+  public void check(UpdateOperation operation) {
+    if (operation instanceof UpdateOperation.Upsert(var points)) {
+      points.forEach(point -> check(point.vectors()));
+    } else if (operation instanceof UpdateOperation.UpdateVectors(var points)) {
+      points.forEach(point -> check(point.vectors()));
+    } else if (operation instanceof UpdateOperation.MergePoints(var points)) {
+      points.forEach(point -> check(point.vectors()));
+    } else if (operation instanceof UpdateOperation.DeleteVectors(_, var names)) {
+      check(names);
+    }
   }
 
   /**

@@ -37,6 +37,20 @@ public record CollectionInfo(
         deferredPoints);
   }
 
+  /** Returns the info of a collection with a replica that still lacks a change. */
+  public CollectionInfo outdated() {
+    return new CollectionInfo(
+        status.outdated(),
+        optimizerError,
+        indexedVectorsCount,
+        pointsCount,
+        segmentsCount,
+        config,
+        payloadSchema,
+        updateQueueLength,
+        deferredPoints);
+  }
+
   /** Returns true if {@code prevent_unoptimized} is on, which hides points until indexed. */
   public boolean defers() {
     return Objects.equals(config.optimizers().preventUnoptimized(), true);
@@ -55,6 +69,11 @@ public record CollectionInfo(
     GREEN,
     YELLOW,
     GREY,
-    RED
+    RED;
+
+    /** Returns the status while a replica lacks a change of the collection. */
+    public Status outdated() {
+      return this == GREEN ? YELLOW : this;
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.sampo.storage.model;
 
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardSchema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,12 @@ public sealed interface UpdateOperation {
 
   /** Drops a named vector and its data. */
   record DeleteVectorName(String name) implements UpdateOperation {}
+
+  /**
+   * Gives the shard these vectors and payload indexes, and drops all others. Each replica logs it
+   * for itself. The four operations above come only from clusters with a peer of 0.3.0.
+   */
+  record SetSchema(ShardSchema schema) implements UpdateOperation {}
 
   /**
    * Merges points copied from another replica by last-writer-wins, using their own timestamps and

@@ -15,6 +15,8 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.operation.OperationFormatException.Problem;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.schema.VectorVersions;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
@@ -81,8 +83,22 @@ final class OperationReader {
           new UpdateOperation.PutPayloadKeys(list(this::payloadKeys));
       case OperationWireCodes.MERGE_POINTS -> new UpdateOperation.MergePoints(list(this::state));
       case OperationWireCodes.RESET -> new UpdateOperation.Reset();
+      case OperationWireCodes.SET_SCHEMA ->
+          new UpdateOperation.SetSchema(
+              new ShardSchema(
+                  map(this::text, () -> newVector().shape()),
+                  new VectorVersions(number(), number(), map(this::text, this::number)),
+                  map(this::path, this::schema)));
       default -> throw unknown("operation", code);
     };
+  }
+
+  private <K, V> Map<K, V> map(Supplier<K> key, Supplier<V> value) {
+    var map = new LinkedHashMap<K, V>();
+    for (int left = count("map"); left > 0; left--) {
+      map.put(key.get(), value.get());
+    }
+    return map;
   }
 
   private Stamp stamp() {

@@ -68,6 +68,7 @@ public final class OperationSizeEstimator {
               UpdateOperation.DeleteFieldIndex _,
               UpdateOperation.CreateVectorName _,
               UpdateOperation.DeleteVectorName _,
+              UpdateOperation.SetSchema _,
               UpdateOperation.Reset _ ->
               0L;
         };
@@ -91,6 +92,7 @@ public final class OperationSizeEstimator {
           UpdateOperation.DeleteFieldIndex _,
           UpdateOperation.CreateVectorName _,
           UpdateOperation.DeleteVectorName _,
+          UpdateOperation.SetSchema _,
           UpdateOperation.Reset _ ->
           0L;
     };

@@ -50,6 +50,7 @@ public final class OperationSplitter {
           UpdateOperation.DeleteFieldIndex _,
           UpdateOperation.CreateVectorName _,
           UpdateOperation.DeleteVectorName _,
+          UpdateOperation.SetSchema _,
           UpdateOperation.Reset _ ->
           Stream.of(operation);
     };

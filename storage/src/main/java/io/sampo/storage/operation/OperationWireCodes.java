@@ -29,6 +29,7 @@ final class OperationWireCodes {
   static final int PUT_PAYLOAD_KEYS = 13;
   static final int MERGE_POINTS = 14;
   static final int RESET = 15;
+  static final int SET_SCHEMA = 16;
 
   static final int ID_NUMBER = 0;
   static final int ID_UUID = 1;

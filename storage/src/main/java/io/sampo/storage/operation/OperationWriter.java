@@ -12,6 +12,7 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardSchema;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -72,6 +73,7 @@ final class OperationWriter {
       case UpdateOperation.PutPayloadKeys _ -> OperationWireCodes.PUT_PAYLOAD_KEYS;
       case UpdateOperation.MergePoints _ -> OperationWireCodes.MERGE_POINTS;
       case UpdateOperation.Reset _ -> OperationWireCodes.RESET;
+      case UpdateOperation.SetSchema _ -> OperationWireCodes.SET_SCHEMA;
     };
   }
 
@@ -111,7 +113,31 @@ final class OperationWriter {
       case UpdateOperation.PutPayloadKeys(var points) -> list(points, this::payloadKeys);
       case UpdateOperation.MergePoints(var points) -> list(points, this::state);
       case UpdateOperation.Reset() -> {}
+      case UpdateOperation.SetSchema(var schema) -> shardSchema(schema);
     }
+  }
+
+  private void shardSchema(ShardSchema schema) {
+    var versions = schema.versions();
+    list(
+        List.copyOf(schema.vectors().entrySet()),
+        vector -> {
+          text(vector.getKey());
+          newVector(NewVector.of(vector.getValue()));
+        });
+    out.putLong(versions.version()).putLong(versions.lastDrop());
+    list(
+        List.copyOf(versions.created().entrySet()),
+        vector -> {
+          text(vector.getKey());
+          out.putLong(vector.getValue());
+        });
+    list(
+        List.copyOf(schema.indexes().entrySet()),
+        index -> {
+          path(index.getKey());
+          schema(index.getValue());
+        });
   }
 
   private void payloadKeys(PayloadKeyEdit keys) {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rescoring {@code null} for {@code auto}, which is neither stored nor reported
  * @param settings the {@code sampo_} keys of {@code metadata} that are in effect
+ * @param versions maintained by the catalog, and never shown to clients
  */
 public record CollectionConfig(
     CollectionParams params,
@@ -19,7 +20,8 @@ public record CollectionConfig(
     @Nullable StrictModeConfig strictMode,
     @Nullable Map<String, @Nullable Object> metadata,
     @Nullable RescoringStrategy rescoring,
-    CollectionSettings settings) {
+    CollectionSettings settings,
+    VectorVersions versions) {
 
   // Not a compact constructor: javac would omit the annotation on the values of `metadata` from the
   // class file, and NullAway would reject the callers in other modules.
@@ -32,7 +34,8 @@ public record CollectionConfig(
       @Nullable StrictModeConfig strictMode,
       @Nullable Map<String, @Nullable Object> metadata,
       @Nullable RescoringStrategy rescoring,
-      CollectionSettings settings) {
+      CollectionSettings settings,
+      VectorVersions versions) {
     this.params = params;
     this.hnsw = hnsw;
     this.optimizers = optimizers;
@@ -43,6 +46,7 @@ public record CollectionConfig(
     this.rescoring = rescoring;
     // Stored configurations omit the field if no setting is in effect.
     this.settings = Objects.requireNonNullElse(settings, CollectionSettings.DEFAULTS);
+    this.versions = Objects.requireNonNullElse(versions, VectorVersions.NONE);
   }
 
   /** Creates a configuration with no setting in effect, whatever keys {@code metadata} has. */
@@ -64,7 +68,8 @@ public record CollectionConfig(
         strictMode,
         metadata,
         rescoring,
-        CollectionSettings.DEFAULTS);
+        CollectionSettings.DEFAULTS,
+        VectorVersions.NONE);
   }
 
   public CollectionConfig(
@@ -89,7 +94,8 @@ public record CollectionConfig(
         strictMode,
         metadata,
         rescoring,
-        settings);
+        settings,
+        versions);
   }
 
   public CollectionConfig withShardNumber(int shards) {
@@ -102,7 +108,22 @@ public record CollectionConfig(
         strictMode,
         metadata,
         rescoring,
-        settings);
+        settings,
+        versions);
+  }
+
+  public CollectionConfig withVersions(VectorVersions other) {
+    return new CollectionConfig(
+        params,
+        hnsw,
+        optimizers,
+        wal,
+        quantization,
+        strictMode,
+        metadata,
+        rescoring,
+        settings,
+        other);
   }
 
   /** Returns a copy with the non-null optimizer settings of {@code over} applied. */
@@ -119,7 +140,8 @@ public record CollectionConfig(
         strictMode,
         metadata,
         rescoring,
-        settings);
+        settings,
+        versions);
   }
 
   /**
@@ -133,7 +155,16 @@ public record CollectionConfig(
     var updated = requested == null ? settings : settings.updatedBy(requested);
     var config =
         new CollectionConfig(
-            params, hnsw, optimizers, wal, quantization, strictMode, metadata, rescoring, updated);
+            params,
+            hnsw,
+            optimizers,
+            wal,
+            quantization,
+            strictMode,
+            metadata,
+            rescoring,
+            updated,
+            versions);
     config.checkSettings();
     return config;
   }

@@ -14,6 +14,23 @@ public sealed interface NewVector {
   /** A sparse vector. */
   record Sparse(@Nullable Modifier modifier, @Nullable Datatype datatype) implements NewVector {}
 
+  /** Returns the definition of a vector with this shape and no settings. */
+  static NewVector of(VectorShape shape) {
+    return switch (shape) {
+      case VectorShape.Dense(var size, var distance, var multivector, var datatype) ->
+          new Dense(size, distance, multivector, datatype);
+      case VectorShape.Sparse _ -> new Sparse(null, null);
+    };
+  }
+
+  default VectorShape shape() {
+    return switch (this) {
+      case Dense(var size, var distance, var multivector, var datatype) ->
+          new VectorShape.Dense(size, distance, multivector, datatype);
+      case Sparse _ -> new VectorShape.Sparse();
+    };
+  }
+
   /** Returns the definitions of a collection's vectors by name, in the collection's order. */
   static Map<String, NewVector> of(CollectionParams params) {
     var all = new LinkedHashMap<String, NewVector>();

@@ -28,6 +28,11 @@ final class IdfWeighting {
   /** Number of points with a non-empty sparse vector. */
   private long points;
 
+  /** Returns true if the shard of these segments has the modifier for the field. */
+  static boolean appliesTo(List<SegmentView> views, VectorField field) {
+    return !views.isEmpty() && views.getFirst().indexing().hasIdf(field);
+  }
+
   private IdfWeighting(VectorField field, int[] indices) {
     this.field = field;
     this.indices = indices;

@@ -27,14 +27,6 @@ public record NearestQuery(
   public static NearestQuery of(
       VectorField field, ShardVectorSearchRequest search, Deadline deadline) {
     field.checkQueried(search.query());
-    if (search.params().idfCorpus() != null && !field.hasInverseFrequency()) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "Validation failed: search param `idf` requires a sparse vector with the `idf`"
-                  + " modifier, which vector \""
-                  + field.name()
-                  + "\" is not"));
-    }
     return new NearestQuery(
         field,
         search,
@@ -57,7 +49,15 @@ public record NearestQuery(
 
   /** Applies IDF weights, computed from the given segments, if the field has the IDF modifier. */
   NearestQuery withIdf(List<SegmentView> views) {
-    if (!field.hasInverseFrequency()) {
+    if (!IdfWeighting.appliesTo(views, field)) {
+      if (search.params().idfCorpus() != null) {
+        throw new RejectedException(
+            new Rejection.BadInput(
+                "Validation failed: search param `idf` requires a sparse vector with the `idf`"
+                    + " modifier, which vector \""
+                    + field.name()
+                    + "\" is not"));
+      }
       return this;
     }
     var weights =

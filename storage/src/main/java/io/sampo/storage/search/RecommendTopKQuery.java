@@ -121,7 +121,7 @@ record RecommendTopKQuery(
 
   /** Applies IDF weights to the examples if the field has the IDF modifier. */
   private RecommendTopKQuery withIdf(List<SegmentView> views) {
-    if (!field.hasInverseFrequency()) {
+    if (!IdfWeighting.appliesTo(views, field)) {
       return this;
     }
     var corpus = search.params().idfCorpus();

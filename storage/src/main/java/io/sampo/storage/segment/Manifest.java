@@ -1,8 +1,11 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.operation.LoggedOperation;
+import io.sampo.storage.schema.Modifier;
+import io.sampo.storage.schema.VectorVersions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
@@ -16,6 +19,8 @@ import java.util.function.UnaryOperator;
  * @param indexes the operation that created each payload index
  * @param segments the point segments, oldest first; the last is appendable
  * @param tombstones the tombstone segments in the same order; empty if nothing was ever deleted
+ * @param modifiers those of the sparse vectors, only for a peer of 0.3.0 that receives the files:
+ *     it corrupts a vector whose stored modifier differs from the collection's
  */
 public record Manifest(
     long operation,
@@ -25,13 +30,15 @@ public record Manifest(
     VectorSchema schema,
     List<LoggedOperation> indexes,
     List<SegmentEntry> segments,
-    List<SegmentEntry> tombstones) {
+    List<SegmentEntry> tombstones,
+    Map<String, Modifier> modifiers) {
   public static final String NAME = "manifest.json";
 
   public Manifest {
     indexes = List.copyOf(indexes);
     segments = List.copyOf(segments);
     tombstones = List.copyOf(tombstones);
+    modifiers = Map.copyOf(modifiers);
   }
 
   /** Returns the WAL position of the last operation that the flushed files contain. */
@@ -45,7 +52,24 @@ public record Manifest(
    */
   public Manifest frozen() {
     return new Manifest(
-        operation, 0, replicaState, nextSegment, schema, indexes, segments, tombstones);
+        operation, 0, replicaState, nextSegment, schema, indexes, segments, tombstones, modifiers);
+  }
+
+  /**
+   * Returns a copy for a collection with other versions, or with the same at another time. The
+   * vectors count as that collection's vectors of the same names.
+   */
+  public Manifest withVersions(VectorVersions versions) {
+    return new Manifest(
+        operation,
+        shift,
+        replicaState,
+        nextSegment,
+        schema.withVersions(versions),
+        indexes,
+        segments,
+        tombstones,
+        modifiers);
   }
 
   /** Returns a copy in which one segment lists other files. */
@@ -64,7 +88,8 @@ public record Manifest(
         schema,
         indexes,
         segments.stream().map(change).toList(),
-        tombstones.stream().map(change).toList());
+        tombstones.stream().map(change).toList(),
+        modifiers);
   }
 
   /** Returns the point segments followed by the tombstone segments. */

@@ -10,7 +10,8 @@ import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.Modifier;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.schema.VectorVersions;
 import io.sampo.storage.segment.Manifest.SegmentEntry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -82,19 +83,21 @@ public final class ManifestCodec {
     json.writeStringField("replica_state", base64(manifest.replicaState()));
     json.writeNumberField("next_segment", manifest.nextSegment());
     json.writeNumberField("next_vector", manifest.schema().nextNumber());
-    writeVectors(manifest.schema().fields(), json);
+    writeVectors(manifest.schema().fields(), manifest, json);
+    writeVersions(manifest.schema().versions(), json);
     json.writeArrayFieldStart("indexes");
     for (var index : manifest.indexes()) {
       json.writeString(
           base64(OperationCodec.toBytes(index.operation(), index.stamp(), index.number())));
     }
     json.writeEndArray();
-    writeSegments("segments", manifest.segments(), json);
-    writeSegments("graves", manifest.tombstones(), json);
+    writeSegments("segments", manifest.segments(), manifest, json);
+    writeSegments("graves", manifest.tombstones(), manifest, json);
     json.writeEndObject();
   }
 
-  private static void writeSegments(String name, List<SegmentEntry> segments, JsonGenerator json)
+  private static void writeSegments(
+      String name, List<SegmentEntry> segments, Manifest manifest, JsonGenerator json)
       throws IOException {
     json.writeArrayFieldStart(name);
     for (var segment : segments) {
@@ -102,7 +105,7 @@ public final class ManifestCodec {
       json.writeNumberField("number", segment.number());
       json.writeBooleanField("sealed", segment.sealed());
       json.writeBooleanField("sorted", segment.sorted());
-      writeVectors(segment.vectors(), json);
+      writeVectors(segment.vectors(), manifest, json);
       writeCounts(segment.counts(), json);
       json.writeObjectFieldStart("files");
       for (var file : segment.files().extents().entrySet()) {
@@ -133,24 +136,38 @@ public final class ManifestCodec {
     json.writeEndArray();
   }
 
-  private static void writeVectors(List<VectorField> fields, JsonGenerator json)
+  private static void writeVersions(VectorVersions versions, JsonGenerator json)
+      throws IOException {
+    if (versions.equals(VectorVersions.NONE)) {
+      return;
+    }
+    json.writeObjectFieldStart("vector_versions");
+    json.writeNumberField("version", versions.version());
+    json.writeNumberField("last_drop", versions.lastDrop());
+    json.writeObjectFieldStart("created");
+    for (var vector : versions.created().entrySet()) {
+      json.writeNumberField(vector.getKey(), vector.getValue());
+    }
+    json.writeEndObject();
+    json.writeEndObject();
+  }
+
+  private static void writeVectors(List<VectorField> fields, Manifest manifest, JsonGenerator json)
       throws IOException {
     json.writeArrayFieldStart("vectors");
     for (var field : fields) {
       json.writeStartObject();
       json.writeNumberField("number", field.number());
       json.writeStringField("name", field.name());
-      switch (field.definition()) {
-        case NewVector.Dense(var size, var distance, var multivector, var datatype) -> {
+      switch (field.shape()) {
+        case VectorShape.Dense(var size, var distance, var multivector, var datatype) -> {
           json.writeNumberField("size", size);
           json.writeStringField("distance", distance.name());
           json.writeBooleanField("multivector", multivector);
           writeName(json, "datatype", datatype);
         }
-        case NewVector.Sparse(var modifier, var datatype) -> {
-          writeName(json, "modifier", modifier);
-          writeName(json, "datatype", datatype);
-        }
+        case VectorShape.Sparse _ ->
+            writeName(json, "modifier", manifest.modifiers().get(field.name()));
       }
       json.writeEndObject();
     }
@@ -216,10 +233,36 @@ public final class ManifestCodec {
         format <= FORMAT_WITHOUT_SHIFT ? 0 : members.number("shift"),
         Base64.getDecoder().decode(members.text("replica_state")),
         Math.toIntExact(members.number("next_segment")),
-        new VectorSchema(vectors(members), Math.toIntExact(members.number("next_vector"))),
+        new VectorSchema(
+            vectors(members), Math.toIntExact(members.number("next_vector")), versions(members)),
         indexes,
         segments(members.list("segments")),
-        format == OLDEST_FORMAT ? List.of() : segments(members.list("graves")));
+        format == OLDEST_FORMAT ? List.of() : segments(members.list("graves")),
+        modifiers(members));
+  }
+
+  private static VectorVersions versions(Members manifest) {
+    if (!manifest.values.containsKey("vector_versions")) {
+      return VectorVersions.NONE;
+    }
+    var members = Members.of(manifest.require("vector_versions"));
+    var created = new HashMap<String, Long>();
+    Members.of(members.require("created"))
+        .values
+        .forEach((name, index) -> created.put((String) name, (Long) index));
+    return new VectorVersions(members.number("version"), members.number("last_drop"), created);
+  }
+
+  private static Map<String, Modifier> modifiers(Members manifest) {
+    var modifiers = new HashMap<String, Modifier>();
+    for (var entry : manifest.list("vectors")) {
+      var field = Members.of(entry);
+      var modifier = field.optional(Modifier.class, "modifier");
+      if (modifier != null) {
+        modifiers.put(field.text("name"), modifier);
+      }
+    }
+    return modifiers;
   }
 
   private static List<SegmentEntry> segments(List<?> entries) {
@@ -267,12 +310,12 @@ public final class ManifestCodec {
               Math.toIntExact(field.number("number")),
               field.text("name"),
               field.values.containsKey("size")
-                  ? new NewVector.Dense(
+                  ? new VectorShape.Dense(
                       Math.toIntExact(field.number("size")),
                       Distance.valueOf(field.text("distance")),
                       field.flag("multivector"),
                       datatype)
-                  : new NewVector.Sparse(field.optional(Modifier.class, "modifier"), datatype)));
+                  : new VectorShape.Sparse()));
     }
     return fields;
   }

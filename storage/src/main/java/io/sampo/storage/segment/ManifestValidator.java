@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.schema.VectorShape;
 import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -58,22 +58,14 @@ public final class ManifestValidator {
               && numbers.add(field.number()),
           subject + "has an invalid number");
       require(
-          field.definition() instanceof NewVector.Sparse
+          field.shape() instanceof VectorShape.Sparse
               || (field.size() >= 1 && field.size() <= VectorParams.MAX_SIZE),
           subject + "has " + field.size() + " dimensions");
       var current = schema.find(field.number());
       require(
-          current == null || hasSameFileLayout(current.definition(), field.definition()),
+          current == null || current.shape().equals(field.shape()),
           subject + "has two different definitions");
     }
-  }
-
-  /**
-   * Returns true if both vector definitions have the same file layout. All sparse vectors share one
-   * layout.
-   */
-  public static boolean hasSameFileLayout(NewVector one, NewVector other) {
-    return one instanceof NewVector.Sparse ? other instanceof NewVector.Sparse : one.equals(other);
   }
 
   public static void require(boolean condition, String violation) {

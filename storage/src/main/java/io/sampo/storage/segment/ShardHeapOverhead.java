@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.schema.CollectionParams;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorShape;
 import java.util.List;
 
 /** The fixed heap overhead of shards and segments, rounded up from heap histograms. */
@@ -27,7 +27,7 @@ public final class ShardHeapOverhead {
     long bytes = SEGMENT_BYTES;
     for (var vector : vectors) {
       bytes +=
-          vector.definition() instanceof NewVector.Dense ? DENSE_VECTOR_BYTES : SPARSE_VECTOR_BYTES;
+          vector.shape() instanceof VectorShape.Dense ? DENSE_VECTOR_BYTES : SPARSE_VECTOR_BYTES;
     }
     return bytes;
   }

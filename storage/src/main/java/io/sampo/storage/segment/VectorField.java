@@ -5,13 +5,13 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.schema.Modifier;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.vector.CosineNormalizer;
 import io.sampo.storage.vector.DenseVectorEncoding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
@@ -19,48 +19,38 @@ import java.util.function.UnaryOperator;
  *
  * @param number a unique id that distinguishes it from a dropped vector of the same name
  */
-public record VectorField(int number, String name, NewVector definition) {
+public record VectorField(int number, String name, VectorShape shape) {
 
   /** Returns the vector fields of a new collection. */
   public static List<VectorField> of(CollectionParams params) {
+    return of(VectorShape.of(params));
+  }
+
+  public static List<VectorField> of(Map<String, VectorShape> shapes) {
     var fields = new ArrayList<VectorField>();
-    NewVector.of(params)
-        .forEach((name, vector) -> fields.add(new VectorField(fields.size(), name, vector)));
+    shapes.forEach((name, vector) -> fields.add(new VectorField(fields.size(), name, vector)));
     return List.copyOf(fields);
   }
 
   /** Returns the dimension, or 0 for a sparse vector. */
   public int size() {
-    return switch (definition) {
-      case NewVector.Dense(var size, var _, var _, var _) -> size;
-      case NewVector.Sparse _ -> 0;
+    return switch (shape) {
+      case VectorShape.Dense(var size, var _, var _, var _) -> size;
+      case VectorShape.Sparse _ -> 0;
     };
   }
 
   /** Returns the distance metric; sparse vectors use the dot product. */
   public Distance distance() {
-    return switch (definition) {
-      case NewVector.Dense(var _, var distance, var _, var _) -> distance;
-      case NewVector.Sparse _ -> Distance.DOT;
+    return switch (shape) {
+      case VectorShape.Dense(var _, var distance, var _, var _) -> distance;
+      case VectorShape.Sparse _ -> Distance.DOT;
     };
   }
 
   /** Returns true for a dense field that is not a multivector. */
   public boolean isPlain() {
-    return definition instanceof NewVector.Dense && !isMulti();
-  }
-
-  /** Returns true for a sparse field with the IDF modifier. */
-  public boolean hasInverseFrequency() {
-    return definition instanceof NewVector.Sparse(var modifier, var _) && modifier == Modifier.IDF;
-  }
-
-  /** Returns this field with the collection's current IDF modifier, which a PATCH can change. */
-  VectorField withModifierOf(CollectionParams params) {
-    var configured = params.sparseVectors().get(name);
-    return configured != null && definition instanceof NewVector.Sparse(var _, var datatype)
-        ? new VectorField(number, name, new NewVector.Sparse(configured.modifier(), datatype))
-        : this;
+    return shape instanceof VectorShape.Dense && !isMulti();
   }
 
   /** Rejects a value whose type or dimension does not fit this field, for a write. */
@@ -74,13 +64,13 @@ public record VectorField(int number, String name, NewVector definition) {
   }
 
   private void check(VectorValue value, String suffix) {
-    switch (definition) {
-      case NewVector.Sparse _ -> {
+    switch (shape) {
+      case VectorShape.Sparse _ -> {
         if (!(value instanceof VectorValue.Sparse)) {
           throw conversion(value instanceof VectorValue.Multi ? "multi" : "sparse");
         }
       }
-      case NewVector.Dense(var size, var _, var multivector, var _) -> {
+      case VectorShape.Dense(var size, var _, var multivector, var _) -> {
         var given =
             switch (value) {
               case VectorValue.Sparse _ -> throw conversion("sparse");
@@ -110,7 +100,7 @@ public record VectorField(int number, String name, NewVector definition) {
   /** Returns the on-disk number encoding. Sparse vectors always use float32. */
   public DenseVectorEncoding encoding() {
     return DenseVectorEncoding.of(
-        definition instanceof NewVector.Dense(var _, var _, var _, var datatype) ? datatype : null);
+        shape instanceof VectorShape.Dense(var _, var _, var _, var datatype) ? datatype : null);
   }
 
   /** Converts a validated value to its stored representation: normalized and rounded as needed. */
@@ -152,8 +142,7 @@ public record VectorField(int number, String name, NewVector definition) {
   }
 
   private boolean isMulti() {
-    return definition instanceof NewVector.Dense(var _, var _, var multivector, var _)
-        && multivector;
+    return shape instanceof VectorShape.Dense(var _, var _, var multivector, var _) && multivector;
   }
 
   /** Unwraps a value that was validated as dense. */

@@ -8,7 +8,7 @@ import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.QuantizedRows;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
@@ -35,12 +35,12 @@ public abstract sealed class VectorFieldStorage
   }
 
   static VectorFieldStorage create(SegmentIo place, VectorField field) {
-    return switch (field.definition()) {
-      case NewVector.Dense(var _, var _, var multivector, var _) ->
+    return switch (field.shape()) {
+      case VectorShape.Dense(var _, var _, var multivector, var _) ->
           multivector
               ? MultivectorFieldStorage.create(place, field)
               : DenseFieldStorage.create(place, field);
-      case NewVector.Sparse _ -> SparseFieldStorage.create(place, field);
+      case VectorShape.Sparse _ -> SparseFieldStorage.create(place, field);
     };
   }
 
@@ -50,12 +50,12 @@ public abstract sealed class VectorFieldStorage
    */
   static VectorFieldStorage open(
       SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
-    return switch (field.definition()) {
-      case NewVector.Dense(var _, var _, var multivector, var _) ->
+    return switch (field.shape()) {
+      case VectorShape.Dense(var _, var _, var multivector, var _) ->
           multivector
               ? MultivectorFieldStorage.open(place, field, files, growing)
               : DenseFieldStorage.open(place, field, files, growing);
-      case NewVector.Sparse _ -> SparseFieldStorage.open(place, field, files, growing);
+      case VectorShape.Sparse _ -> SparseFieldStorage.open(place, field, files, growing);
     };
   }
 

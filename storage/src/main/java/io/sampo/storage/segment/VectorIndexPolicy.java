@@ -7,12 +7,15 @@ import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.Modifier;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.SparseVectorParams;
+import io.sampo.storage.schema.VectorShape;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +71,7 @@ public record VectorIndexPolicy(CollectionConfig config, SegmentPayloadIndexes p
   }
 
   private @Nullable GraphSettings graph(VectorField field, long m, int group) {
-    if (m == 0 || !(field.definition() instanceof NewVector.Dense)) {
+    if (m == 0 || !(field.shape() instanceof VectorShape.Dense)) {
       return null;
     }
     var hnsw = hnsw(field);
@@ -90,6 +93,27 @@ public record VectorIndexPolicy(CollectionConfig config, SegmentPayloadIndexes p
     return config.rescoring() == null || quantization(field) == null
         ? RescoringStrategy.AUTO
         : config.rescoring();
+  }
+
+  /** Returns the modifiers that are set, by vector name. */
+  public Map<String, Modifier> modifiers() {
+    var modifiers = new HashMap<String, Modifier>();
+    config
+        .params()
+        .sparseVectors()
+        .forEach(
+            (name, params) -> {
+              if (params.modifier() != null) {
+                modifiers.put(name, params.modifier());
+              }
+            });
+    return modifiers;
+  }
+
+  /** Returns true for a sparse field with the IDF modifier. */
+  public boolean hasIdf(VectorField field) {
+    var params = config.params().sparseVectors().get(field.name());
+    return params != null && params.modifier() == Modifier.IDF;
   }
 
   /** Returns how the inverted index of a sparse field stores its weights. */

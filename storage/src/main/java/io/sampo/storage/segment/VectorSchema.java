@@ -2,20 +2,28 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.schema.CollectionParams;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.schema.VectorVersions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable list of a shard's vector fields, with the id to assign to the next new field. */
-public record VectorSchema(List<VectorField> fields, int nextNumber) {
+/**
+ * An immutable list of a shard's vector fields.
+ *
+ * @param nextNumber the id to assign to the next new field
+ * @param versions those of the catalog's vectors that the fields stand for
+ */
+public record VectorSchema(List<VectorField> fields, int nextNumber, VectorVersions versions) {
   public VectorSchema {
     fields = List.copyOf(fields);
   }
 
   public static VectorSchema of(List<VectorField> fields) {
-    return new VectorSchema(fields, fields.size());
+    return new VectorSchema(fields, fields.size(), VectorVersions.NONE);
   }
 
   public @Nullable VectorField find(String name) {
@@ -46,20 +54,47 @@ public record VectorSchema(List<VectorField> fields, int nextNumber) {
     return field;
   }
 
-  public VectorSchema with(String name, NewVector definition) {
+  public VectorSchema with(String name, VectorShape shape) {
     var more = new ArrayList<>(fields);
-    more.add(new VectorField(nextNumber, name, definition));
-    return new VectorSchema(more, nextNumber + 1);
-  }
-
-  /** Returns a copy whose sparse fields have the collection's current IDF modifiers. */
-  public VectorSchema withModifiersOf(CollectionParams params) {
-    return new VectorSchema(
-        fields.stream().map(field -> field.withModifierOf(params)).toList(), nextNumber);
+    more.add(new VectorField(nextNumber, name, shape));
+    return new VectorSchema(more, nextNumber + 1, versions);
   }
 
   public VectorSchema without(String name) {
     return new VectorSchema(
-        fields.stream().filter(field -> !field.name().equals(name)).toList(), nextNumber);
+        fields.stream().filter(field -> !field.name().equals(name)).toList(), nextNumber, versions);
+  }
+
+  /** Returns the same fields, as the vectors of their names at other versions. */
+  public VectorSchema withVersions(VectorVersions other) {
+    return new VectorSchema(fields, nextNumber, other);
+  }
+
+  /**
+   * Returns the schema with the wanted vectors. A field stays only if it has the same shape and
+   * creation, so a name that was deleted and created again loses its values.
+   */
+  public VectorSchema following(ShardSchema wanted) {
+    var next = this;
+    for (var field : fields) {
+      var name = field.name();
+      if (!field.shape().equals(wanted.vectors().get(name))
+          || versions.createdAt(name) != wanted.versions().createdAt(name)) {
+        next = next.without(name);
+      }
+    }
+    for (var vector : wanted.vectors().entrySet()) {
+      if (next.find(vector.getKey()) == null) {
+        next = next.with(vector.getKey(), vector.getValue());
+      }
+    }
+    return next.withVersions(wanted.versions());
+  }
+
+  /** Returns the shapes by name. */
+  public Map<String, VectorShape> shapes() {
+    var shapes = new LinkedHashMap<String, VectorShape>();
+    fields.forEach(field -> shapes.put(field.name(), field.shape()));
+    return shapes;
   }
 }

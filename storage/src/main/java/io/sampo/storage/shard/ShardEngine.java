@@ -7,6 +7,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.ShardSchema;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,9 @@ public interface ShardEngine extends AutoCloseable {
 
   /** Returns a consistent read view of exactly the operations applied so far. */
   LocalShardReader view();
+
+  /** Returns the vectors and payload indexes after the operations applied so far. Thread-safe. */
+  ShardSchema schema();
 
   /** Returns summary statistics for collection info and telemetry. */
   ShardInfo info();

@@ -83,6 +83,7 @@ public final class RegisterModel {
           UpdateOperation.CreateVectorName _,
           UpdateOperation.DeleteVectorName _,
           UpdateOperation.MergePoints _,
+          UpdateOperation.SetSchema _,
           UpdateOperation.Reset _ ->
           throw new IllegalArgumentException("not modelled: " + update);
     }

@@ -82,6 +82,7 @@ public final class ShardModel {
                       }));
       case UpdateOperation.CreateFieldIndex _,
           UpdateOperation.DeleteFieldIndex _,
+          UpdateOperation.SetSchema _,
           UpdateOperation.CreateVectorName _ -> {}
       case UpdateOperation.DeleteVectorName(var name) ->
           points.replaceAll(

@@ -256,7 +256,8 @@ class ValidatedShardSnapshotTest {
                 old.schema(),
                 old.indexes(),
                 Stream.concat(Stream.of(changed), old.segments().stream().skip(1)).toList(),
-                old.tombstones())));
+                old.tombstones(),
+                old.modifiers())));
   }
 
   private static int crc(byte[] bytes) {

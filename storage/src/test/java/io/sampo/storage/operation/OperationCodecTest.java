@@ -22,6 +22,9 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.Modifier;
 import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.schema.VectorVersions;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -124,6 +127,15 @@ class OperationCodecTest {
                         Map.of("zeta", STAMP, "", Stamp.BEGINNING)),
                     PAYLOAD,
                     named))),
+        new UpdateOperation.SetSchema(
+            new ShardSchema(
+                Map.of(
+                    "a",
+                    new VectorShape.Dense(3, Distance.DOT, true, Datatype.UINT8),
+                    "b",
+                    new VectorShape.Sparse()),
+                new VectorVersions(9, 7, Map.of("b", 9L)),
+                Map.of(JsonPath.of("city"), FieldSchema.of(FieldSchema.FieldType.KEYWORD)))),
         new UpdateOperation.Reset());
   }
 

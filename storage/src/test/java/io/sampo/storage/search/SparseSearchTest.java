@@ -207,7 +207,8 @@ class SparseSearchTest {
             now.schema(),
             now.indexes(),
             segments,
-            now.tombstones());
+            now.tombstones(),
+            now.modifiers());
     disk.replace(file, ManifestCodec.encode(before));
   }
 

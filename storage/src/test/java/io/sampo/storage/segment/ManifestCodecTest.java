@@ -21,7 +21,8 @@ class ManifestCodecTest {
         VectorSchema.of(List.of()),
         List.of(),
         List.of(new Manifest.SegmentEntry(1, false, false, List.of(), new SegmentFiles(Map.of()))),
-        tombstones);
+        tombstones,
+        Map.of());
   }
 
   @Test

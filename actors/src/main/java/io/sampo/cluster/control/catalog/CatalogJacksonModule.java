@@ -25,10 +25,12 @@ import io.sampo.storage.schema.CollectionSettings;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.StrictModeConfig;
+import io.sampo.storage.schema.VectorVersions;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Jackson module for the catalog's value types. It writes ids as numbers, paths as strings, and
@@ -45,11 +47,29 @@ final class CatalogJacksonModule extends SimpleModule {
     void write(T value, JsonGenerator json) throws IOException;
   }
 
-  /** Omits empty settings, so that the JSON stays identical to that of older releases. */
+  /**
+   * Omits empty settings and versions, so that the JSON stays identical to that of older releases.
+   */
   @SuppressWarnings("unused") // Jackson reads the annotations
   private interface CollectionConfigMixin extends OmitUnsetCatalogFieldsMixin {
+    @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = NoVersions.class)
+    VectorVersions versions();
+
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     CollectionSettings settings();
+  }
+
+  /** Jackson omits the values that this filter equals. */
+  private static final class NoVersions {
+    @Override
+    public boolean equals(@Nullable Object value) {
+      return VectorVersions.NONE.equals(value);
+    }
+
+    @Override
+    public int hashCode() {
+      return VectorVersions.NONE.hashCode();
+    }
   }
 
   /** Stores settings as an object with their keys. */

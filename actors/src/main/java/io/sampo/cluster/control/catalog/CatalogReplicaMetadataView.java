@@ -41,7 +41,6 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
                     entry.name(),
                     replicas(entry.shards().getOrDefault(id.shard().value(), Map.of())),
                     entry.config().params(),
-                    entry.indexes(),
                     entry.movesPoints(),
                     entry.transfers().stream()
                         .filter(transfer -> transfer.target() == id.shard().value())

@@ -43,6 +43,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.VectorVersions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -201,7 +202,14 @@ public final class CatalogStateMachine {
             });
     var entry =
         new CollectionEntry(
-            name, create.uuid(), create.config(), Map.of(), shards, List.of(), List.of(), 0);
+            name,
+            create.uuid(),
+            create.config().withVersions(VectorVersions.NONE),
+            Map.of(),
+            shards,
+            List.of(),
+            List.of(),
+            0);
     return CatalogCommandDecision.accept(true, new CollectionCreated(state.index() + 1, entry));
   }
 

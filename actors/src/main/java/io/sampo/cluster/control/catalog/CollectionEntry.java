@@ -148,6 +148,11 @@ public record CollectionEntry(
     return replicaIndex.unsettled().values();
   }
 
+  /** Returns the number of replicas of each peer that has any. */
+  public Map<Long, Integer> replicasByPeer() {
+    return replicaIndex.replicas();
+  }
+
   /** Returns the peers that have a Dead replica of any shard. */
   public Set<Long> peersWithDeadReplicas() {
     return replicaIndex.dead().keySet();

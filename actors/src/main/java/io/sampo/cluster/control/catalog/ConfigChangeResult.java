@@ -67,7 +67,8 @@ sealed interface ConfigChangeResult {
             diff.rescoring() == null
                 ? config.rescoring()
                 : RescoringStrategy.stored(diff.rescoring()),
-            config.settings());
+            config.settings(),
+            config.versions());
     try {
       return new Changed(merged.withSettingsFrom(diff.metadata()));
     } catch (InvalidSettingException e) {
@@ -200,7 +201,7 @@ sealed interface ConfigChangeResult {
             datatype == null ? null : new SparseVectorParams.Index(null, null, null, datatype);
         var wanted = new SparseVectorParams(index, modifier);
         if (sparse != null) {
-          yield sparse.equals(wanted)
+          yield vector.equals(NewVector.of(params).get(name))
               ? new Changed(config)
               : exists(
                   "Sparse vector `" + name + "` already exists with a different configuration");
@@ -237,6 +238,7 @@ sealed interface ConfigChangeResult {
         config.strictMode(),
         config.metadata(),
         config.rescoring(),
-        config.settings());
+        config.settings(),
+        config.versions());
   }
 }

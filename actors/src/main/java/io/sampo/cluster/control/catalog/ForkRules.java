@@ -6,6 +6,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.VectorVersions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,7 @@ final class ForkRules {
             index,
             start.name(),
             start.uuid(),
-            config.createdAt(start.createdMicros()),
+            config.createdAt(start.createdMicros()).withVersions(VectorVersions.NONE),
             source.name()),
         new CatalogEvent.RestoreChanged(
             index + 1,

@@ -33,6 +33,7 @@ final class SharedConfigs {
         config.strictMode(),
         config.metadata(),
         config.rescoring(),
-        config.settings());
+        config.settings(),
+        config.versions());
   }
 }

@@ -4,6 +4,7 @@ import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.CollectionSetting;
 import io.sampo.storage.schema.CollectionSettings;
+import io.sampo.storage.schema.VectorVersions;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +28,14 @@ public final class StandbyConfigs {
   public static CollectionConfig mirrored(CollectionConfig source, CollectionConfig own) {
     var params = own.params();
     return combine(
-        source,
-        withReplication(
-            source.params(), params, params.replicationFactor(), params.writeConsistencyFactor()),
-        ownMinInSync(own));
+            source,
+            withReplication(
+                source.params(),
+                params,
+                params.replicationFactor(),
+                params.writeConsistencyFactor()),
+            ownMinInSync(own))
+        .withVersions(own.versions());
   }
 
   /** Returns 0 unless a client has set it. */
@@ -80,6 +85,7 @@ public final class StandbyConfigs {
         source.strictMode(),
         metadata.isEmpty() && source.metadata() == null ? null : metadata,
         source.rescoring(),
-        new CollectionSettings(settings));
+        new CollectionSettings(settings),
+        VectorVersions.NONE);
   }
 }

@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
+import io.sampo.cluster.control.catalog.VectorVersionRules;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
@@ -263,7 +264,10 @@ public final class Coordinator
     var decision = CatalogStateMachine.decide(state, request.command(), maxCollections);
     boolean allUpgraded = readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_2).isEmpty();
     var change =
-        ReshardingReplicaStateRules.align(state, decision, allUpgraded).change(request.id());
+        VectorVersionRules.record(
+            state,
+            ReshardingReplicaStateRules.align(state, decision, allUpgraded).change(request.id()),
+            readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_4).isEmpty());
     return MetadataChangeLimits.rejection(state, request.command(), change, readers)
         .map(
             rejection ->

@@ -6,7 +6,7 @@ import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionSetting;
 
-/** Tells which catalog events a peer of 0.2.0 cannot read, or would read without obeying them. */
+/** Tells which catalog events an older peer cannot read, or would read without obeying them. */
 final class EventProtocols {
   private EventProtocols() {}
 
@@ -44,6 +44,9 @@ final class EventProtocols {
   }
 
   private static int neededBy(CollectionConfig config) {
+    if (config.versions().hasChanges()) {
+      return PeerProtocolVersions.RELEASE_0_4;
+    }
     return CollectionSetting.all().stream()
         .filter(setting -> config.settings().values().containsKey(setting.key()))
         .mapToInt(CollectionSetting::firstProtocolVersion)

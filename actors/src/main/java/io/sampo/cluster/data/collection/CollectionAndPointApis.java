@@ -10,6 +10,7 @@ import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.data.collection.change.CollectionInfoCollector;
 import io.sampo.cluster.data.collection.change.ReshardingAdmission;
 import io.sampo.cluster.data.collection.change.ReshardingRequestHandler;
+import io.sampo.cluster.data.collection.change.SchemaWaiter;
 import io.sampo.cluster.data.collection.routing.PeerReadLatencyReport;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
@@ -131,6 +132,14 @@ public record CollectionAndPointApis(
                 dependencies.gateway(),
                 dependencies.peers(),
                 infos,
+                new SchemaWaiter(
+                    dependencies.catalog(),
+                    dependencies.self(),
+                    dependencies.replicas(),
+                    dependencies.others(),
+                    dependencies.peers(),
+                    SystemClockScheduler.INSTANCE,
+                    dependencies.management()),
                 dependencies.host(),
                 dependencies.defaults(),
                 dependencies.transfers(),

@@ -15,8 +15,14 @@ import java.util.function.Predicate;
  * An operation as its shard has logged it.
  *
  * @param time when its leader accepted it, by the wall clock; the stamp may be later
+ * @param vectorVersion the version of the collection's vectors under which it was accepted
  */
-public record FeedOperation(Stamp stamp, UpdateOperation update, Origin origin, Instant time) {
+public record FeedOperation(
+    Stamp stamp, UpdateOperation update, Origin origin, Instant time, long vectorVersion) {
+  public FeedOperation(Stamp stamp, UpdateOperation update, Origin origin, Instant time) {
+    this(stamp, update, origin, time, 0);
+  }
+
   static FeedOperation of(OperationLogged logged, Instant now) {
     long hlt = logged.stamp().hlt();
     long millis =
@@ -25,7 +31,11 @@ public record FeedOperation(Stamp stamp, UpdateOperation update, Origin origin, 
             : ReplicaStateMachine.millis(hlt)
                 - HlcPhysicalClock.shiftMillis(hlt, now.toEpochMilli());
     return new FeedOperation(
-        logged.stamp(), logged.update(), originOf(logged), Instant.ofEpochMilli(millis));
+        logged.stamp(),
+        logged.update(),
+        originOf(logged),
+        Instant.ofEpochMilli(millis),
+        logged.tag().vectorVersion());
   }
 
   private static Origin originOf(OperationLogged logged) {

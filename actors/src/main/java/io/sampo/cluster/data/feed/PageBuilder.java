@@ -88,7 +88,8 @@ final class PageBuilder {
     this.migration = cursor.feed().migration().advance(round.plan(), cursor::required);
     this.points = new CurrentPoints(feed.peers(), round, cursor.seen(), memory);
     this.cuts = new HashMap<>(cursor.cuts());
-    this.scan = cursor.scan();
+    // The deletion of a vector changes all points, and names none.
+    this.scan = hasLostVector(cursor.feed().index()) ? StreamCursor.Scan.START : cursor.scan();
   }
 
   /** Reads what the available shards have, or throws {@link Rejection.Gone}. */
@@ -192,11 +193,19 @@ final class PageBuilder {
       known = known.with(operation.stamp());
       if (operation.update() instanceof UpdateOperation.DeleteVectorName(var vector)
           && selects(vector)) {
-        scan = StreamCursor.Scan.START; // it has changed all points, and names none
+        scan = StreamCursor.Scan.START; // logged beside a peer of 0.3.0
       }
     }
     cuts.put(log, begun.stream().limit(StreamCursor.MAX_CUTS).toList());
     advanced.put(log, known);
+  }
+
+  /** Returns true if a selected vector may have been deleted after a catalog index. */
+  private boolean hasLostVector(long index) {
+    var versions = round.plan().entry().config().versions();
+    return request.vectors() instanceof VectorSelector.All
+        ? versions.lastDrop() > index
+        : versions.recreatedAfter(index).stream().anyMatch(this::selects);
   }
 
   private boolean selects(String vector) {

@@ -8,6 +8,7 @@ import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.ShardSchema;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardSnapshotFiles;
@@ -84,6 +85,15 @@ public final class LocalShardEngineFactory implements EngineFactory {
   @Override
   public Optional<byte[]> readSummary(Path folder) {
     return closed(folder).readSummary();
+  }
+
+  @Override
+  public Optional<ShardSchema> readSchema(Path folder) {
+    try {
+      return Optional.of(closed(folder).readSchema());
+    } catch (StorageException _) {
+      return Optional.empty(); // the open shard reports the cause
+    }
   }
 
   @Override

@@ -100,7 +100,8 @@ public final class ReplicaAssignmentPublisher {
 
   /**
    * Collects the local replicas of a collection's changed shards. That includes a shard in a new
-   * incarnation, which the manager checks although the assignment is the same.
+   * incarnation or with other payload indexes, which the manager checks although the assignment is
+   * the same.
    */
   private void apply(
       CollectionChange change,
@@ -108,7 +109,7 @@ public final class ReplicaAssignmentPublisher {
       List<LocalReplicaAssignment> unassigned) {
     var entry = change.entry();
     var config = entry.config().withOptimizers(optimizers);
-    for (var shard : change.shardsAffectedBy(CollectionEntry::config)) {
+    for (var shard : change.shardsAffectedBy(one -> List.of(one.config(), one.indexes()))) {
       var state = entry.stateAt(self, shard).filter(_ -> change.after() != null);
       if (state.isPresent()) {
         var replica = assignment(entry, shard, config, state.get());

@@ -1,11 +1,9 @@
 package io.sampo.cluster.data.resharding;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -20,9 +18,6 @@ public interface ReshardingClusterClient {
 
   /** Completes when the peer has applied catalog index {@code index} and its replica is open. */
   CompletionStage<Void> awaitCatalogOn(PeerId peer, ReplicaId replica, long index);
-
-  /** Creates the collection's payload indexes on a new shard. */
-  CompletionStage<Void> index(CollectionEntry entry, ShardId shard);
 
   /** Makes the peer's replica fetch its missing operations from another replica. */
   CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from);

@@ -124,8 +124,7 @@ final class ReshardingStageRunner {
           .filter(peer -> !entry.isFilled(shard, peer))
           .forEach(peer -> unopened.computeIfAbsent(peer, _ -> new ArrayList<>()).add(shard));
     }
-    return concurrently(unopened.entrySet(), own -> open(own.getValue(), own.getKey()))
-        .thenCompose(_ -> each(shards, shard -> port.index(entry, shard)));
+    return concurrently(unopened.entrySet(), own -> open(own.getValue(), own.getKey()));
   }
 
   /**

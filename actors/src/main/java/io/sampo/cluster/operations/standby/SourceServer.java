@@ -22,6 +22,7 @@ import io.sampo.storage.operation.OperationCodec;
 import io.sampo.storage.operation.OperationSizeEstimator;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.CollectionSetting;
+import io.sampo.storage.schema.VectorVersions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,6 +113,10 @@ record SourceServer(Site site, PrimaryFence fence) {
     if (!definition.fingerprint().equals(read.known().definition())) {
       return SourceResponse.Next.of(definition);
     }
+    if (!definition.config().versions().recreatedAfter(cursor.index()).isEmpty()) {
+      return new SourceResponse.Next(
+          null, null, "a vector name was deleted and created again", null);
+    }
     var switchover = fence.of(collection);
     var wait = Duration.ofMillis(Math.clamp(read.waitMillis(), 0, MAX_WAIT.toMillis()));
     var result = site.feed().read(cursor, StoredPoints.PAGE_BYTES, wait);
@@ -130,7 +135,7 @@ record SourceServer(Site site, PrimaryFence fence) {
               null,
               new SourceResponse.Operations(
                   page.deletedKeys(),
-                  encode(page, memory),
+                  encode(page, after.config().versions(), memory),
                   page.next().encode(),
                   page.unavailable().isEmpty() && isCurrent(),
                   page.pending() > 0 || isBeingCopied(collection),
@@ -150,7 +155,9 @@ record SourceServer(Site site, PrimaryFence fence) {
             .isPresent();
   }
 
-  private static List<SourceResponse.Operation> encode(FeedResult.Page page, Reservation memory) {
+  /** The standby copies the points of an operation that may have values of a deleted vector. */
+  private static List<SourceResponse.Operation> encode(
+      FeedResult.Page page, VectorVersions versions, Reservation memory) {
     var operations = new ArrayList<SourceResponse.Operation>();
     for (var log : page.logs()) {
       for (var one : log.operations()) {
@@ -159,7 +166,8 @@ record SourceServer(Site site, PrimaryFence fence) {
           operations.add(
               new SourceResponse.Operation(
                   log.log().key(),
-                  one.origin() == Origin.REPAIR,
+                  one.origin() == Origin.REPAIR
+                      || !versions.recreatedAfter(one.vectorVersion()).isEmpty(),
                   OperationCodec.toBytes(one.update(), one.stamp(), 0)));
         }
       }

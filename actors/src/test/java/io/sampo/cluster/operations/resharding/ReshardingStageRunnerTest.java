@@ -13,7 +13,6 @@ import io.sampo.cluster.control.catalog.CatalogCommand.SetReplicaStates;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.MigratedShard;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
@@ -87,11 +86,6 @@ class ReshardingStageRunnerTest {
     @Override
     public CompletionStage<Void> awaitCatalogOn(PeerId peer, ReplicaId replica, long index) {
       return note(peer, "%s knows %d".formatted(peer, index));
-    }
-
-    @Override
-    public CompletionStage<Void> index(CollectionEntry entry, ShardId shard) {
-      return note("index " + shard);
     }
 
     @Override
@@ -170,7 +164,6 @@ class ReshardingStageRunnerTest {
         .containsExactly(
             "1 knows 2",
             "2 at 1 is Active",
-            "index 2",
             "all know 2",
             "1 gives from 0",
             "2 gives from 1",

@@ -16,8 +16,6 @@ import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.cluster.data.collection.read.ScatterGather;
 import io.sampo.cluster.data.collection.routing.ReadRetryPolicy;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
-import io.sampo.cluster.data.collection.routing.UpdateResultMerger;
 import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
@@ -51,7 +49,6 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -87,6 +84,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       MetadataCommandClient gateway,
       ClusterMembershipView peers,
       CollectionInfoCollector infos,
+      SchemaWaiter schemas,
       ActorRef<LocalReplicaManager.Command> host,
       CollectionDefaults defaults,
       ShardTransferSettings transfers,
@@ -102,6 +100,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   private final ShardReadinessWaiter shards;
   private final ShardKeyManager keys;
   private final CatalogPropagation propagation;
+  private final LegacySchemaWriter legacy;
 
   public CatalogBackedCollectionsApi(Dependencies dependencies) {
     this.dependencies = dependencies;
@@ -109,10 +108,11 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         new ShardReadinessWaiter(
             dependencies.catalog(), dependencies.peers(), dependencies.host(), dependencies.self());
     this.propagation = new CatalogPropagation(dependencies.catalog(), dependencies.peers());
+    this.legacy = new LegacySchemaWriter(dependencies.routes(), dependencies.gateway());
     this.keys =
         new ShardKeyManager(
             dependencies.catalog(),
-            dependencies.routes(),
+            legacy,
             dependencies.gateway(),
             dependencies.peers(),
             shards,
@@ -132,7 +132,21 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
 
   @Override
   public CompletionStage<CollectionInfo> info(String collection) {
-    return awaitingSilentPeers(collection, entry -> info(entry, entry.shardIds(), null));
+    return awaitingSilentPeers(
+        collection,
+        entry ->
+            info(entry, entry.shardIds(), null)
+                .thenCombine(
+                    findOutdated(entry),
+                    (info, isOutdated) -> isOutdated ? info.outdated() : info));
+  }
+
+  /** The info comes from one replica per shard, so the others are asked separately. */
+  private CompletionStage<Boolean> findOutdated(CollectionEntry entry) {
+    int replicas = entry.replicasByPeer().values().stream().mapToInt(Integer::intValue).sum();
+    return replicas > entry.shards().size()
+        ? dependencies.schemas().findOutdated(entry)
+        : CompletableFuture.completedFuture(false);
   }
 
   @Override
@@ -409,7 +423,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   public CompletionStage<UpdateResult> putFieldIndex(
       String collection, JsonPath field, FieldSchema schema, WriteOptions options) {
     dependencies.quotas().check(Optional.empty());
-    return commitThenApply(
+    return changeSchema(
         collection,
         new CatalogCommand.CreateIndex(collection, field, schema),
         new UpdateOperation.CreateFieldIndex(field, schema),
@@ -419,7 +433,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   @Override
   public CompletionStage<UpdateResult> deleteFieldIndex(
       String collection, JsonPath field, WriteOptions options) {
-    return commitThenApply(
+    return changeSchema(
         collection,
         new CatalogCommand.DropIndex(collection, field),
         new UpdateOperation.DeleteFieldIndex(field),
@@ -430,7 +444,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   public CompletionStage<UpdateResult> createVectorName(
       String collection, String name, NewVector vector, WriteOptions options) {
     dependencies.quotas().check(Optional.empty());
-    return commitThenApply(
+    return changeSchema(
         collection,
         new CatalogCommand.CreateVector(collection, name, vector),
         new UpdateOperation.CreateVectorName(name, vector),
@@ -440,27 +454,29 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   @Override
   public CompletionStage<UpdateResult> deleteVectorName(
       String collection, String name, WriteOptions options) {
-    return commitThenApply(
+    return changeSchema(
         collection,
         new CatalogCommand.DropVector(collection, name),
         new UpdateOperation.DeleteVectorName(name),
         options);
   }
 
-  /** Commits a schema change to the catalog, then writes it to every shard. */
-  private CompletionStage<UpdateResult> commitThenApply(
+  /**
+   * Commits a change of the vectors or payload indexes, which the replicas then find themselves.
+   *
+   * @param operation the same change for a peer of 0.3.0
+   */
+  private CompletionStage<UpdateResult> changeSchema(
       String collection, CatalogCommand command, UpdateOperation operation, WriteOptions options) {
-    return dependencies
-        .gateway()
-        .execute(command, null)
+    return propagation
+        .after(dependencies.gateway().execute(command, null), options.timeout())
         .thenCompose(
-            _ -> {
-              var responses = new ArrayList<CompletableFuture<UpdateResult>>();
-              for (var router : dependencies.routes().of(collection).all()) {
-                responses.add(router.write(new ShardWriteRequest.Schema(operation), options));
-              }
-              return UpdateResultMerger.gather(responses)
-                  .thenCombine(propagation.await(options.timeout()), (result, _) -> result);
-            });
+            _ ->
+                about(
+                    collection,
+                    entry ->
+                        legacy
+                            .write(entry, entry.shardIds(), List.of(operation), options)
+                            .thenCompose(_ -> dependencies.schemas().await(entry, options))));
   }
 }

@@ -6,8 +6,6 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.data.collection.routing.RoutingTable;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.JsonPath;
@@ -15,10 +13,8 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 record ShardKeyManager(
     Catalog catalog,
-    RoutingTable routes,
+    LegacySchemaWriter legacy,
     MetadataCommandClient gateway,
     ClusterMembershipView peers,
     ShardReadinessWaiter shards,
@@ -126,31 +122,25 @@ record ShardKeyManager(
             });
   }
 
-  /** Creates the collection's payload indexes on the new shards that already accept writes. */
-  private CompletionStage<Void> index(UUID collection, ShardKey key, Duration limit) {
-    var responses = new ArrayList<CompletableFuture<UpdateResult>>();
-    var found = catalog.state().collection(collection);
-    var options = new WriteOptions(true, WriteOptions.Ordering.WEAK, limit);
-    found.ifPresent(
-        entry ->
-            entry.key(key).stream()
-                .flatMap(made -> made.shardIds().stream())
-                .filter(shard -> entry.hasActive(shard))
-                .forEach(
-                    shard ->
-                        entry
-                            .indexes()
-                            .forEach(
-                                (field, schema) ->
-                                    responses.add(
-                                        routes
-                                            .router(entry.replica(shard))
-                                            .write(
-                                                new ShardWriteRequest.Schema(
-                                                    new UpdateOperation.CreateFieldIndex(
-                                                        JsonPath.of(field), schema)),
-                                                options)))));
-    return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new));
+  /** Gives replicas of 0.3.0 the collection's payload indexes, if they already accept writes. */
+  private CompletionStage<?> index(UUID collection, ShardKey key, Duration limit) {
+    var entry = catalog.state().collection(collection).orElse(null);
+    if (entry == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return legacy.write(
+        entry,
+        entry.key(key).stream()
+            .flatMap(made -> made.shardIds().stream())
+            .filter(entry::hasActive)
+            .toList(),
+        entry.indexes().entrySet().stream()
+            .<UpdateOperation>map(
+                index ->
+                    new UpdateOperation.CreateFieldIndex(
+                        JsonPath.of(index.getKey()), index.getValue()))
+            .toList(),
+        new WriteOptions(true, WriteOptions.Ordering.WEAK, limit));
   }
 
   CompletionStage<Boolean> delete(String collection, ShardKey key, @Nullable Duration timeout) {

@@ -11,6 +11,7 @@ import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -31,6 +32,14 @@ public interface RemoteShardClient {
                 stats.deferred() == 0
                     ? WriteVisibilityWatermark.ALL
                     : WriteVisibilityWatermark.UNKNOWN);
+  }
+
+  /**
+   * Fetches a peer's {@link SchemaProgress} once it has the catalog index. A peer of 0.3.0 counts
+   * as up to date.
+   */
+  default CompletionStage<Long> schemaProgress(PeerId peer, UUID collection, long index) {
+    return CompletableFuture.completedFuture(0L);
   }
 
   /** Encodes a filter in the peer wire format. */

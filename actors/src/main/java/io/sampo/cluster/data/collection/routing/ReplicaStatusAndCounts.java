@@ -34,7 +34,7 @@ public record ReplicaStatusAndCounts(
     var indexed = new TreeMap<String, Long>();
     info.indexedPoints().forEach((field, count) -> indexed.merge(field.text(), count, Long::sum));
     return new ReplicaStatusAndCounts(
-        info.status(),
+        replica.isOutdated() ? info.status().outdated() : info.status(),
         info.optimizerError(),
         info.points(),
         info.indexedVectors(),

@@ -8,11 +8,9 @@ import io.sampo.shard.actor.ReceiptCodec;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
-import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import java.util.List;
@@ -20,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The entry point for forwarded updates, resharding migration and local schema repair. */
+/** The entry point for forwarded updates and for points that migrate. */
 public final class InternalWriteService implements ReshardingPointMigrator.Shards {
   private final RoutingTable routes;
   private final ReplicaRegistry replicas;
@@ -88,11 +86,6 @@ public final class InternalWriteService implements ReshardingPointMigrator.Shard
   @Override
   public CompletionStage<?> fence(ReplicaId id, long index) {
     return routes.router(id).write(new ShardWriteRequest.Barrier(index), WriteOptions.WAIT);
-  }
-
-  /** Applies a missed schema change to the local replica only. */
-  public CompletionStage<Long> repair(ReplicaId id, UpdateOperation operation) {
-    return local(id).submit(new ReplicaWriteRequest.Local(operation), false).here().logged();
   }
 
   private ReplicaHandle local(ReplicaId id) {

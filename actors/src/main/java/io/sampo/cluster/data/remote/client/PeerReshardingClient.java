@@ -2,10 +2,8 @@ package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
@@ -18,18 +16,11 @@ import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.CollectionInfo;
-import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.ShardId;
-import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.model.WriteOptions;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -89,39 +80,6 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
   @Override
   public CompletionStage<Void> awaitCatalogOn(PeerId peer, ReplicaId replica, long index) {
     return ask(peer, replica, new ReplicationRequest.AwaitCatalog(index));
-  }
-
-  @Override
-  public CompletionStage<Void> index(CollectionEntry entry, ShardId shard) {
-    var replica = entry.replica(shard);
-    var leader =
-        entry.shards().getOrDefault(shard.value(), Map.of()).keySet().stream()
-            .map(PeerId::new)
-            .filter(others::isAlive)
-            .findFirst();
-    if (leader.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(new Rejection.ShardUnavailable("no live peer has shard " + shard)));
-    }
-    var made = new ArrayList<CompletableFuture<?>>();
-    entry
-        .indexes()
-        .forEach(
-            (field, schema) ->
-                made.add(
-                    replicas
-                        .write(
-                            leader.get(),
-                            replica,
-                            new ShardWriteRequest.Schema(
-                                new UpdateOperation.CreateFieldIndex(JsonPath.of(field), schema)),
-                            WriteOptions.WAIT,
-                            1,
-                            Optional.empty(),
-                            STEP_TIMEOUT,
-                            Duration.ZERO)
-                        .toCompletableFuture()));
-    return CompletableFuture.allOf(made.toArray(CompletableFuture[]::new));
   }
 
   @Override

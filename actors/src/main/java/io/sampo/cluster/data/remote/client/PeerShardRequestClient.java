@@ -31,6 +31,7 @@ import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
@@ -40,6 +41,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -78,6 +80,18 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     return protocolOf(peer) < PeerProtocolVersions.RELEASE_0_2
         ? RemoteShardClient.super.visibility(peer, replica)
         : ask(peer, replica, new ReadRequest.GetVisibility(), "Update", STATS_TIMEOUT);
+  }
+
+  @Override
+  public CompletionStage<Long> schemaProgress(PeerId peer, UUID collection, long index) {
+    return protocolOf(peer) < PeerProtocolVersions.RELEASE_0_4
+        ? RemoteShardClient.super.schemaProgress(peer, collection, index)
+        : ask(
+            peer,
+            new ReplicaId(collection, new ShardId(0)),
+            new ReplicationRequest.GetSchemaProgress(index),
+            "Info",
+            STATS_TIMEOUT);
   }
 
   @Override

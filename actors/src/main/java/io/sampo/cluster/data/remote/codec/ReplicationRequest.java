@@ -94,6 +94,17 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
   }
 
   /**
+   * Requests the peer's {@link io.sampo.cluster.data.collection.routing.SchemaProgress} for the
+   * replica's whole collection, once its catalog has {@code index}.
+   */
+  record GetSchemaProgress(long index) implements ReplicationRequest<Long> {
+    @Override
+    public ShardResponseMapper<Long> responseType() {
+      return ShardResponseMapper.COUNT;
+    }
+  }
+
+  /**
    * One step of a {@code stream_records} transfer: the replica copies the next points from peer
    * {@code source}. The sender repeats the request until all are copied.
    */

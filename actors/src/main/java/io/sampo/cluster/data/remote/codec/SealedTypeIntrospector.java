@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import java.util.Arrays;
 import java.util.List;
@@ -31,6 +32,9 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
 
   private static final Set<Class<?>> CUSTOM_SERIALIZED =
       Set.of(Rejection.class, ShardKey.class, PointId.class);
+
+  private static final Set<Class<?>> LOCAL =
+      Set.of(VectorValue.Pending.class, UpdateOperation.SetSchema.class);
 
   @Override
   public @Nullable TypeResolverBuilder<?> findTypeResolver(
@@ -54,13 +58,13 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   }
 
   /**
-   * Returns the records that implement a sealed interface, directly or through sub-interfaces. A
-   * pending vector is omitted, because it never leaves the peer that received it.
+   * Returns the records that implement a sealed interface, directly or through sub-interfaces.
+   * Those that never leave their peer are omitted.
    */
   public static Stream<Class<?>> records(Class<?> type) {
     return type.isInterface()
         ? Arrays.stream(type.getPermittedSubclasses()).flatMap(SealedTypeIntrospector::records)
-        : Stream.<Class<?>>of(type).filter(kind -> kind != VectorValue.Pending.class);
+        : Stream.<Class<?>>of(type).filter(kind -> !LOCAL.contains(kind));
   }
 
   private static boolean isSealed(Class<?> type) {

@@ -56,6 +56,7 @@ public final class WireTypeNames {
           Map.entry(ReadRequest.Metered.class, "Metered"),
           Map.entry(ReplicationRequest.AwaitCatalog.class, "Know"),
           Map.entry(ReplicationRequest.GetVersions.class, "Hold"),
+          Map.entry(ReplicationRequest.GetSchemaProgress.class, "GetSchemaProgress"),
           Map.entry(ReplicationRequest.Fence.class, "Fence"),
           Map.entry(ReplicationRequest.GetReceipts.class, "GetReceipts"),
           Map.entry(FeedRequest.GetHeads.class, "GetHeads"),

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.data.collection.routing.SchemaProgress;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
@@ -37,6 +38,11 @@ record ReplicationHandler(
       case ReplicationRequest.AwaitCatalog r ->
           r.respond(
               catalog.await(r.index(), timeout).thenCompose(_ -> replicas.openedOrDamaged(id)));
+      case ReplicationRequest.GetSchemaProgress r ->
+          r.respond(
+              catalog
+                  .await(r.index(), timeout)
+                  .thenApplyAsync(_ -> schemaProgress(id), replicas.executor()));
       case ReplicationRequest.GetVersions r -> r.respond(versions(id));
       case ReplicationRequest.Fence r ->
           r.respond(
@@ -130,5 +136,10 @@ record ReplicationHandler(
                         ReplicationCodec.write(batch), more, state, index);
                   }
                 });
+  }
+
+  private long schemaProgress(ReplicaId id) {
+    return SchemaProgress.of(
+        catalog.state(), id.collection(), replication.sets().self(), replicas.registry());
   }
 }

@@ -19,7 +19,7 @@ import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -209,9 +209,12 @@ record BackupCreator(
 
   /** Otherwise the files could have vectors that the backup's definition lacks or contradicts. */
   private void requireSameVectors(CollectionEntry entry) {
-    var vectors = NewVector.of(entry.config().params());
-    if (catalog.state().collection(entry.uuid()).stream()
-        .anyMatch(now -> !NewVector.of(now.config().params()).equals(vectors))) {
+    var vectors = VectorShape.of(entry.config().params());
+    if (catalog.state().collection(entry.uuid()).map(CollectionEntry::config).stream()
+        .anyMatch(
+            now ->
+                !VectorShape.of(now.params()).equals(vectors)
+                    || !now.versions().equals(entry.config().versions()))) {
       throw new RejectedException(
           new Rejection.ShardUnavailable(
               "the vectors of collection " + entry.name() + " changed meanwhile; try again"));

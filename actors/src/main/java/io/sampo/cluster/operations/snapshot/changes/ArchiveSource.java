@@ -110,7 +110,8 @@ final class ArchiveSource implements RestoreSource {
                 config.strictMode(),
                 lowered,
                 config.rescoring(),
-                config.settings())
+                config.settings(),
+                config.versions())
             .withSettingsFrom(Map.of(key, replicas));
     return new Content(
         content.name(),

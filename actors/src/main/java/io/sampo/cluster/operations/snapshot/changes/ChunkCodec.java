@@ -25,13 +25,15 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | Prefix | Format, length and CRC32C of the header: 4 bytes each |
 /// | Header | JSON: the cursor, the definitions, and the shards with their numbers of operations |
-/// | Operations | Each: time (8 bytes), origin (1), length (4), and the record of the WAL |
+/// | Operations | Each: time (8 bytes), origin (1), vector version (8, if the origin's high bit is set), length (4), and the record of the WAL |
 /// | Checksum | CRC32C of all earlier bytes |
 final class ChunkCodec {
   static final int PREFIX_BYTES = 3 * Integer.BYTES;
 
   private static final int FORMAT = 1;
-  private static final int FRAME_BYTES = Long.BYTES + 1 + Integer.BYTES;
+  private static final int FRAME_BYTES = 2 * Long.BYTES + 1 + Integer.BYTES;
+
+  private static final int HAS_VECTOR_VERSION = 0x80;
 
   record Header(String cursor, List<Chunk.Definition> definitions, List<Shard> shards) {}
 
@@ -75,7 +77,14 @@ final class ChunkCodec {
   }
 
   private static void write(FeedOperation operation, ByteBuffer out) {
-    out.putLong(operation.time().toEpochMilli()).put(operation.origin().code()).putInt(0);
+    out.putLong(operation.time().toEpochMilli());
+    if (operation.vectorVersion() == 0) {
+      out.put(operation.origin().code());
+    } else {
+      out.put((byte) (operation.origin().code() | HAS_VECTOR_VERSION))
+          .putLong(operation.vectorVersion());
+    }
+    out.putInt(0);
     int start = out.position();
     OperationCodec.write(operation.update(), operation.stamp(), 0, out);
     out.putInt(start - Integer.BYTES, out.position() - start);
@@ -136,11 +145,13 @@ final class ChunkCodec {
 
   private static FeedOperation readOperation(ByteBuffer in) {
     var time = Instant.ofEpochMilli(in.getLong());
-    var origin = Origin.ofCode(in.get());
+    int code = Byte.toUnsignedInt(in.get());
+    var origin = Origin.ofCode(code & ~HAS_VECTOR_VERSION);
+    long vectorVersion = (code & HAS_VECTOR_VERSION) == 0 ? 0 : in.getLong();
     int length = in.getInt();
     var logged = OperationCodec.read(in.slice(in.position(), length));
     in.position(in.position() + length);
-    return new FeedOperation(logged.stamp(), logged.operation(), origin, time);
+    return new FeedOperation(logged.stamp(), logged.operation(), origin, time, vectorVersion);
   }
 
   private static int crc(byte[] bytes, int from, int to) {

@@ -8,6 +8,8 @@ import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.VectorVersions;
+import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.transfer.files.LocalReplicaFileStore;
 import java.nio.file.Path;
 import java.util.Map;
@@ -50,7 +52,10 @@ public record SoleReplicaFiles(
     return true;
   }
 
-  /** Shares only sealed files with {@code copy}, because the replica appends to the others. */
+  /**
+   * Shares only sealed files with {@code copy}, because the replica appends to the others. The
+   * copy's vectors become the collection's, even if those were created again since.
+   */
   void install(ReplicaId id, Path copy, BooleanSupplier wanted) {
     var folder = files.frozen().resolve(ids.get().toString());
     try {
@@ -60,8 +65,16 @@ public record SoleReplicaFiles(
         LocalDisk.INSTANCE.createFolder(folder.resolve(file.path()).resolveSibling(""));
         file.place(copy.resolve(file.path()), folder.resolve(file.path()));
       }
+      var versions =
+          catalog
+              .state()
+              .collection(id.collection())
+              .map(entry -> entry.config().versions())
+              .orElse(VectorVersions.NONE);
+      var target = folder.resolve(ShardSnapshotFileEntry.MANIFEST);
       LocalDisk.INSTANCE.replaceWithoutSync(
-          folder.resolve(ShardSnapshotFileEntry.MANIFEST), manifest);
+          target,
+          ManifestCodec.encode(ManifestCodec.decodeCopy(target, manifest).withVersions(versions)));
       files.adopt(id, folder, wanted).toCompletableFuture().join();
     } finally {
       LocalDisk.INSTANCE.delete(folder);

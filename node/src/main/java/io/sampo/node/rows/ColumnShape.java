@@ -9,8 +9,8 @@ import java.util.TreeMap;
  *
  * @param size the number of dimensions, or 0 for sparse vectors
  */
-public record VectorShape(Kind kind, int size) {
-  public static final VectorShape SPARSE = new VectorShape(Kind.SPARSE, 0);
+public record ColumnShape(Kind kind, int size) {
+  public static final ColumnShape SPARSE = new ColumnShape(Kind.SPARSE, 0);
 
   /** The kinds of vectors. */
   public enum Kind {
@@ -23,8 +23,8 @@ public record VectorShape(Kind kind, int size) {
    * Returns the shape of each vector in a collection's {@code config}. The unnamed one has the
    * empty name.
    */
-  public static Map<String, VectorShape> ofCollection(JsonNode config) {
-    var shapes = new TreeMap<String, VectorShape>();
+  public static Map<String, ColumnShape> ofCollection(JsonNode config) {
+    var shapes = new TreeMap<String, ColumnShape>();
     var dense = config.at("/params/vectors");
     if (dense.path("size").isNumber()) {
       shapes.put("", of(dense));
@@ -35,8 +35,8 @@ public record VectorShape(Kind kind, int size) {
     return shapes;
   }
 
-  private static VectorShape of(JsonNode params) {
-    return new VectorShape(
+  private static ColumnShape of(JsonNode params) {
+    return new ColumnShape(
         params.hasNonNull("multivector_config") ? Kind.MULTI : Kind.DENSE,
         params.path("size").asInt());
   }

@@ -1,0 +1,91 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.port.SchemaSource;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.schema.VectorVersions;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/** Derives the schemas that local replicas must have from the catalog. Thread-safe. */
+public final class CatalogSchemas implements SchemaSource {
+  /** Enough for the collections that take writes. The cache is emptied when it is full. */
+  private static final int MAX_CACHED = 4096;
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private record Cached(
+      CollectionParams params, Map<String, FieldSchema> indexes, ShardSchema schema) {}
+
+  private final Catalog catalog;
+  private final Map<UUID, Cached> cache = new ConcurrentHashMap<>();
+
+  /** Whether vectors without versions are compared too. */
+  private volatile boolean comparesAll;
+
+  private volatile boolean closed;
+
+  public CatalogSchemas(Catalog catalog) {
+    this.catalog = catalog;
+  }
+
+  /**
+   * Starts comparing the vectors that have no versions yet, as soon as that is safe. While a peer
+   * runs 0.3.0, a new vector can reach a shard before it reaches the catalog.
+   *
+   * @param isSafe true if no peer runs 0.3.0, and this peer's catalog is current
+   * @param then runs at that time
+   */
+  public void compareAllWhen(BooleanSupplier isSafe, Scheduler scheduler, Runnable then) {
+    if (isSafe.getAsBoolean()) {
+      comparesAll = true;
+      then.run();
+    } else if (!closed) {
+      scheduler.pause(POLL_INTERVAL).thenRun(() -> compareAllWhen(isSafe, scheduler, then));
+    }
+  }
+
+  /** Stops waiting in {@link #compareAllWhen}. */
+  public void close() {
+    closed = true;
+  }
+
+  @Override
+  public Optional<ShardSchema> of(UUID collection) {
+    return catalog.state().collection(collection).map(this::of);
+  }
+
+  private ShardSchema of(CollectionEntry entry) {
+    var params = entry.config().params();
+    var stored = entry.config().versions();
+    var versions = comparesAll && !stored.hasChanges() ? VectorVersions.INITIAL : stored;
+    var known = cache.get(entry.uuid());
+    if (known != null
+        && known.schema().versions().equals(versions)
+        && known.params().equals(params)
+        && known.indexes().equals(entry.indexes())) {
+      return known.schema();
+    }
+    var indexes = new LinkedHashMap<JsonPath, FieldSchema>();
+    new TreeMap<>(entry.indexes())
+        .forEach((field, index) -> indexes.put(JsonPath.of(field), index));
+    var schema = new ShardSchema(VectorShape.of(params), versions, indexes);
+    if (cache.size() >= MAX_CACHED) {
+      cache.clear();
+    }
+    cache.put(entry.uuid(), new Cached(params, entry.indexes(), schema));
+    return schema;
+  }
+}

@@ -1,0 +1,14 @@
+package io.sampo.shard.port;
+
+import io.sampo.storage.schema.ShardSchema;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Provides the schemas of the catalog. Cheap and thread-safe. */
+public interface SchemaSource {
+  /** Leaves all replicas as they are. */
+  SchemaSource NONE = _ -> Optional.empty();
+
+  /** Returns the schema that a collection's replicas must have, or empty if it is deleted. */
+  Optional<ShardSchema> of(UUID collection);
+}

@@ -1,0 +1,37 @@
+package io.sampo.storage.schema;
+
+import io.sampo.storage.model.JsonPath;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The vectors and payload indexes that a shard has, or must have.
+ *
+ * @param versions {@link VectorVersions#NONE} in a wanted schema leaves the shard's vectors alone,
+ *     because a peer of 0.3.0 may change them by writes that overtake the catalog
+ */
+public record ShardSchema(
+    Map<String, VectorShape> vectors, VectorVersions versions, Map<JsonPath, FieldSchema> indexes) {
+  public ShardSchema {
+    vectors = Collections.unmodifiableMap(new LinkedHashMap<>(vectors));
+    indexes = Collections.unmodifiableMap(new LinkedHashMap<>(indexes));
+  }
+
+  public long version() {
+    return versions.version();
+  }
+
+  /** Returns true if a shard with the {@code applied} schema need not change for this one. */
+  public boolean isMetBy(ShardSchema applied) {
+    return indexes.equals(applied.indexes) && hasVectorsIn(applied);
+  }
+
+  private boolean hasVectorsIn(ShardSchema applied) {
+    if (version() == 0 || applied.version() > version()) {
+      return true;
+    }
+    return vectors.equals(applied.vectors)
+        && (!versions.hasChanges() || versions.equals(applied.versions));
+  }
+}
