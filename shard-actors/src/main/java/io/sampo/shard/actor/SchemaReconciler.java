@@ -1,11 +1,11 @@
 package io.sampo.shard.actor;
 
-import io.sampo.storage.model.RejectedException;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.storage.engine.VectorWriteValidator;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.ShardSchema;

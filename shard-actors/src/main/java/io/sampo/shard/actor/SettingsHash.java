@@ -28,6 +28,8 @@ final class SettingsHash {
         List.<Object>of(
             new TreeMap<>(params.vectors().byName()),
             new TreeMap<>(params.sparseVectors()),
+            Optional.ofNullable(params.payloadMemory()),
+            Optional.ofNullable(params.idTracker()),
             config.hnsw(),
             config.optimizers(),
             Optional.ofNullable(config.quantization()),

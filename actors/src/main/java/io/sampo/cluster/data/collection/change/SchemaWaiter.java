@@ -32,6 +32,11 @@ public record SchemaWaiter(
   /** Bounds a wait without a timeout. A payload index of a large shard can take minutes. */
   private static final Duration MAX_WAIT = Duration.ofHours(1);
 
+  /**
+   * Without {@code wait}, a small collection still has the change for the client's next request.
+   */
+  private static final Duration COURTESY_WAIT = Duration.ofMillis(100);
+
   private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
   private static final Duration MAX_PAUSE = Duration.ofMillis(200);
 
@@ -44,17 +49,15 @@ public record SchemaWaiter(
         .thenApply(results -> results.contains(SchemaProgress.OUTDATED));
   }
 
-  /** Waits until the replicas have this peer's catalog, if the client wants that. */
+  /** Waits until the replicas have this peer's catalog. */
   CompletionStage<UpdateResult> await(CollectionEntry entry, WriteOptions options) {
     if (entry.shards().isEmpty()) {
       return CompletableFuture.completedFuture(new UpdateResult(null, Status.ACKNOWLEDGED));
     }
-    if (!options.await()) {
-      return CompletableFuture.completedFuture(new UpdateResult(0L, Status.ACKNOWLEDGED));
-    }
     long index = catalog.state().index();
-    long endNanos =
-        scheduler.nanoTime() + Objects.requireNonNullElse(options.timeout(), MAX_WAIT).toNanos();
+    var limit =
+        options.await() ? Objects.requireNonNullElse(options.timeout(), MAX_WAIT) : COURTESY_WAIT;
+    long endNanos = scheduler.nanoTime() + limit.toNanos();
     return all(
             entry,
             peer -> {
@@ -64,11 +67,14 @@ public record SchemaWaiter(
             })
         .thenApply(
             results ->
-                new UpdateResult(
-                    results.stream().reduce(0L, Math::max),
-                    results.contains(SchemaProgress.OUTDATED)
-                        ? Status.WAIT_TIMEOUT
-                        : Status.COMPLETED));
+                new UpdateResult(results.stream().reduce(0L, Math::max), status(results, options)));
+  }
+
+  private static Status status(List<Long> results, WriteOptions options) {
+    if (!options.await()) {
+      return Status.ACKNOWLEDGED;
+    }
+    return results.contains(SchemaProgress.OUTDATED) ? Status.WAIT_TIMEOUT : Status.COMPLETED;
   }
 
   private record Poll(

@@ -1,0 +1,339 @@
+package io.sampo.cluster.node;
+
+import static io.sampo.cluster.node.TestNode.PATIENCE;
+import static io.sampo.cluster.node.TestNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.operations.telemetry.TestInstruments;
+import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.engine.ClosedShard;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.operation.OperationCodec;
+import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.ManifestCodec;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that replicas take changes of a collection that no request has told them of. */
+@Timeout(240)
+class SchemaChangeTest {
+  private static final ResidencySettings EAGER = new ResidencySettings(Duration.ofMillis(100), 100);
+  private static final NewVector IMAGE = new NewVector.Dense(2, Distance.DOT, false, null);
+  private static final JsonPath AT = JsonPath.of("at");
+
+  @TempDir Path folder = Path.of(".");
+  private final List<TestNode> peers = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    peers.reversed().forEach(TestNode::close);
+  }
+
+  @Test
+  void returningPeerDropsValuesOfRecreatedVectorAndReplacesIndex() {
+    var first = startCluster();
+    createImage(first);
+    index(first, FieldSchema.FieldType.KEYWORD);
+    upsert(first, 0, 20, true);
+    awaitClosed();
+    var absent = stopLast();
+
+    deleteImage(first);
+    createImage(first);
+    index(first, FieldSchema.FieldType.DATETIME);
+    var returned = restart(absent);
+
+    Polling.await(
+        () ->
+            replicas(returned).all().values().stream()
+                .allMatch(one -> one.isResident() && !one.isOutdated()));
+    assertThat(storedPoints(returned)).hasSize(20).noneMatch(SchemaChangeTest::hasImage);
+    assertThat(replicas(returned).all().values())
+        .flatMap(replica -> replica.stats().segments())
+        .allMatch(
+            segment ->
+                Objects.requireNonNull(segment.fieldIndexes().get(AT)).schema().type()
+                    == FieldSchema.FieldType.DATETIME);
+  }
+
+  @Test
+  void missedWritesDoNotFillRecreatedVector() {
+    var first = startCluster();
+    createImage(first);
+    var absent = stopLast();
+
+    upsert(first, 0, 20, true);
+    deleteImage(first);
+    createImage(first);
+    upsert(first, 20, 30, true);
+    var returned = restart(absent);
+
+    Polling.await(() -> storedPoints(returned).size() == 30);
+    assertThat(storedPoints(returned))
+        .filteredOn(SchemaChangeTest::hasImage)
+        .map(PointRecord::id)
+        .containsExactlyInAnyOrderElementsOf(
+            LongStream.range(20, 30).mapToObj(PointId::num).toList());
+  }
+
+  @Test
+  void closedReplicasTakeExpiryThatWasSetWhileTheirPeerWasDown() {
+    var first = startCluster();
+    upsert(first, 0, 20, false);
+    awaitClosed();
+    var absent = stopLast();
+
+    var expiry =
+        Map.<String, @Nullable Object>of(
+            "sampo_expiry", Map.of("field", "at", "after_sec", 1_000_000));
+    get(
+        first
+            .node()
+            .collections()
+            .update(
+                "c",
+                new CollectionDiff(null, null, null, null, null, null, null, expiry),
+                PATIENCE));
+    var returned = start(absent.id().value(), absent.port(), EAGER);
+
+    Polling.await(
+        () ->
+            replicas(returned).all().values().stream()
+                .allMatch(replica -> replica.earliestDatetimeMicros().isPresent()));
+  }
+
+  @Test
+  void unfilledShardKeyTakesNewVector() {
+    var peer = start(1, FreePortAllocator.next(), ResidencySettings.UNLIMITED);
+    peer.create(1, 1, ShardingMethod.CUSTOM);
+    var key = new NewShardKey(new ShardKey.Name("k"), 1, null, null, ReplicaState.PARTIAL);
+    get(peer.node().collections().createShardKey("c", key, PATIENCE));
+
+    createImage(peer);
+
+    assertThat(replicas(peer).all().values())
+        .singleElement()
+        .matches(replica -> !replica.isOutdated());
+  }
+
+  @Test
+  void restoreKeepsValuesOfVectorThatWasRecreatedSince() {
+    var peer = start(1, FreePortAllocator.next(), ResidencySettings.UNLIMITED);
+    peer.create(2, 1, null);
+    createImage(peer);
+    upsert(peer, 0, 20, true);
+    var backups = peer.node().snapshots().backups();
+    var backup = get(backups.create(List.of("c"))).name();
+    deleteImage(peer);
+    createImage(peer);
+
+    get(backups.restore(backup, List.of("c")));
+
+    assertThat(storedPoints(peer)).hasSize(20).allMatch(SchemaChangeTest::hasImage);
+    stopLast();
+    assertThat(storedPoints(restart(peer))).hasSize(20).allMatch(SchemaChangeTest::hasImage);
+  }
+
+  @Test
+  void firstStartRepairsOnlyTheShardsThatRelease03LeftDifferent() throws IOException {
+    var peer = start(1, FreePortAllocator.next(), EAGER);
+    peer.create(2, 1, null);
+    upsert(peer, 0, 20, false);
+    awaitClosed();
+    stopLast();
+    downgradeSummary(0);
+    downgradeSummary(1);
+    var file = shardFolder(0).resolve(Manifest.NAME);
+    var old = ManifestCodec.decode(file, Files.readAllBytes(file));
+    var stray = old.schema().with("image", IMAGE.shape());
+    Files.write(
+        file,
+        ManifestCodec.encode(
+            new Manifest(
+                old.operation(),
+                old.shift(),
+                old.replicaState(),
+                old.nextSegment(),
+                stray,
+                old.indexes(),
+                old.segments(),
+                old.tombstones(),
+                old.modifiers())));
+
+    var upgraded = restart(peer);
+
+    Polling.await(
+        () ->
+            replicas(upgraded).counts().open() > 0
+                && get(upgraded.node().collections().info("c")).status()
+                    == CollectionInfo.Status.GREEN);
+    assertThat(replicas(upgraded).counts().open()).isOne();
+    stopLast();
+    assertThat(new ClosedShard(LocalDisk.INSTANCE, shardFolder(0)).readSchema().vectors())
+        .containsOnlyKeys("");
+  }
+
+  /** Removes the settings and the schema, which 0.3.0 does not store. */
+  private void downgradeSummary(int shard) throws IOException {
+    var file = shardFolder(shard).resolve("summary");
+    var schema = new ClosedShard(LocalDisk.INSTANCE, shardFolder(shard)).readSchema();
+    var encoded =
+        new String(
+            OperationCodec.toBytes(new UpdateOperation.SetSchema(schema), Stamp.BEGINNING, 0),
+            StandardCharsets.ISO_8859_1);
+    var text = new StringBuilder(Files.readString(file, StandardCharsets.ISO_8859_1));
+    int at = text.indexOf(encoded);
+    text.delete(at - Long.BYTES - Integer.BYTES, at + encoded.length());
+    var bytes = text.toString().getBytes(StandardCharsets.ISO_8859_1);
+    bytes[Integer.BYTES] = 1;
+    var crc = new CRC32C();
+    crc.update(bytes, Integer.BYTES, bytes.length - Integer.BYTES);
+    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt((int) crc.getValue());
+    Files.write(file, bytes);
+  }
+
+  private Path shardFolder(int shard) {
+    return folder.resolve("peer-1/collections/c/" + shard);
+  }
+
+  private TestNode startCluster() {
+    for (int id = 1; id <= 3; id++) {
+      start(id, FreePortAllocator.next(), EAGER);
+    }
+    peers.getFirst().create(2, 3, null);
+    return peers.getFirst();
+  }
+
+  private TestNode start(long id, int port, ResidencySettings residency) {
+    var bootstrap = peers.stream().findFirst().map(TestNode::uri);
+    var peer =
+        TestNode.start(
+            folder,
+            id,
+            port,
+            bootstrap,
+            0,
+            Optional.empty(),
+            InstantSource.system(),
+            new TestInstruments(),
+            residency);
+    peers.add(peer);
+    get(peer.node().loaded());
+    return peer;
+  }
+
+  private TestNode stopLast() {
+    var peer = peers.removeLast();
+    peer.close();
+    return peer;
+  }
+
+  /** Starts a stopped peer, whose replicas then stay open once they have opened. */
+  private TestNode restart(TestNode peer) {
+    return start(peer.id().value(), peer.port(), ResidencySettings.UNLIMITED);
+  }
+
+  private void awaitClosed() {
+    Polling.await(() -> peers.stream().allMatch(peer -> replicas(peer).counts().open() == 0));
+  }
+
+  private static ReplicaRegistry replicas(TestNode peer) {
+    return peer.node().dataPlane().registry();
+  }
+
+  private static void createImage(TestNode peer) {
+    var result =
+        get(peer.node().collections().createVectorName("c", "image", IMAGE, WriteOptions.WAIT));
+    assertThat(result.status()).isEqualTo(UpdateResult.Status.COMPLETED);
+  }
+
+  private static void deleteImage(TestNode peer) {
+    get(peer.node().collections().deleteVectorName("c", "image", WriteOptions.WAIT));
+  }
+
+  private static void index(TestNode peer, FieldSchema.FieldType type) {
+    get(
+        peer.node()
+            .collections()
+            .createFieldIndex("c", AT, FieldSchema.of(type), WriteOptions.WAIT));
+  }
+
+  private static void upsert(TestNode peer, long from, long to, boolean withImage) {
+    var value = new VectorValue.Dense(new float[] {1, 1});
+    Map<String, VectorValue> vectors =
+        withImage ? Map.of("", value, "image", value) : Map.of("", value);
+    var payload = Payloads.encode(Map.of("at", Instant.now().toString()));
+    var points =
+        LongStream.range(from, to)
+            .mapToObj(id -> new Point(PointId.num(id), vectors, payload))
+            .toList();
+    get(
+        peer.node()
+            .points()
+            .update(
+                "c",
+                new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null),
+                WriteOptions.WAIT));
+  }
+
+  /** Returns the points of the peer's own replicas. */
+  private static List<PointRecord> storedPoints(TestNode peer) {
+    var scroll =
+        new ShardReadRequest.Scroll(
+            null, 100, Filter.ALL, PayloadSelector.NONE, VectorSelector.ALL);
+    return replicas(peer).all().values().stream()
+        .flatMap(
+            replica -> replica.data().readSync(scroll, Deadline.in("Scroll", PATIENCE)).stream())
+        .toList();
+  }
+
+  private static boolean hasImage(PointRecord point) {
+    return Objects.requireNonNull(point.vectors()).containsKey("image");
+  }
+}

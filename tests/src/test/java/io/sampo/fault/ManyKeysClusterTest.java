@@ -1,0 +1,136 @@
+package io.sampo.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.peers.Clusters;
+import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A peer with thousands of closed replicas returns after a change of their collection. */
+@Tag("long")
+@Timeout(3600)
+class ManyKeysClusterTest {
+  private static final int KEYS = 10_000;
+
+  /** Every so many keys has a point, and gets requests. */
+  private static final int USED_EVERY = 50;
+
+  private static final int CLIENTS = 8;
+  private static final Duration LIMIT = Duration.ofMinutes(20);
+  private static final String COLLECTION = "/collections/tenants";
+
+  @RegisterExtension final Clusters clusters = new Clusters();
+
+  @Test
+  void returningPeerCatchesUpWithoutFailingARequest() {
+    var cluster = clusters.direct(3);
+    cluster.peers().forEach(peer -> peer.set("storage.residency.idle_sec", "2"));
+    cluster.start();
+    var first = cluster.peer(0);
+    var absent = cluster.peer(2);
+    fill(first);
+    cluster.awaitTrue(
+        "closed replicas",
+        LIMIT,
+        () -> absent.get("/metrics").toString().contains("sampo_replicas_open 0"));
+    absent.terminate();
+
+    send(first, "DELETE", "/vectors/image?wait=false", "");
+    send(
+        first,
+        "PUT",
+        "/index?wait=false",
+        "{\"field_name\": \"rank\", \"field_schema\": \"integer\"}");
+    absent.start(LIMIT);
+
+    assertThat(status(absent)).as("while its replicas are outdated").isEqualTo("yellow");
+    var round = new AtomicInteger();
+    cluster.awaitTrue(
+        "a green collection",
+        LIMIT,
+        () -> {
+          for (int i = 0; i < 20; i++) {
+            use(cluster.peer(i % 3), round.getAndIncrement() * USED_EVERY % KEYS);
+          }
+          return round.get() % 200 == 0 && status(first).equals("green");
+        });
+    assertThat(status(absent)).isEqualTo("green");
+  }
+
+  private static void fill(Peer peer) {
+    var vector = "{\"size\": 1, \"distance\": \"Dot\"}";
+    send(
+        peer,
+        "PUT",
+        "",
+        "{\"vectors\": {\"text\": %s, \"image\": %s}, \"sharding_method\": \"custom\", \"shard_number\": 1, \"replication_factor\": 2}"
+            .formatted(vector, vector));
+    try (var clients = Executors.newFixedThreadPool(CLIENTS)) {
+      IntStream.range(0, KEYS)
+          .mapToObj(key -> CompletableFuture.runAsync(() -> create(peer, key), clients))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+  }
+
+  private static void create(Peer peer, int key) {
+    send(
+        peer,
+        "PUT",
+        "/shards",
+        "{\"shard_key\": %d, \"replication_factor\": 2, \"initial_state\": \"Active\"}"
+            .formatted(key));
+    if (key % USED_EVERY == 0) {
+      send(
+          peer,
+          "PUT",
+          "/points?wait=true",
+          "{\"shard_key\": %d, \"points\": [{\"id\": 1, \"vector\": {\"text\": [1], \"image\": [2]}, \"payload\": {\"rank\": 1}}]}"
+              .formatted(key));
+    }
+  }
+
+  /** Sends a read that needs the new index and would show the deleted vector, and a write. */
+  private static void use(Peer peer, int key) {
+    var points =
+        send(
+            peer,
+            "POST",
+            "/points/scroll",
+            "{\"shard_key\": %d, \"order_by\": \"rank\", \"with_vector\": true}".formatted(key));
+    assertThat(points.at("/points/0/vector").fieldNames()).toIterable().containsExactly("text");
+    send(
+        peer,
+        "POST",
+        "/points/payload?wait=true",
+        "{\"shard_key\": %d, \"points\": [1], \"payload\": {\"seen\": true}}".formatted(key));
+  }
+
+  private static String status(Peer peer) {
+    return send(peer, "GET", "", "").path("status").asText();
+  }
+
+  private static JsonNode send(Peer peer, String method, String path, String body) {
+    var outcome =
+        peer.send(
+            method,
+            COLLECTION + path,
+            Optional.of(body).filter(text -> !text.isEmpty()),
+            Duration.ofMinutes(1));
+    assertThat(outcome)
+        .as("%s %s %s on %s", method, path, body, peer)
+        .matches(RequestOutcome::isOk);
+    return ((RequestOutcome.Responded) outcome).result();
+  }
+}
