@@ -87,7 +87,7 @@ final class UpdateQueue {
   synchronized boolean removeIfEarly(PendingUpdate update) {
     boolean isEarly =
         update.terms().tag().vectorVersion() > vectorVersion
-            && waiting.removeIf(other -> other.logged().equals(update.logged()));
+            && waiting.remove(update);
     if (isEarly) {
       bytes -= update.bytes();
     }
