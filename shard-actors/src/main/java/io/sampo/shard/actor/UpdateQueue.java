@@ -86,8 +86,7 @@ final class UpdateQueue {
   /** Removes an update that is still queued and has too late a version, and returns true if so. */
   synchronized boolean removeIfEarly(PendingUpdate update) {
     boolean isEarly =
-        update.terms().tag().vectorVersion() > vectorVersion
-            && waiting.remove(update);
+        update.terms().tag().vectorVersion() > vectorVersion && waiting.remove(update);
     if (isEarly) {
       bytes -= update.bytes();
     }

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.operations.standby.remote.Definition;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateOperation;
@@ -14,6 +15,7 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.storage.schema.VectorsConfig;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +25,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a collection its source's definition. Shards change before the catalog, so that a
- * repetition after a crash finds what is left to do. Methods block.
+ * Gives a collection its source's definition. Replicas of 0.3.0 change before the catalog, so that
+ * a repetition after a crash finds what is left to do. Methods block.
  */
 record DefinitionMirror(Site site, UUID collection, long term) {
+  private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(4);
+
   /** Fails if no change of the local collection can give it the source's definition. */
   static void checkCompatible(CollectionEntry entry, CollectionConfig source) {
     if (entry.isKeyed() != (source.params().shardingMethod() == ShardingMethod.CUSTOM)
@@ -53,6 +57,13 @@ record DefinitionMirror(Site site, UUID collection, long term) {
         .filter(key -> !wanted.contains(key))
         .forEach(key -> commands.add(new CatalogCommand.DropShardKey(entry.name(), key)));
     commit(commands);
+    if (!commands.isEmpty()) {
+      // The next writes may have a new vector, which a peer rejects until its catalog has it.
+      Site.await(
+          site.peers()
+              .awaitCatalog(site.catalog().state().index(), CATALOG_TIMEOUT)
+              .exceptionally(_ -> null));
+    }
     createKeys(source);
   }
 
@@ -123,7 +134,9 @@ record DefinitionMirror(Site site, UUID collection, long term) {
   }
 
   private void write(UpdateOperation change) {
-    site.apis().stamped().inTerm(term).changeSchema(collection, change);
+    if (!site.metadata().allPeersSupport(PeerProtocolVersions.RELEASE_0_4)) {
+      site.apis().stamped().inTerm(term).changeSchema(collection, change);
+    }
   }
 
   private void commit(List<CatalogCommand> commands) {

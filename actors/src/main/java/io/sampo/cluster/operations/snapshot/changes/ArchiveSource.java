@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -260,7 +261,11 @@ final class ArchiveSource implements RestoreSource {
           return;
         }
         var states = converter.convert(Stamp.BEGINNING, new UpdateOperation.MergePoints(page));
-        node.writer().merge(target.entry().uuid(), key, VectorDrops.without(states, dropped));
+        node.writer()
+            .merge(
+                target.entry().uuid(),
+                key,
+                withoutDeleted(states, dropped, basePlan.content().config().versions().version()));
         after = page.getLast().id();
       }
     }
@@ -330,11 +335,19 @@ final class ArchiveSource implements RestoreSource {
     for (var operation : section.operations()) {
       if (operation.time().toEpochMilli() <= origin.atMillis() && !known.has(operation.stamp())) {
         into.addAll(
-            VectorDrops.without(
+            withoutDeleted(
                 converter.convert(operation.stamp(), operation.update()),
-                replay.drops().after(log, operation)));
+                replay.drops().after(log, operation),
+                operation.vectorVersion()));
       }
     }
+  }
+
+  /** Removes the values of vectors that were deleted by an operation, or after their version. */
+  private List<ReplicatedPoint> withoutDeleted(
+      List<ReplicatedPoint> states, Set<String> dropped, long version) {
+    var recreated = replay.content().config().versions().recreatedAfter(version);
+    return VectorDrops.without(VectorDrops.without(states, dropped), recreated);
   }
 
   private VersionVector inBase(ShardLog log) {

@@ -13,10 +13,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -35,7 +37,13 @@ final class DefinitionDates {
   /** The time of the first write to each shard of a key. */
   private final Map<Integer, Long> writes = new HashMap<>();
 
-  /** By vector, the times at which shards have logged its creation or deletion. */
+  /** The catalog index at the writer's start. Earlier versions of the vectors are archived. */
+  private final long startIndex;
+
+  /** The time of the first operation under each version of the vectors. */
+  private final NavigableMap<Long, Long> firstUses = new TreeMap<>();
+
+  /** By vector, when shards have logged its creation or deletion beside a peer of 0.3.0. */
   private final Map<String, NavigableSet<Long>> creations = new HashMap<>();
 
   private final Map<String, NavigableSet<Long>> drops = new HashMap<>();
@@ -43,12 +51,13 @@ final class DefinitionDates {
   /**
    * What the operations show of one definition's vectors.
    *
-   * @param created the time of its first new vector, or {@link #NEVER}
+   * @param created the time from which its vectors were in use, or {@link #NEVER}
    * @param dropped the time of its last deletion of a vector, or 0
    */
   private record Times(long created, long dropped) {}
 
   DefinitionDates(FeedCursor start) {
+    startIndex = start.index();
     usedShards =
         start.positions().entrySet().stream()
             .filter(position -> position.getKey().key() != null && position.getValue().size() > 0)
@@ -62,6 +71,9 @@ final class DefinitionDates {
       int shard = section.log().shard().value();
       for (var operation : section.operations()) {
         long millis = operation.time().toEpochMilli();
+        if (operation.vectorVersion() > 0) {
+          firstUses.merge(operation.vectorVersion(), millis, Math::min);
+        }
         if (operation.update() instanceof UpdateOperation.CreateVectorName(var name, _)) {
           creations.computeIfAbsent(name, _ -> new TreeSet<>()).add(millis);
         } else if (operation.update() instanceof UpdateOperation.DeleteVectorName(var name)) {
@@ -84,6 +96,7 @@ final class DefinitionDates {
   /** Forgets the operations up to a time, once the dates of all earlier definitions are final. */
   void forget(long millis) {
     writes.values().removeIf(first -> first <= millis);
+    firstUses.values().removeIf(first -> first <= millis);
     for (var byName : List.of(creations, drops)) {
       byName.values().forEach(times -> times.headSet(millis, true).clear());
       byName.values().removeIf(Set::isEmpty);
@@ -106,10 +119,7 @@ final class DefinitionDates {
     var last = before;
     for (var version : learned) {
       var content = version.content();
-      var times =
-          last == null
-              ? findAllUpTo(version.sinceMillis(), changedAt)
-              : findNext(last, content, changedAt);
+      var times = findTimes(last, version, changedAt);
       long needed = Math.max(earliest, Math.min(times.created(), firstWrite(last, content)));
       if (needed < Math.min(version.sinceMillis(), times.dropped())) {
         return Optional.empty();
@@ -132,6 +142,23 @@ final class DefinitionDates {
         .mapToLong(shard -> writes.getOrDefault(shard, NEVER))
         .min()
         .orElse(NEVER);
+  }
+
+  private Times findTimes(
+      @Nullable Content before, Chunk.Definition learned, Map<String, Long> changedAt) {
+    var versions = learned.content().config().versions();
+    long known = before == null ? startIndex : before.config().versions().version();
+    if (versions.version() > known) {
+      long dropped = Math.min(learned.sinceMillis(), firstUseAfter(versions.lastDrop() - 1));
+      return new Times(firstUseAfter(known), versions.lastDrop() > known ? dropped : 0);
+    }
+    return before == null
+        ? findAllUpTo(learned.sinceMillis(), changedAt)
+        : findNext(before, learned.content(), changedAt);
+  }
+
+  private long firstUseAfter(long version) {
+    return firstUses.tailMap(version, false).values().stream().reduce(NEVER, Math::min);
   }
 
   /** Attributes all changes of vectors up to a time to one definition. */

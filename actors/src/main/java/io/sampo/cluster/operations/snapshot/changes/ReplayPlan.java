@@ -128,6 +128,7 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
   /** Returns true if the files of a shard with one definition suit the other. */
   static boolean hasSameSchema(Content one, Content other) {
     return one.indexes().equals(other.indexes())
+        && one.config().versions().equals(other.config().versions())
         && NewVector.of(one.config().params()).equals(NewVector.of(other.config().params()));
   }
 }

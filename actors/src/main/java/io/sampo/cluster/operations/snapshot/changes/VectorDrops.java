@@ -5,9 +5,9 @@ import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
+import io.sampo.storage.operation.SchemaOperations;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The deletions of vector names up to a moment. They void the earlier values of a name, which may
- * have been created again.
+ * The deletions of vector names that shards have logged up to a moment, beside a peer of 0.3.0.
+ * They void the earlier values of a name, which may have been created again.
  *
  * <p>Each shard logs a deletion itself, and only its own log tells exactly what came before it:
  * clocks differ, and one that is behind stamps many writes with the same millisecond.
@@ -69,13 +69,8 @@ record VectorDrops(Map<ShardLog, List<Drop>> byLog, Set<ShardLog> current) {
   }
 
   static List<ReplicatedPoint> without(List<ReplicatedPoint> states, Set<String> names) {
-    return names.isEmpty() ? states : states.stream().map(state -> without(state, names)).toList();
-  }
-
-  private static ReplicatedPoint without(ReplicatedPoint state, Set<String> names) {
-    var vectors = new LinkedHashMap<>(state.vectors());
-    vectors.keySet().removeAll(names);
-    return new ReplicatedPoint(
-        state.id(), state.stamps().withoutVectors(names::contains), state.payload(), vectors);
+    return names.isEmpty()
+        ? states
+        : states.stream().map(state -> SchemaOperations.without(state, names::contains)).toList();
   }
 }

@@ -36,6 +36,7 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorVersions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,8 +109,14 @@ class ChainWriterTest {
     }
 
     Chunk.Section log(ShardLog log, long millis, UpdateOperation update) {
+      return log(log, millis, update, 0);
+    }
+
+    Chunk.Section log(ShardLog log, long millis, UpdateOperation update, long vectorVersion) {
       var stamp = new Stamp(new PeerId(++writers), 1, 1, millis << 16);
-      var operation = new FeedOperation(stamp, update, Origin.CLIENT, Instant.ofEpochMilli(millis));
+      var operation =
+          new FeedOperation(
+              stamp, update, Origin.CLIENT, Instant.ofEpochMilli(millis), vectorVersion);
       logged.add(new Chunk.Section(log, List.of(operation)));
       return logged.getLast();
     }
@@ -344,5 +351,41 @@ class ChainWriterTest {
     next.log(LOG, 4000, new UpdateOperation.DeleteVectorName("old"));
 
     assertThat(next.round(9100, true)).get().asString().startsWith("gap");
+  }
+
+  private static CollectionEntry withVersions(CollectionEntry entry, VectorVersions versions) {
+    return new CollectionEntry(
+        "c",
+        COLLECTION,
+        entry.config().withVersions(versions),
+        Map.of(),
+        entry.shards(),
+        List.of(),
+        List.of(),
+        0);
+  }
+
+  @Test
+  void datesVectorFromFirstWriteUnderItsVersion() {
+    var peer = new Peer(1, PLAIN);
+    peer.round(2000, true);
+    peer.log(LOG, 2500, WRITE);
+    peer.log(LOG, 3000, WRITE, 7);
+    peer.definitions.add(
+        9000, withVersions(withVector("v"), new VectorVersions(7, 0, Map.of("v", 7L))));
+    peer.round(9100, true);
+
+    assertThat(vectorsAt(2999)).doesNotContain("v");
+    assertThat(vectorsAt(3000)).contains("v");
+  }
+
+  @Test
+  void reportsGapIfWritesHaveUsedSkippedVersionOfDeletedVector() {
+    var peer = new Peer(1, PLAIN);
+    peer.round(2000, true);
+    peer.log(LOG, 3000, WRITE, 7);
+    peer.definitions.add(9000, withVersions(PLAIN, new VectorVersions(8, 8, Map.of())));
+
+    assertThat(peer.round(9100, true)).get().asString().startsWith("gap");
   }
 }
