@@ -2,6 +2,8 @@ package io.sampo.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
@@ -59,6 +61,14 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
       request.headers(headers);
     }
     return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+  }
+
+  /** Sends a JSON request that must succeed, and returns its result. */
+  JsonNode result(String route, String body) throws IOException, InterruptedException {
+    var response = send(route, body, "content-type", "application/json");
+    var json = new ObjectMapper().readTree(response.body());
+    assertThat(response.statusCode()).as("%s: %s", route, json).isEqualTo(200);
+    return json.path("result");
   }
 
   /** Starts the only peer of a new cluster. */

@@ -15,6 +15,7 @@ import io.sampo.cluster.data.hosting.ReplicaStateReporter;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.recall.RecallSampler;
+import io.sampo.cluster.data.upkeep.RepairedVectors;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -75,6 +76,7 @@ final class DataPlane {
   private final ActorRef<LocalReplicaManager.Command> host;
   private final DefaultLocalReplicaFileStore files;
   private final Scrubber scrubber;
+  private final RepairedVectors repairs;
   private final ExpiredPointDeleter expiredPoints;
   private final RecallSampler recall;
 
@@ -115,6 +117,7 @@ final class DataPlane {
                 settings.mode().upkeep().recallCpuShare()));
     catalog.listenToCollections(recall::follow);
     registry.wrapClientViews(recall::wrap);
+    repairs = new RepairedVectors(settings.clock());
     scrubber = Scrubber.start(settings.mode().scrubBytesPerSecond(), settings.nanoTime());
     var space = diskSpace();
     var idle =
@@ -172,6 +175,10 @@ final class DataPlane {
     return plane.peers().bounded(settings.clock().instant());
   }
 
+  RepairedVectors repairs() {
+    return repairs;
+  }
+
   private LocalShardEngineFactory engines(
       IdleTimeIndexingExecutor idle, ReshardingMergeThrottle moving) {
     return new LocalShardEngineFactory(
@@ -184,9 +191,11 @@ final class DataPlane {
             settings.buildThreads(),
             settings.clock(),
             moving::pausesMerges,
-            settings.memory()),
+            settings.memory(),
+            settings.uuids()),
         copies,
-        scrubber);
+        scrubber,
+        repairs::add);
   }
 
   private ReplicaSettings replicaSettings(

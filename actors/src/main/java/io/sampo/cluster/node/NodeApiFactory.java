@@ -88,6 +88,7 @@ final class NodeApiFactory {
                 catalog::state, data.registry()::find, settings.clock(), care.slowRead()));
     upkeep.issues().watchClocks(plane.peers()::clockSkews);
     upkeep.issues().watchRecall(data.recall()::reports);
+    upkeep.issues().watchRepairs(data.repairs());
     return upkeep;
   }
 
@@ -266,7 +267,11 @@ final class NodeApiFactory {
                 apis.restoration(),
                 incarnations,
                 new TemporaryShardEngineFactory(
-                    executors.reads(), settings.clock(), settings.memory()),
+                    executors.reads(),
+                    settings.clock(),
+                    settings.memory(),
+                    settings.uuids(),
+                    data.repairs()::add),
                 settings.mode().recoveryMode().isEmpty(),
                 executors.restores()),
             data.files(),

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,11 @@ final class SampoSnapshotImportReader {
       ExtractedSnapshot.Entry entry, Consumer<Runnable> onClose) {
     var engines =
         new TemporaryShardEngineFactory(
-            Runnable::run, InstantSource.system(), MemoryBudget.unlimited());
+            Runnable::run,
+            InstantSource.system(),
+            MemoryBudget.unlimited(),
+            UUID::randomUUID,
+            (_, _) -> {});
     var shards = new TreeMap<Integer, FileBackedShard>();
     entry
         .shards()

@@ -337,6 +337,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
                   claim(desired);
                   before.accept(desired.folder());
                   var engine = setup.engines().open(desired.folder(), desired.config());
+                  setup.engines().watchRepairs(desired.id().collection(), engine);
                   setup.engines().remember(desired.id());
                   return engine;
                 },

@@ -46,6 +46,9 @@ public interface EngineFactory {
   /** Opens the shard in the directory, or creates it if there is none. */
   ShardEngine open(Path folder, CollectionConfig config);
 
+  /** Reports the vectors that an open engine repairs as an issue of the collection. */
+  default void watchRepairs(UUID collection, ShardEngine engine) {}
+
   /**
    * Notes that a shard stays closed until further notice.
    *

@@ -9,7 +9,9 @@ import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /**
  * The files of a flushed shard that is not open. Methods block, and throw {@link StorageException}.
@@ -51,11 +53,13 @@ public record ClosedShard(Disk disk, Path folder) {
 
   /**
    * Does what {@link SegmentedShard#freeze} does for an open shard. It may fail if the shard opens
-   * meanwhile, and then leaves {@code into} empty.
+   * meanwhile or needs a repair, and then leaves {@code into} empty.
+   *
+   * @param ids draws the ids of files that an earlier release wrote
    */
-  public ShardSnapshotFiles freeze(Path into) {
-    var manifest = readManifest().frozen();
+  public ShardSnapshotFiles freeze(Path into, Supplier<UUID> ids) {
     try {
+      var manifest = checkedManifest(ids).frozen();
       HardLinkSnapshot.link(folder, manifest, into);
       return HardLinkSnapshot.complete(
           manifest,
@@ -70,13 +74,46 @@ public record ClosedShard(Disk disk, Path folder) {
     }
   }
 
+  /** Checks a shard of an earlier release once, so that it need not open for a backup. */
+  private Manifest checkedManifest(Supplier<UUID> ids) {
+    var file = new ManifestFile(disk, folder);
+    var content = file.readBytes();
+    var manifest = file.decode(content);
+    if (manifest.isChecked()) {
+      return manifest;
+    }
+    if (needsRepair(manifest)) {
+      throw ValidatedShardSnapshot.corrupt(folder, "its sparse vectors need a repair");
+    }
+    for (var segment : manifest.allSegments()) {
+      manifest = manifest.withFiles(segment.number(), segment.files().identified(ids));
+    }
+    file.writeIfUnchanged(content, manifest);
+    return manifest;
+  }
+
+  private boolean needsRepair(Manifest manifest) {
+    try (var upgrader = ShardUpgrader.inspect(folder, manifest)) {
+      return !upgrader.isIntact();
+    }
+  }
+
   /**
-   * Verifies all files on the device.
+   * Verifies all files on the device, and their structure. Returns true if the shard must open to
+   * repair its sparse vectors.
    *
    * @param pace receives the size of each verified block, and returns false to stop
    */
-  void scrub(IntPredicate pace) {
-    new ShardIntegrityChecker(disk, folder).verifyListed(readManifest(), _ -> true, pace);
+  boolean scrub(IntPredicate pace) {
+    var manifest = readManifest();
+    if (!new ShardIntegrityChecker(disk, folder).verifyListed(manifest, _ -> true, pace)) {
+      return false;
+    }
+    if (!manifest.isChecked()) {
+      return needsRepair(manifest);
+    }
+    manifest.allSegments().forEach(segment -> SegmentValidator.validate(folder, manifest, segment));
+    return false;
   }
 
   private Manifest readManifest() {

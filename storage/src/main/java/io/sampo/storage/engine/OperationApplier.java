@@ -51,11 +51,13 @@ final class OperationApplier {
       var rejection = applyChecked(logged);
       shard.write(logged.number());
       shard.writeDeletions();
+      shard.checkWritten();
       shard.sealWhenLarge();
       return rejection;
     } catch (RejectedException e) {
       return Optional.of(e.rejection());
     } finally {
+      shard.repairs().report();
       shard.tally().publish();
     }
   }
@@ -233,7 +235,7 @@ final class OperationApplier {
     var seen = new HashSet<PointId>();
     for (var state : states) {
       writeIfRepeated(state.id(), seen, operation);
-      points.join(state, operation);
+      points.join(shard.repairs().repair(state), operation);
     }
   }
 

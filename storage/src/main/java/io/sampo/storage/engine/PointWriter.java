@@ -2,6 +2,7 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
@@ -11,6 +12,7 @@ import io.sampo.storage.segment.FieldWriteTimestamps;
 import io.sampo.storage.segment.PointConflictResolver;
 import io.sampo.storage.segment.RowsByPayloadValueGrouper;
 import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.WritableSegmentSet.Location;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -53,10 +55,9 @@ final class PointWriter {
             : !latest(old).isAfter(stamp);
     if (isNext) {
       ensureSlots(point.vectors(), operation);
-      var appender = shard.points().appender();
       for (var entry : point.vectors().entrySet()) {
         var field = shard.schema().require(entry.getKey());
-        appender.vector(appender.segment().layout().slot(field), field.toStored(entry.getValue()));
+        putVector(point.id(), field, field.toStored(entry.getValue()));
       }
       shard.points().add(point.id(), operation, stamp, point.payload(), NO_FIELD_STAMPS, old);
     } else {
@@ -121,7 +122,7 @@ final class PointWriter {
       shard.tombstones().end(tombstone, operation);
     }
     ensureSlots(state.vectors(), operation);
-    putVectors(state.vectors());
+    putVectors(state.id(), state.vectors());
     add(state.stamps(), state, state.payload(), operation, null);
   }
 
@@ -174,7 +175,7 @@ final class PointWriter {
     }
     ensureSlots(taken, operation);
     copyVectors(old, notCopied);
-    putVectors(taken);
+    putVectors(incoming.id(), taken);
     add(stamps, incoming, payload, operation, old);
   }
 
@@ -198,13 +199,16 @@ final class PointWriter {
     shard.points().appender().copyVectors(from.segment(), from.row(), but);
   }
 
-  private void putVectors(Map<String, VectorValue> kept) {
-    var appender = shard.points().appender();
-    kept.forEach(
-        (name, value) -> {
-          var slot = appender.segment().layout().slot(shard.schema().require(name));
-          appender.vector(slot, value);
-        });
+  private void putVectors(PointId id, Map<String, VectorValue> kept) {
+    kept.forEach((name, value) -> putVector(id, shard.schema().require(name), value));
+  }
+
+  private void putVector(PointId id, VectorField field, VectorValue kept) {
+    var value = shard.repairs().storable(id, field.name(), kept);
+    if (value != null) {
+      var appender = shard.points().appender();
+      appender.vector(appender.segment().layout().slot(field), value);
+    }
   }
 
   private void add(

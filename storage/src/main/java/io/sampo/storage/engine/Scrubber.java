@@ -150,7 +150,7 @@ public final class Scrubber implements AutoCloseable {
   }
 
   /**
-   * Verifies the checksums of the shards that are due for a scrub.
+   * Verifies the shards that are due for a scrub.
    *
    * @param pause sleeps to enforce the rate limit, and returns false to stop the scrub
    */
@@ -183,7 +183,9 @@ public final class Scrubber implements AutoCloseable {
           Optional.ofNullable(reference.get()).ifPresent(shard -> shard.scrub(pace));
       case Closed(var disk, var open) -> {
         try {
-          new ClosedShard(disk, entry.folder).scrub(pace);
+          if (new ClosedShard(disk, entry.folder).scrub(pace)) {
+            open.run();
+          }
         } catch (StorageException e) {
           if (isCurrent(entry)) { // otherwise the shard has opened, and its files have changed
             if (e.failure() instanceof StorageFailure.Corrupt damage) {

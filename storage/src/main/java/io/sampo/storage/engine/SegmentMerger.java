@@ -11,6 +11,7 @@ import io.sampo.storage.segment.PointInTimePayloadReader;
 import io.sampo.storage.segment.RowsByPayloadValueGrouper;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentAppender;
+import io.sampo.storage.segment.SegmentChecker;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
@@ -205,13 +206,15 @@ final class SegmentMerger {
   }
 
   /**
-   * Builds the output's vector indexes and fsyncs it.
+   * Checks the output, builds its vector indexes and fsyncs it.
    *
    * @throws CancellationException if the merge is cancelled
    */
   void finish(VectorIndexPolicy indexing, GraphBuildParallelLoop workers) {
+    merged.checkWritten();
     if (!preservesRowNumbers) {
       merged.indexVectors(indexing, this::reusableLinks, workers);
+      SegmentChecker.of(merged).checkVectorIndexes();
     }
     for (var file : merged.files().values()) {
       if (workers.cancelled().getAsBoolean()) {

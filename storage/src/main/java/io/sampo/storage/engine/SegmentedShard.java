@@ -27,6 +27,7 @@ import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
 import io.sampo.storage.shard.ShardStatusAndSize;
+import io.sampo.storage.shard.VectorRepair;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -306,6 +307,16 @@ public final class SegmentedShard implements ShardEngine {
     }
   }
 
+  @Override
+  public void onRepair(Consumer<VectorRepair> listener) {
+    writing.lock();
+    try {
+      writer.repairs().listen(listener);
+    } finally {
+      writing.unlock();
+    }
+  }
+
   /** Rebuilds a damaged index, and takes the shard out of service for any other damage. */
   private void reportIfDamaged(StorageException failure) {
     damagedIndexes
@@ -351,22 +362,23 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   /**
-   * Verifies all sealed files. Rebuilds damaged indexes, and reports other damage to the
-   * {@linkplain #onDamage listener}. Blocks.
+   * Verifies the checksums and the structure of all sealed segments. Rebuilds damaged indexes, and
+   * reports other damage to the {@linkplain #onDamage listener}. Blocks.
    *
    * @param pace receives the size of each verified block, and returns false to stop
    * @throws StorageException if points are damaged or a file cannot be opened
    */
   void scrub(IntPredicate pace) {
-    ShardIntegrityChecker.scrub(
-        this::segments,
-        pace,
+    Consumer<StorageException> failures =
         failure -> {
           reportIfDamaged(failure);
           if (damagedIndexes.causeOf(failure.failure()).isEmpty()) {
             throw failure;
           }
-        });
+        };
+    if (ShardIntegrityChecker.scrub(this::segments, pace, failures)) {
+      ShardIntegrityChecker.scrubStructure(this::segments, pace, failures);
+    }
   }
 
   /** Returns the current segments, or none if the shard has failed or is closed. */

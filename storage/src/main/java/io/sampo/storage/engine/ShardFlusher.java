@@ -5,7 +5,6 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Manifest;
-import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
 import java.nio.file.Path;
@@ -147,7 +146,7 @@ final class ShardFlusher {
   }
 
   private void replace(Manifest manifest) {
-    settings.disk().replace(folder.resolve(Manifest.NAME), ManifestCodec.encode(manifest));
+    new ManifestFile(settings.disk(), folder).write(manifest);
     durable = manifest;
   }
 

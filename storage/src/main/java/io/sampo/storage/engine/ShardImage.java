@@ -3,6 +3,7 @@ package io.sampo.storage.engine;
 import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.engine.ImageSource.Remainder;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
@@ -16,8 +17,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A shard's manifest and the files that it lists, assembled in a local directory from other
@@ -26,6 +29,9 @@ import java.util.stream.Collectors;
  */
 public final class ShardImage implements AutoCloseable {
   private static final Disk DISK = LocalDisk.INSTANCE;
+
+  /** The manifest of an incomplete image, which tells the next attempt whose files it finds. */
+  private static final String UNFINISHED = Manifest.NAME + ".part";
 
   private final Path folder;
   private final byte[] manifest;
@@ -56,14 +62,41 @@ public final class ShardImage implements AutoCloseable {
             .map(file -> folder.resolve(file.path()).resolveSibling(""))
             .collect(Collectors.toSet());
     DISK.createFolder(folder);
+    discardOthers(folder, files);
     DISK.list(folder).stream()
         .map(folder::resolve)
         .filter(path -> !segments.contains(path) || !ImmutableFileOperations.isFolder(path))
         .forEach(DISK::delete);
     segments.forEach(DISK::createFolder);
+    DISK.replaceWithoutSync(folder.resolve(UNFINISHED), manifest);
     var image = new ShardImage(folder, manifest);
     files.forEach(image::inspect);
     return image;
+  }
+
+  /** Deletes what an earlier attempt has stored under the same paths for files with other ids. */
+  private static void discardOthers(Path folder, List<ShardSnapshotFileEntry> files) {
+    var listing =
+        Stream.of(UNFINISHED, Manifest.NAME)
+            .map(folder::resolve)
+            .filter(ImmutableFileOperations::isFile)
+            .findFirst();
+    if (listing.isEmpty()) {
+      return;
+    }
+    var earlier = new HashMap<String, FileLengthAndChecksums>();
+    try {
+      ShardSnapshotFileEntry.of(DISK.read(listing.get()))
+          .forEach(file -> earlier.put(file.path(), file.extent()));
+    } catch (StorageException _) {
+      // A crash has torn it, so no file is known.
+    }
+    for (var file : files) {
+      var extent = earlier.get(file.path());
+      if (extent == null || !Objects.equals(extent.id(), file.extent().id())) {
+        ResumableDownload.discard(DISK, folder.resolve(file.path()));
+      }
+    }
   }
 
   private void inspect(ShardSnapshotFileEntry file) {
@@ -88,7 +121,11 @@ public final class ShardImage implements AutoCloseable {
     var listing = shard.resolve(Manifest.NAME);
     var byKey = new HashMap<String, ShardSnapshotFileEntry>();
     if (DISK.exists(listing)) {
-      ShardSnapshotFileEntry.of(DISK.read(listing)).forEach(file -> byKey.put(file.key(), file));
+      var content = DISK.read(listing);
+      // An image from 0.3.0 has no ids.
+      for (var keys : ShardSnapshotFileEntry.Keys.values()) {
+        ShardSnapshotFileEntry.of(content, keys).forEach(file -> byKey.put(file.key(), file));
+      }
     }
     for (var file : missing()) {
       var same = byKey.get(file.key());
@@ -192,6 +229,7 @@ public final class ShardImage implements AutoCloseable {
     }
     durably(fsync::await);
     DISK.replace(folder.resolve(Manifest.NAME), manifest);
+    DISK.delete(folder.resolve(UNFINISHED));
   }
 
   /** Closes the files. Received data remains on disk for a later attempt. */

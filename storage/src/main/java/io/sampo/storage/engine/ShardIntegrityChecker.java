@@ -6,6 +6,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentChecker;
 import io.sampo.storage.segment.SegmentFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds and records damage to the sealed files of a shard. A marker file names the damaged file,
- * and the shard does not open again until that file matches its checksums or is no longer part of
- * the shard. Damaged index files need no marker, because they are deleted and rebuilt.
+ * Finds and records damage to the sealed files of a shard. A marker file names the damaged file, or
+ * the segment whose structure is invalid, and the shard does not open again until that passes or is
+ * no longer part of the shard. Damaged index files need no marker, because they are deleted and
+ * rebuilt.
  */
 record ShardIntegrityChecker(Disk disk, Path folder) {
   static final String MARKER = "damaged";
@@ -54,8 +56,9 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
    * @param segments returns the shard's current segments
    * @param proceed receives the size of each verified block, and returns false to stop
    * @param failures receives each error, and throws to stop
+   * @return false if it was stopped
    */
-  static void scrub(
+  static boolean scrub(
       Supplier<Stream<Segment>> segments,
       IntPredicate proceed,
       Consumer<StorageException> failures) {
@@ -65,9 +68,36 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
       for (int block = 0; block < extent.blockCrcs().size(); block++) {
         for (var file : current.get().filter(one -> one.extent().equals(extent)).toList()) {
           if (!proceed.test(verifyUnlessRemoved(file, block, current, failures))) {
-            return;
+            return false;
           }
         }
+      }
+    }
+    return true;
+  }
+
+  /** Checks the structure of the sealed segments, with the parameters of {@link #scrub}. */
+  static void scrubStructure(
+      Supplier<Stream<Segment>> segments,
+      IntPredicate proceed,
+      Consumer<StorageException> failures) {
+    for (var segment : segments.get().filter(Segment::isSealed).toList()) {
+      if (segments.get().noneMatch(segment::equals)) {
+        continue;
+      }
+      try {
+        var checker = SegmentChecker.of(segment);
+        checker.checkPoints();
+        checker.checkVectorIndexes();
+        segment.indexFiles().validate(segment.indexes().schemas());
+      } catch (StorageException e) {
+        if (segments.get().anyMatch(segment::equals)) {
+          failures.accept(e);
+        }
+      }
+      long bytes = segment.rows().file().lengthBytes() + segment.payloads().file().lengthBytes();
+      if (!proceed.test(Math.clamp(bytes, 0, Integer.MAX_VALUE))) {
+        return;
       }
     }
   }
@@ -96,7 +126,7 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
 
   /** Logs the corruption and records the file's name in a marker, which blocks reopening. */
   void mark(StorageFailure.Corrupt damage) {
-    LOG.error("Checksum verification failed: {}", damage.describe());
+    LOG.error("Verification failed: {}", damage.describe());
     try {
       disk.replace(
           folder.resolve(MARKER), relative(damage.file()).getBytes(StandardCharsets.UTF_8));
@@ -111,6 +141,11 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
     if (disk.exists(marker)) {
       var marked = new String(disk.read(marker), StandardCharsets.UTF_8);
       verifyListed(manifest, file -> relative(file).equals(marked));
+      for (var segment : manifest.allSegments()) {
+        if (relative(SegmentFiles.folder(folder, segment.number())).equals(marked)) {
+          SegmentValidator.validate(folder, manifest, segment);
+        }
+      }
       disk.delete(marker);
     }
   }
@@ -121,9 +156,10 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
   }
 
   /**
-   * Does the same, and stops when {@code proceed} returns false for the size of a verified block.
+   * Does the same, but stops and returns false when {@code proceed} does so for the size of a
+   * verified block.
    */
-  void verifyListed(Manifest manifest, Predicate<Path> selected, IntPredicate proceed) {
+  boolean verifyListed(Manifest manifest, Predicate<Path> selected, IntPredicate proceed) {
     for (var segment : manifest.allSegments()) {
       for (var listed : segment.files().extents().entrySet()) {
         var path = SegmentFiles.folder(folder, segment.number()).resolve(listed.getKey());
@@ -131,12 +167,13 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
           var file = new SealedFileVerifier(disk, path, listed.getValue());
           for (int block = 0; block < file.blocks(); block++) {
             if (!proceed.test(file.verifyUncached(block))) {
-              return;
+              return false;
             }
           }
         }
       }
     }
+    return true;
   }
 
   private String relative(Path file) {

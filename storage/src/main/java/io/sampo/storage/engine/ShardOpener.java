@@ -13,9 +13,15 @@ import io.sampo.storage.segment.SegmentIndexFiles;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.VectorSchema;
+import io.sampo.storage.shard.VectorRepair;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Opens the files of a shard, without its damaged indexes, or creates those of an empty one. */
+/**
+ * Opens the files of a shard, or creates those of an empty one. It drops damaged indexes, and
+ * upgrades the files of earlier releases.
+ */
 final class ShardOpener {
   record Opened(ShardWriter writer, ShardFlusher flush, boolean isNew) {}
 
@@ -58,32 +64,63 @@ final class ShardOpener {
         intact = indexes.remove(intact, file.path());
       }
     }
+    var repairs = new ArrayList<VectorRepair>();
     ShardWriter writer = null;
     while (writer == null) {
       try {
+        new ShardIntegrityChecker(settings.disk(), folder).verifyMarked(intact);
+        intact = upgrade(folder, settings, intact, repairs);
         writer = openWriter(folder, settings, intact, config);
       } catch (StorageException e) {
         intact = indexes.remove(intact, e);
         SegmentIndexFiles.logRebuild(e.failure());
       }
     }
-    if (!intact.equals(stored)) {
-      // New index files may get the names of the deleted ones, so the old checksums must go first.
-      try {
-        flush.writeNow(
-            writer.manifest(stored.operation(), stored.replicaState()), writer.segments());
-      } catch (RuntimeException e) {
-        writer.close();
-        throw e;
-      }
+    writer.repairs().reportOpening(repairs);
+    try {
+      store(writer, flush, !intact.equals(stored));
+    } catch (RuntimeException e) {
+      writer.close();
+      throw e;
+    }
+    if (intact.nextSegment() != stored.nextSegment()) {
+      ShardFlusher.deleteOrphans(settings.disk(), folder, flush.durable());
     }
     return writer;
   }
 
+  private static Manifest upgrade(
+      Path folder, EngineSettings settings, Manifest manifest, List<VectorRepair> repairs) {
+    if (manifest.isChecked()) {
+      return manifest;
+    }
+    try (var upgrader = ShardUpgrader.inspect(folder, manifest)) {
+      repairs.addAll(upgrader.repairs());
+      return upgrader.repair(settings.disk());
+    }
+  }
+
+  /**
+   * Writes the manifest if opening has changed the files: new index files may get the names of the
+   * deleted ones. Also writes one that is newly checked, but a full disk can wait for a flush.
+   */
+  private static void store(ShardWriter writer, ShardFlusher flush, boolean hasOtherFiles) {
+    var stored = flush.durable();
+    if (hasOtherFiles || !stored.isChecked()) {
+      try {
+        flush.writeNow(
+            writer.manifest(stored.operation(), stored.replicaState()), writer.segments());
+      } catch (StorageException e) {
+        if (hasOtherFiles || !(e.failure() instanceof StorageFailure.DiskFull)) {
+          throw e;
+        }
+      }
+    }
+  }
+
   private static ShardWriter openWriter(
       Path folder, EngineSettings settings, Manifest manifest, CollectionConfig config) {
-    var integrity = new ShardIntegrityChecker(settings.disk(), folder);
-    integrity.verifyMarked(manifest);
+
     try {
       return ShardWriter.open(folder, settings, manifest, new VectorIndexPolicy(config));
     } catch (StorageException | RejectedException e) {
@@ -91,7 +128,7 @@ final class ShardOpener {
     } catch (RuntimeException e) {
       // File headers are parsed before their checksums are verified, so corruption may be the cause
       // of this error. Verify the files now to report which one is damaged.
-      integrity.verifyListed(manifest, _ -> true);
+      new ShardIntegrityChecker(settings.disk(), folder).verifyListed(manifest, _ -> true);
       throw e;
     }
   }

@@ -18,8 +18,7 @@ import java.util.UUID;
  * One file of a shard snapshot.
  *
  * @param path relative to the shard directory, separated by {@code /}
- * @param key a content key, derived from the checksums of the file and of its segment's rows; equal
- *     keys mean equal files
+ * @param key a content key; equal keys mean equal files
  * @param settled true if the file is immutable, so it can be hard-linked
  */
 public record ShardSnapshotFileEntry(
@@ -27,32 +26,48 @@ public record ShardSnapshotFileEntry(
   /** Name of the manifest file, which lists all other files. */
   public static final String MANIFEST = Manifest.NAME;
 
-  /** Returns the files that a manifest lists. */
+  /** The ways to derive keys. Backups store the keys, so these must not change. */
+  public enum Keys {
+    /** From the file's id and checksums. A file that is empty or has no id gets the other key. */
+    BY_ID,
+    /**
+     * From the name and checksums of the file and those of its segment's rows, as before 0.4.0. For
+     * small segments that is as little as 32 bits, so two of many thousands may share a key.
+     */
+    BY_CHECKSUMS
+  }
+
+  /** Returns the files that a manifest lists, with keys by id. */
   public static List<ShardSnapshotFileEntry> of(byte[] manifest) {
+    return of(manifest, Keys.BY_ID);
+  }
+
+  public static List<ShardSnapshotFileEntry> of(byte[] manifest, Keys keys) {
+    return of(ManifestCodec.decodeCopy(Path.of(Manifest.NAME), manifest), keys);
+  }
+
+  public static List<ShardSnapshotFileEntry> of(Manifest manifest, Keys keys) {
     var files = new ArrayList<ShardSnapshotFileEntry>();
-    for (var segment : ManifestCodec.decodeCopy(Path.of(Manifest.NAME), manifest).allSegments()) {
+    for (var segment : manifest.allSegments()) {
       var folder = SegmentFiles.folder(Path.of(""), segment.number()) + "/";
-      var points = segment.files().extent(SegmentFiles.ROWS);
+      var rows = segment.files().extent(SegmentFiles.ROWS);
       new TreeMap<>(segment.files().extents())
           .forEach(
               (name, extent) ->
                   files.add(
                       new ShardSnapshotFileEntry(
                           folder + name,
-                          key(points, name, extent),
+                          key(keys, rows, name, extent),
                           extent,
                           segment.sealed() && !SegmentFiles.isLog(name))));
     }
     return files;
   }
 
-  /**
-   * Derives a key that identifies a file's content, from its name and checksums and those of its
-   * segment's row file. Backups store the key, so the algorithm must not change.
-   */
   private static String key(
-      FileLengthAndChecksums points, String name, FileLengthAndChecksums extent) {
-    var content = sums(points) + name + " " + sums(extent);
+      Keys keys, FileLengthAndChecksums rows, String name, FileLengthAndChecksums extent) {
+    boolean byId = keys == Keys.BY_ID && extent.id() != null && extent.lengthBytes() > 0;
+    var content = (byId ? extent.id() : sums(rows) + name) + " " + sums(extent);
     return UUID.nameUUIDFromBytes(content.getBytes(StandardCharsets.UTF_8)).toString();
   }
 

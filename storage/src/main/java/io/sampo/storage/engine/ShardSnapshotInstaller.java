@@ -62,7 +62,7 @@ public final class ShardSnapshotInstaller {
           SegmentFiles.folder(folder, renumber.applyAsInt(segment.number())),
           segment.files());
     }
-    DISK.replace(file, ManifestCodec.encode(adopted));
+    new ManifestFile(DISK, folder).write(adopted);
   }
 
   /**
@@ -85,7 +85,8 @@ public final class ShardSnapshotInstaller {
               segment.sorted(),
               segment.vectors(),
               segment.files(),
-              segment.counts()));
+              segment.counts(),
+              segment.modifierChanged()));
     }
     return renumbered;
   }

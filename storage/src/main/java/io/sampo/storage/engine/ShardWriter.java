@@ -47,6 +47,7 @@ final class ShardWriter {
   private final List<Segment> retired = new CopyOnWriteArrayList<>();
   private final Reservation memory;
   private final ShardPayloadIndexManager indexes;
+  private final VectorRepairer repairs;
   private VectorSchema schema;
   private volatile VectorIndexPolicy indexing;
   private int nextSegment;
@@ -81,6 +82,7 @@ final class ShardWriter {
     this.schema = schema;
     this.indexing = indexing;
     this.nextSegment = nextSegment;
+    repairs = new VectorRepairer(folder);
     memory = settings.memory().open(MemoryBudget.Use.INDEX);
     memory.force(ShardHeapOverhead.SHARD_BYTES);
     indexes = new ShardPayloadIndexManager(folder, settings.memory(), memory, tally);
@@ -123,6 +125,7 @@ final class ShardWriter {
 
   private void reopen(WritableSegmentSet group, Manifest.SegmentEntry entry, Layout layout) {
     var segment = Segment.open(place(entry.number()), entry, layout).reserving(memory);
+    segment.markChecked(); // when it was written, or by the ShardUpgrader
     group.restore(List.of(segment));
   }
 
@@ -232,6 +235,17 @@ final class ShardWriter {
   void writeDeletions() {
     points.writeDeletions();
     tombstones.writeDeletions();
+  }
+
+  /** Checks the structure of what has been written since the last call. */
+  void checkWritten() {
+    for (var group : groups()) {
+      group.segments().forEach(Segment::checkWritten);
+    }
+  }
+
+  VectorRepairer repairs() {
+    return repairs;
   }
 
   /** Seals each appendable segment that has reached its size limit, and starts a new one. */
@@ -449,16 +463,19 @@ final class ShardWriter {
         indexing.modifiers());
   }
 
-  private static List<Manifest.SegmentEntry> entries(WritableSegmentSet group) {
+  private List<Manifest.SegmentEntry> entries(WritableSegmentSet group) {
     var entries = new ArrayList<Manifest.SegmentEntry>();
     for (var segment : group.segments()) {
+      segment.checkWritten();
+      var files = segment.files();
+      files.values().forEach(file -> file.identify(settings.ids()));
       entries.add(
           new Manifest.SegmentEntry(
               segment.number(),
               segment.isSealed(),
               segment.order().isSorted(),
               segment.layout().slots(),
-              SegmentFiles.of(segment.files()),
+              SegmentFiles.of(files),
               segment.vectorCounts()));
     }
     return entries;

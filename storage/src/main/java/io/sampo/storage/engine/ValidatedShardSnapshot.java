@@ -3,19 +3,17 @@ package io.sampo.storage.engine;
 import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.ReadOnlyDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.PayloadIndexBuilder;
-import io.sampo.storage.segment.SegmentFiles;
-import io.sampo.storage.segment.SegmentFiles.Layout;
+import io.sampo.storage.segment.SegmentChecker;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * A validated copy of a shard from a snapshot, a backup or another peer. Checksums only prove that
@@ -45,37 +43,17 @@ public final class ValidatedShardSnapshot {
   /** Validates a snapshot whose manifest is not on disk yet. */
   static ValidatedShardSnapshot of(Path frozen, Manifest manifest) {
     var indexes = PayloadIndexBuilder.schemas(manifest.indexes());
-    attempt(
+    SegmentChecker.attempt(
         frozen.resolve(Manifest.NAME),
         () -> SegmentPayloadIndexes.ofOneRow(indexes, Payload.EMPTY));
-    for (var entry : manifest.allSegments()) {
-      var folder = SegmentFiles.folder(frozen, entry.number());
-      var layout =
-          manifest.tombstones().contains(entry)
-              ? Layout.TOMBSTONES
-              : Layout.points(entry.vectors());
-      attempt(
-          folder,
-          () -> new SegmentValidator(folder, entry, layout, manifest.schema(), indexes).run());
+    try (var disk = new ReadOnlyDisk()) {
+      for (var entry : manifest.allSegments()) {
+        var validator = new SegmentValidator(disk, frozen, manifest, entry);
+        validator.verifyChecksums();
+        validator.validate();
+      }
     }
     return new ValidatedShardSnapshot(manifest);
-  }
-
-  /**
-   * Runs a check, and reports any runtime exception as corruption. The file readers do not validate
-   * their input, so corrupt data can cause any exception.
-   */
-  private static void attempt(Path subject, Runnable check) {
-    try {
-      check.run();
-    } catch (StorageException | RejectedException e) {
-      throw e;
-    } catch (RuntimeException e) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(
-              subject, 0, Objects.requireNonNullElse(e.getMessage(), e.toString())),
-          e);
-    }
   }
 
   static StorageException corrupt(Path file, String detail) {
@@ -93,6 +71,11 @@ public final class ValidatedShardSnapshot {
    * shards.
    */
   public boolean matches(Map<String, NewVector> vectors) {
+    return matches(manifest, vectors);
+  }
+
+  /** Does the same for a shard whose files are not at hand. */
+  public static boolean matches(Manifest manifest, Map<String, NewVector> vectors) {
     var fields = manifest.schema().fields();
     int shared = 0;
     for (var field : fields) {

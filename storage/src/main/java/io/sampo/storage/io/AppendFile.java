@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,12 @@ public final class AppendFile implements AutoCloseable {
 
   private volatile boolean dirty;
   private volatile long lengthBytes;
+
+  /** See {@link FileLengthAndChecksums#id}. */
+  private volatile @Nullable UUID id;
+
+  /** True until the first append to an opened file, whose copies may continue differently. */
+  private boolean sharesId;
 
   private AppendFile(
       Disk disk,
@@ -66,6 +74,8 @@ public final class AppendFile implements AutoCloseable {
       var opened =
           new AppendFile(
               disk, path, chunkBytes, file, checksums, new MemorySegment[0], extent.lengthBytes());
+      opened.id = extent.id();
+      opened.sharesId = true;
       opened.mapUpTo(extent.lengthBytes());
       return opened;
     } catch (StorageException e) {
@@ -86,8 +96,9 @@ public final class AppendFile implements AutoCloseable {
       var opened =
           new AppendFile(
               disk, path, chunkBytes, null, new Checksums(), new MemorySegment[0], length);
+      opened.id = extent.id();
       opened.mapWhole(file);
-      opened.verifier = new SealedFileVerifier(disk, path, extent);
+      opened.verifier = new SealedFileVerifier(disk, path, extent.withId(null));
       return opened;
     }
   }
@@ -109,8 +120,23 @@ public final class AppendFile implements AutoCloseable {
   public FileLengthAndChecksums extent() {
     var sealed = verifier;
     return sealed != null
-        ? sealed.extent()
-        : new FileLengthAndChecksums(lengthBytes, checksums.values());
+        ? sealed.extent().withId(id)
+        : new FileLengthAndChecksums(lengthBytes, checksums.values(), id);
+  }
+
+  /** Gives the file an id, unless it has one. Writer thread only. */
+  public void identify(Supplier<UUID> ids) {
+    if (id == null) {
+      id = ids.get();
+    }
+  }
+
+  private void beginAppend() {
+    dirty = true;
+    if (sharesId) {
+      sharesId = false;
+      id = null;
+    }
   }
 
   /** Returns the verifier of a sealed file. A growing file was verified when it was opened. */
@@ -137,7 +163,7 @@ public final class AppendFile implements AutoCloseable {
       return;
     }
     var content = bytes.duplicate();
-    dirty = true;
+    beginAppend();
     var end = lengthBytes + length;
     fetchLargePage(end);
     writable().write(bytes, lengthBytes);
@@ -163,7 +189,7 @@ public final class AppendFile implements AutoCloseable {
       return;
     }
     checksums.updateZeros(holeBytes);
-    dirty = true;
+    beginAppend();
     var end = lengthBytes + holeBytes;
     lengthBytes = end;
     mapUpTo(end);
@@ -249,7 +275,7 @@ public final class AppendFile implements AutoCloseable {
     writable().truncate(lengthBytes);
     dirty = true;
     mapWhole(writable());
-    verifier = new SealedFileVerifier(disk, path, extent());
+    verifier = new SealedFileVerifier(disk, path, extent().withId(null));
   }
 
   /** Makes all earlier appends durable. */

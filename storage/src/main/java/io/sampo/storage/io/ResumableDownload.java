@@ -55,6 +55,12 @@ public final class ResumableDownload implements AutoCloseable {
     return disk.exists(unfinished(path));
   }
 
+  /** Deletes a file, or as much of it as has arrived. */
+  public static void discard(Disk disk, Path path) {
+    disk.delete(path);
+    disk.delete(unfinished(path));
+  }
+
   private static Path unfinished(Path path) {
     return path.resolveSibling(path.getFileName() + UNFINISHED);
   }

@@ -4,8 +4,10 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
 import java.time.InstantSource;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The resources and limits that a node gives to each shard engine.
@@ -23,6 +25,7 @@ import java.util.function.BooleanSupplier;
  * @param clock wall clock, used only for statistics and to detect idle segments
  * @param mergesPaused returns true while merges should pause to free the CPU; polled often
  * @param memory the node's budget, from which indexes and merges reserve their heap
+ * @param ids draws random ids for files
  */
 public record EngineSettings(
     Disk disk,
@@ -36,8 +39,8 @@ public record EngineSettings(
     long sealBytes,
     InstantSource clock,
     BooleanSupplier mergesPaused,
-    MemoryBudget memory) {
-
+    MemoryBudget memory,
+    Supplier<UUID> ids) {
   /**
    * Default size of one memory mapping of a vector file. It balances the number of mappings in
    * large shards against the unused space in small ones.
@@ -66,7 +69,8 @@ public record EngineSettings(
       int buildThreads,
       InstantSource clock,
       BooleanSupplier mergesPaused,
-      MemoryBudget memory) {
+      MemoryBudget memory,
+      Supplier<UUID> ids) {
     return new EngineSettings(
         LocalDisk.INSTANCE,
         search,
@@ -79,6 +83,7 @@ public record EngineSettings(
         DEFAULT_SEAL_BYTES,
         clock,
         mergesPaused,
-        memory);
+        memory,
+        ids);
   }
 }

@@ -78,7 +78,13 @@ public record Manifest(
         entry ->
             entry.number == segment
                 ? new SegmentEntry(
-                    segment, entry.sealed, entry.sorted, entry.vectors, files, entry.counts)
+                    segment,
+                    entry.sealed,
+                    entry.sorted,
+                    entry.vectors,
+                    files,
+                    entry.counts,
+                    entry.modifierChanged)
                 : entry;
     return new Manifest(
         operation,
@@ -90,6 +96,25 @@ public record Manifest(
         segments.stream().map(change).toList(),
         tombstones.stream().map(change).toList(),
         modifiers);
+  }
+
+  /** Returns a copy with another entry in place of a point segment. It may have a new number. */
+  public Manifest replacing(int segment, SegmentEntry other) {
+    return new Manifest(
+        operation,
+        shift,
+        replicaState,
+        Math.max(nextSegment, other.number + 1),
+        schema,
+        indexes,
+        segments.stream().map(entry -> entry.number == segment ? other : entry).toList(),
+        tombstones,
+        modifiers);
+  }
+
+  /** Returns true if {@linkplain SegmentEntry#isChecked all segments are checked}. */
+  public boolean isChecked() {
+    return allSegments().stream().allMatch(SegmentEntry::isChecked);
   }
 
   /** Returns the point segments followed by the tombstone segments. */
@@ -105,6 +130,8 @@ public record Manifest(
    * @param sorted true if the rows are sorted by id
    * @param vectors the vector fields in slot order
    * @param counts the vector count of each slot; empty if the rows have to be counted
+   * @param modifierChanged true if 0.2.0 or 0.3.0 created the segment before the modifier of one of
+   *     its sparse vectors changed
    */
   public record SegmentEntry(
       int number,
@@ -112,7 +139,8 @@ public record Manifest(
       boolean sorted,
       List<VectorField> vectors,
       SegmentFiles files,
-      List<VectorCount> counts) {
+      List<VectorCount> counts,
+      boolean modifierChanged) {
     public SegmentEntry {
       counts = List.copyOf(counts);
       vectors = List.copyOf(vectors);
@@ -121,6 +149,24 @@ public record Manifest(
     public SegmentEntry(
         int number, boolean sealed, boolean sorted, List<VectorField> vectors, SegmentFiles files) {
       this(number, sealed, sorted, vectors, files, List.of());
+    }
+
+    public SegmentEntry(
+        int number,
+        boolean sealed,
+        boolean sorted,
+        List<VectorField> vectors,
+        SegmentFiles files,
+        List<VectorCount> counts) {
+      this(number, sealed, sorted, vectors, files, counts, false);
+    }
+
+    /**
+     * Returns true if the files have passed the {@link SegmentChecker}. They get their ids only
+     * then, and earlier releases drop the ids when they write a manifest.
+     */
+    public boolean isChecked() {
+      return files.extents().values().stream().allMatch(extent -> extent.id() != null);
     }
   }
 

@@ -25,6 +25,8 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -107,10 +109,17 @@ public final class ManifestCodec {
       json.writeBooleanField("sorted", segment.sorted());
       writeVectors(segment.vectors(), manifest, json);
       writeCounts(segment.counts(), json);
+      if (segment.modifierChanged()) {
+        json.writeBooleanField("modifier_changed", true);
+      }
       json.writeObjectFieldStart("files");
       for (var file : segment.files().extents().entrySet()) {
         json.writeObjectFieldStart(file.getKey());
         json.writeNumberField("length", file.getValue().lengthBytes());
+        var id = file.getValue().id();
+        if (id != null) {
+          json.writeStringField("id", id.toString());
+        }
         json.writeArrayFieldStart("crc32c");
         for (var crc : file.getValue().blockCrcs()) {
           json.writeNumber(Integer.toUnsignedLong(crc));
@@ -236,8 +245,8 @@ public final class ManifestCodec {
         new VectorSchema(
             vectors(members), Math.toIntExact(members.number("next_vector")), versions(members)),
         indexes,
-        segments(members.list("segments")),
-        format == OLDEST_FORMAT ? List.of() : segments(members.list("graves")),
+        segments(members.list("segments"), members),
+        format == OLDEST_FORMAT ? List.of() : segments(members.list("graves"), members),
         modifiers(members));
   }
 
@@ -265,15 +274,15 @@ public final class ManifestCodec {
     return modifiers;
   }
 
-  private static List<SegmentEntry> segments(List<?> entries) {
+  private static List<SegmentEntry> segments(List<?> entries, Members shard) {
     var segments = new ArrayList<SegmentEntry>();
     for (var entry : entries) {
-      segments.add(segment(Members.of(entry)));
+      segments.add(segment(Members.of(entry), shard));
     }
     return segments;
   }
 
-  private static SegmentEntry segment(Members members) {
+  private static SegmentEntry segment(Members members, Members shard) {
     var extents = new HashMap<String, FileLengthAndChecksums>();
     var files = Members.of(members.values.get("files"));
     for (var entry : files.values.entrySet()) {
@@ -282,7 +291,8 @@ public final class ManifestCodec {
           (String) entry.getKey(),
           new FileLengthAndChecksums(
               file.number("length"),
-              file.list("crc32c").stream().map(crc -> ((Number) crc).intValue()).toList()));
+              file.list("crc32c").stream().map(crc -> ((Number) crc).intValue()).toList(),
+              file.values.containsKey("id") ? UUID.fromString(file.text("id")) : null));
     }
     return new SegmentEntry(
         Math.toIntExact(members.number("number")),
@@ -292,7 +302,22 @@ public final class ManifestCodec {
         new SegmentFiles(extents),
         members.values.containsKey("vector_counts")
             ? members.list("vector_counts").stream().map(count -> count(Members.of(count))).toList()
-            : List.of());
+            : List.of(),
+        members.values.containsKey("modifier_changed") || hasOtherModifier(members, shard));
+  }
+
+  private static boolean hasOtherModifier(Members segment, Members shard) {
+    for (var entry : segment.list("vectors")) {
+      var field = Members.of(entry).values;
+      for (var other : shard.list("vectors")) {
+        var current = Members.of(other).values;
+        if (Objects.equals(field.get("number"), current.get("number"))
+            && !Objects.equals(field.get("modifier"), current.get("modifier"))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static Manifest.VectorCount count(Members members) {

@@ -140,6 +140,10 @@ public final class RowMetadataFile {
     flags[(slot + 1) >>> 6] |= 1L << (slot + 1);
   }
 
+  static void clearVector(long[] flags, int slot) {
+    flags[(slot + 1) >>> 6] &= ~(1L << (slot + 1));
+  }
+
   private MemorySegment chunk(int row) {
     return file.chunk(row >>> SHIFT);
   }

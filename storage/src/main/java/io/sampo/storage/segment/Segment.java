@@ -63,6 +63,7 @@ public final class Segment {
   private volatile boolean isReleased;
   private volatile @Nullable Map<ExpiredRows.Use, ExpiredRows> expired;
   private int rowCount;
+  private @Nullable SegmentChecker checker;
 
   private Segment(
       int number,
@@ -390,6 +391,19 @@ public final class Segment {
       rows.verify(row);
       vectors.forEach(slot -> slot.verify(row));
     }
+  }
+
+  /** Checks the structure of the rows and payload updates that are new. Writer thread only. */
+  public void checkWritten() {
+    if (checker == null) {
+      checker = SegmentChecker.of(this);
+    }
+    checker.checkPoints();
+  }
+
+  /** Records that the structure of all that is written has been checked. Writer thread only. */
+  public void markChecked() {
+    checker = SegmentChecker.atEnd(this);
   }
 
   /** Returns the number of fully written rows. Writer thread only. */

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -115,6 +118,13 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
     return new SegmentFiles(rest);
   }
 
+  /** Returns a copy in which every file has an id. */
+  public SegmentFiles identified(Supplier<UUID> ids) {
+    var all = new LinkedHashMap<>(extents);
+    all.replaceAll((_, extent) -> extent.id() == null ? extent.withId(ids.get()) : extent);
+    return new SegmentFiles(all);
+  }
+
   /** Returns a segment's directory within the shard directory. */
   public static Path folder(Path shard, int number) {
     return shard.resolve(FOLDER + number);
@@ -152,6 +162,13 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   /** Returns the data file and the offsets file of a variable-length vector field. */
   static Map<String, AppendFile> of(VectorField field, VariableLengthRows rows) {
     return Map.of(vectors(field), rows.content(), ends(field), rows.ends());
+  }
+
+  /** Reverses {@link #of(VectorField, VariableLengthRows)}. */
+  static VariableLengthRows variableRows(VectorField field, Map<String, AppendFile> files) {
+    return new VariableLengthRows(
+        Objects.requireNonNull(files.get(vectors(field))),
+        Objects.requireNonNull(files.get(ends(field))));
   }
 
   /** Opens the storage of a variable-length vector field, for appending if {@code growing}. */

@@ -144,11 +144,14 @@ public final class SegmentIndexFiles {
     }
   }
 
-  /** Reads the id index and these payload index files in full, and throws if one is malformed. */
+  /**
+   * Reads the id index and these payload index files in full.
+   *
+   * @throws StorageException {@code Corrupt}, naming the file, if one is malformed
+   */
   public void validate(Map<JsonPath, FieldSchema> schemas) {
-    files.resetModes();
     if (segment.ids() instanceof PointIdFile ids) {
-      ids.validate();
+      SegmentChecker.attempt(segment.place().file(SegmentFiles.IDS), ids::validate);
     }
     files
         .all()
@@ -157,9 +160,18 @@ public final class SegmentIndexFiles {
                 schemas.forEach(
                     (field, schema) -> {
                       if (name.startsWith(PREFIX) && matches(file, field, schema)) {
-                        FieldIndexFormat.validate(file.whole(), schema, segment.rowCount());
+                        SegmentChecker.attempt(file.path(), () -> validate(file, schema));
                       }
                     }));
+  }
+
+  private void validate(AppendFile file, FieldSchema schema) {
+    FieldIndexFormat.validate(file.whole(), schema, segment.rowCount());
+  }
+
+  /** Restores the read-ahead that opening has disabled, for reading the files in full. */
+  public void enableReadAhead() {
+    files.resetModes();
   }
 
   /**
@@ -266,6 +278,7 @@ public final class SegmentIndexFiles {
     var order = segment.order().upTo(segment.rowCount());
     var file = writer.write(SegmentFiles.IDS, out -> PointIdFile.write(rows, order, out));
     var ids = openIds(file);
+    SegmentChecker.attempt(file.path(), ids::validate);
     files.add(SegmentFiles.IDS, file);
     segment.useIds(ids);
   }
@@ -312,6 +325,7 @@ public final class SegmentIndexFiles {
     try {
       var name = files.newName();
       var file = writer.write(name, content);
+      validate(file, schema);
       serve(field, schema, name, file);
       return file.lengthBytes();
     } catch (StorageException | CancellationException e) {

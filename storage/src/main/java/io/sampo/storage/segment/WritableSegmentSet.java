@@ -39,7 +39,7 @@ public final class WritableSegmentSet {
 
   /** The address of a row: its segment and row number. */
   public record Location(Segment segment, int row) {
-    PointId id() {
+    public PointId id() {
       return segment.rows().id(row);
     }
 
@@ -137,9 +137,13 @@ public final class WritableSegmentSet {
    * has removed that row.
    */
   @Nullable Location before(Location row) {
+    return before(row, segments());
+  }
+
+  static @Nullable Location before(Location row, List<Segment> segments) {
     var id = row.id();
     long began = row.began();
-    for (var segment : segments()) {
+    for (var segment : segments) {
       for (int old = segment.ids().newest(id); old >= 0; old = segment.ids().older(old)) {
         // If one operation writes an id several times, each row supersedes the previous one.
         var isEarlier =

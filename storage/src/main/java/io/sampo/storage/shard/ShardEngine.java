@@ -101,6 +101,12 @@ public interface ShardEngine extends AutoCloseable {
    */
   default void onDamage(Consumer<StorageFailure> listener) {}
 
+  /**
+   * Sets the listener for repairs of sparse vectors that an earlier release damaged. It first gets
+   * those that opening the shard has made, and must not block.
+   */
+  default void onRepair(Consumer<VectorRepair> listener) {}
+
   /** Applies changed optimizer and index settings. Does not modify points. */
   void configure(CollectionConfig config);
 

@@ -36,6 +36,16 @@ public record SparseVectorRows(VariableLengthRows rows) {
     return row.get(FLOAT, (long) (size(row) + i) * Integer.BYTES);
   }
 
+  /** Returns true if the indices of a row strictly ascend. */
+  public static boolean isOrdered(MemorySegment row) {
+    for (int i = size(row) - 1; i > 0; i--) {
+      if (Integer.compareUnsigned(index(row, i - 1), index(row, i)) >= 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   public VectorValue.Sparse get(int row) {
     var memory = memory(row);
     int size = size(memory);

@@ -34,6 +34,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -95,7 +96,8 @@ class ConcurrencyTest {
             40_000,
             InstantSource.system(),
             () -> false,
-            MemoryBudget.unlimited());
+            MemoryBudget.unlimited(),
+            UUID::randomUUID);
     var done = new AtomicBoolean();
     try (var engine = SegmentedShard.open(folder, config, settings)) {
       engine.apply(1, stamp(1), everything(1));

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +96,8 @@ public final class EngineHarness implements AutoCloseable {
               return now;
             },
             () -> false,
-            memory);
+            memory,
+            UUID::randomUUID);
     engine = SegmentedShard.open(folder, config, settings);
     operation = engine.flushedOperation();
   }

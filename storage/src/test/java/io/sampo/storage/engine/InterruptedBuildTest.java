@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -159,7 +160,8 @@ class InterruptedBuildTest {
         1 << 20,
         InstantSource.fixed(EngineHarness.NOW),
         holdsRewrites,
-        MemoryBudget.unlimited());
+        MemoryBudget.unlimited(),
+        UUID::randomUUID);
   }
 
   @Test

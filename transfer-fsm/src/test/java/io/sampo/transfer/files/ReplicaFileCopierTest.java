@@ -85,7 +85,8 @@ class ReplicaFileCopierTest {
           512,
           () -> Instant.EPOCH,
           () -> false,
-          MemoryBudget.unlimited());
+          MemoryBudget.unlimited(),
+          UUID::randomUUID);
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final ReplicaId SHARD = new ReplicaId(new UUID(0, 1), new ShardId(0));

@@ -12,9 +12,11 @@ import io.sampo.storage.schema.ShardSchema;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.storage.shard.VectorRepair;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 
 /** Opens and removes shard engines in this node's {@link ShardFolders}. */
@@ -23,13 +25,18 @@ public final class LocalShardEngineFactory implements EngineFactory {
   private final CollectionInfoFileWriter copies;
   private final ReplicaMarkers markers;
   private final Scrubber scrubber;
+  private final BiConsumer<UUID, VectorRepair> repairs;
 
   public LocalShardEngineFactory(
-      EngineSettings settings, CollectionInfoFileWriter copies, Scrubber scrubber) {
+      EngineSettings settings,
+      CollectionInfoFileWriter copies,
+      Scrubber scrubber,
+      BiConsumer<UUID, VectorRepair> repairs) {
     this.settings = settings;
     this.copies = copies;
     this.markers = copies.markers();
     this.scrubber = scrubber;
+    this.repairs = repairs;
   }
 
   @Override
@@ -73,6 +80,11 @@ public final class LocalShardEngineFactory implements EngineFactory {
   }
 
   @Override
+  public void watchRepairs(UUID collection, ShardEngine engine) {
+    engine.onRepair(repair -> repairs.accept(collection, repair));
+  }
+
+  @Override
   public void keepClosed(Path folder, Runnable open) {
     scrubber.add(closed(folder), open);
   }
@@ -99,7 +111,7 @@ public final class LocalShardEngineFactory implements EngineFactory {
   @Override
   public Optional<ShardSnapshotFiles> freeze(Path folder, Path into) {
     try {
-      return Optional.of(closed(folder).freeze(into));
+      return Optional.of(closed(folder).freeze(into, settings.ids()));
     } catch (StorageException _) {
       return Optional.empty(); // the open shard repairs or reports the cause
     }

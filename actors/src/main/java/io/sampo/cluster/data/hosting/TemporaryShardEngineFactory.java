@@ -8,16 +8,25 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.ShardEngine;
+import io.sampo.storage.shard.VectorRepair;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Opens temporary shard copies, such as extracted snapshots. A copy is read only once, so no
  * optimizer runs on it.
  */
-public record TemporaryShardEngineFactory(Executor reads, InstantSource clock, MemoryBudget memory)
+public record TemporaryShardEngineFactory(
+    Executor reads,
+    InstantSource clock,
+    MemoryBudget memory,
+    Supplier<UUID> ids,
+    BiConsumer<UUID, VectorRepair> repairs)
     implements EngineFactory {
   @Override
   public ShardEngine open(Path folder, CollectionConfig config) {
@@ -25,7 +34,12 @@ public record TemporaryShardEngineFactory(Executor reads, InstantSource clock, M
         folder,
         config,
         EngineSettings.of(
-            reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock, () -> false, memory));
+            reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock, () -> false, memory, ids));
+  }
+
+  @Override
+  public void watchRepairs(UUID collection, ShardEngine engine) {
+    engine.onRepair(repair -> repairs.accept(collection, repair));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.IgnoredSetting;
+import io.sampo.storage.shard.VectorRepair;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,14 @@ public sealed interface Issue {
   record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
       implements Issue {}
 
+  /**
+   * An earlier release damaged a sparse vector of some points.
+   *
+   * @param hasMorePoints true if the repair lists only a part of them
+   */
+  record DamagedVectors(String collection, VectorRepair repair, boolean hasMorePoints, Instant seen)
+      implements Issue {}
+
   /** A key of a collection's metadata looks like a setting but has no effect. */
   record IneffectiveSetting(String collection, IgnoredSetting setting, Instant seen)
       implements Issue {}
@@ -52,6 +61,7 @@ public sealed interface Issue {
       case DivergedReplicas replicas -> replicas.collection();
       case UnopenableShard shard -> shard.collection();
       case FailedIndex index -> index.collection();
+      case DamagedVectors vectors -> vectors.collection();
       case IneffectiveSetting setting -> setting.collection();
       case LowRecall low -> low.report().collection();
       case ClockSkew _, TooManyCollections _ -> null;

@@ -56,6 +56,8 @@ public final class IssueRegistry {
 
   private volatile Supplier<List<RecallReport>> recall = List::of;
 
+  private volatile Optional<RepairedVectors> repairs = Optional.empty();
+
   private record Field(UUID collection, JsonPath path) {}
 
   private record Pair(ReplicaId replica, PeerId peer) {}
@@ -118,6 +120,10 @@ public final class IssueRegistry {
     recall = reports;
   }
 
+  public void watchRepairs(RepairedVectors repaired) {
+    repairs = Optional.of(repaired);
+  }
+
   /** Records that a peer's replica matches the local one again. */
   public void agrees(ReplicaId replica, PeerId peer) {
     differing.remove(new Pair(replica, peer));
@@ -140,6 +146,7 @@ public final class IssueRegistry {
                     .isEmpty());
     var all = new ArrayList<Issue>(fields.values());
     all.addAll(differing.values());
+    repairs.ifPresent(repaired -> all.addAll(repaired.list(state)));
     recall.get().stream()
         .filter(RecallReport::isLow)
         .forEach(low -> all.add(new Issue.LowRecall(low, clock.instant())));
@@ -185,6 +192,7 @@ public final class IssueRegistry {
   public void clear() {
     fields.clear();
     differing.clear();
+    repairs.ifPresent(RepairedVectors::clear);
     accepted = catalog.get().collections().size();
   }
 }

@@ -178,6 +178,7 @@ public final class QuotaAndIssueJsonCodec {
               .field("id", "IGNORED_SETTING/" + collection + "/" + setting.key())
               .field("description", setting.description())
               .object("solution", all -> all.field("refactor", setting.remedy()));
+      case Issue.DamagedVectors damaged -> damagedVectors(damaged, members);
       case Issue.LowRecall(var report, _) -> RecallWriter.issue(report, members);
       case Issue.TooManyCollections(var collections, _) ->
           members
@@ -196,6 +197,32 @@ public final class QuotaAndIssueJsonCodec {
     members
         .field("timestamp", issue.seen().toString())
         .optional("related_collection", issue.relatedCollection());
+  }
+
+  private static void damagedVectors(Issue.DamagedVectors issue, JsonObjectWriter members)
+      throws IOException {
+    var repair = issue.repair();
+    var remedy =
+        switch (repair.outcome()) {
+          case REPAIRED -> "Delete the vector again if you deleted it after its last update";
+          case REMOVED -> "Write the vector of these points again, unless you had deleted it";
+          case DOUBTFUL -> "Delete the vector again if you had deleted it";
+        };
+    members
+        .field(
+            "id",
+            "DAMAGED_VECTORS/%s/%s/%s"
+                .formatted(issue.collection(), repair.vector(), repair.outcome()))
+        .field(
+            "description",
+            "In collection `%s`, the sparse vector `%s` of these points %s: %s%s"
+                .formatted(
+                    issue.collection(),
+                    repair.vector(),
+                    repair.outcome().description(),
+                    repair.points(),
+                    issue.hasMorePoints() ? ", and more that the log names" : ""))
+        .object("solution", all -> all.field("refactor", remedy));
   }
 
   private static void index(Issue issue, JsonObjectWriter members) throws IOException {

@@ -4,10 +4,16 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.shard.actor.ReplicaStateCodec;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.engine.ValidatedShardSnapshot;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.ManifestCodec;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -63,5 +69,24 @@ public final class ReadableShards {
   public static RejectedException changed() {
     return new RejectedException(
         new Rejection.ShardUnavailable("a resharding changed the shards meanwhile; try again"));
+  }
+
+  /**
+   * Makes the checks of a restore that depend on a pinned shard's manifest, and returns it. The
+   * files were checked when they were written.
+   */
+  public static Manifest requireRestorable(CollectionEntry entry, ShardId shard, byte[] content) {
+    var manifest = ManifestCodec.decodeCopy(Path.of(Manifest.NAME), content);
+    var subject = "shard " + shard + " of " + entry.name();
+    if (!ValidatedShardSnapshot.matches(manifest, NewVector.of(entry.config().params()))) {
+      throw new RejectedException(
+          new Rejection.ShardUnavailable(
+              subject + " has yet to apply a change of its vectors; try again"));
+    }
+    if (!ReplicaStateCodec.isValid(manifest.replicaState())) {
+      throw new RejectedException(
+          new Rejection.Internal("the replica state of " + subject + " is invalid"));
+    }
+    return manifest;
   }
 }

@@ -8,6 +8,7 @@ import io.sampo.cluster.operations.snapshot.api.ShardManifest;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
@@ -19,13 +20,13 @@ import io.sampo.storage.snapshot.SnapshotWriter;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
  * Creates snapshots of local replicas. It first hard-links the files of all replicas, which is
@@ -42,7 +43,7 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
   /** A collection and its local Active replicas. */
   private record Part(CollectionEntry entry, Map<ShardId, ReplicaHandle> replicas) {}
 
-  private record Frozen(String name, ShardSnapshotFiles files) {}
+  private record Frozen(CollectionEntry entry, ShardId id, String name, ShardSnapshotFiles files) {}
 
   private record Capture(SnapshotHeader header, List<Part> parts, List<Frozen> shards) {}
 
@@ -97,15 +98,18 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
     try {
       var capture = capture(scope, folder);
       var shard = capture.shards().getFirst();
-      var files = ShardSnapshotFileEntry.of(DISK.read(shard.files().manifest()));
-      if (known.isUpToDateWith(ShardManifest.of(files, capture.parts().getFirst().entry()))) {
-        return Optional.empty();
+      var manifest = DISK.read(shard.files().manifest());
+      var left = new HashSet<String>();
+      // A server of 0.3.0 knows its files by their checksums.
+      for (var keys : Keys.values()) {
+        var files = ShardSnapshotFileEntry.of(manifest, keys);
+        if (known.isUpToDateWith(ShardManifest.of(files, capture.parts().getFirst().entry()))) {
+          return Optional.empty();
+        }
+        files.stream()
+            .filter(one -> known.files().contains(one.key()))
+            .forEach(one -> left.add(one.path()));
       }
-      var left =
-          files.stream()
-              .filter(one -> known.files().contains(one.key()))
-              .map(ShardSnapshotFileEntry::path)
-              .collect(Collectors.toSet());
       var header = header(SnapshotHeader.Kind.PARTIAL, capture.header().collections());
       return Optional.of(write(header, List.of(shard), left, file));
     } finally {
@@ -123,6 +127,10 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
       var shards = freeze(parts, folder);
       if (parts.stream()
           .allMatch(part -> ReadableShards.areUnchanged(part.entry(), catalog.state()))) {
+        for (var shard : shards) {
+          ReadableShards.requireRestorable(
+              shard.entry(), shard.id(), DISK.read(shard.files().manifest()));
+        }
         return new Capture(header(scope, state, parts), parts, shards);
       }
       DISK.delete(folder);
@@ -229,12 +237,13 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
     var all = new ArrayList<CompletableFuture<Frozen>>();
     for (int i = 0; i < parts.size(); i++) {
       for (var replica : parts.get(i).replicas().entrySet()) {
+        var entry = parts.get(i).entry();
         var name = SnapshotHeader.folder(i, replica.getKey().value());
         all.add(
             replica
                 .getValue()
                 .freeze(folder.resolve(name))
-                .thenApply(files -> new Frozen(name, files))
+                .thenApply(files -> new Frozen(entry, replica.getKey(), name, files))
                 .toCompletableFuture());
       }
     }

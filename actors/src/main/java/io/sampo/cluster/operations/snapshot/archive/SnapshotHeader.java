@@ -111,11 +111,10 @@ public record SnapshotHeader(
     return collections.stream().anyMatch(Content::foreignPoints) ? FOREIGN_POINTS_FORMAT : FORMAT;
   }
 
-  public static void requireReadable(int format) throws BadSnapshotException {
-    if (format < FORMAT || format > FOREIGN_POINTS_FORMAT) {
+  public static void requireReadable(int format, int newest) throws BadSnapshotException {
+    if (format < FORMAT || format > newest) {
       throw new BadSnapshotException(
-          "it has format %d, and this version of Sampo reads up to %d"
-              .formatted(format, FOREIGN_POINTS_FORMAT));
+          "it has format %d, and this version of Sampo reads up to %d".formatted(format, newest));
     }
   }
 
@@ -130,7 +129,7 @@ public record SnapshotHeader(
   public static SnapshotHeader read(byte[] bytes) throws BadSnapshotException {
     try {
       var json = JSON.readTree(bytes);
-      requireReadable(json.path("format").asInt());
+      requireReadable(json.path("format").asInt(), FOREIGN_POINTS_FORMAT);
       var header = JSON.treeToValue(json, SnapshotHeader.class);
       SnapshotHeaderValidator.check(header);
       return header;

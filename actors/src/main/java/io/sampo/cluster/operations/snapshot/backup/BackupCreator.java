@@ -16,6 +16,7 @@ import io.sampo.cluster.operations.snapshot.backup.BackupDescriptor.CollectionBa
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -39,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -50,6 +52,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates a backup in this peer's store. Peers that share the store upload their own files. Those
  * of other peers are downloaded, so that a backup is always complete in one place. Methods block.
+ *
+ * @param allPeersKnowFileIds false while a peer of 0.3.0 may have to store, restore or sweep the
+ *     files
  */
 record BackupCreator(
     Catalog catalog,
@@ -57,7 +62,8 @@ record BackupCreator(
     BackupRepository repository,
     BackupSweeper sweeper,
     BackupPeers peers,
-    InstantSource clock) {
+    InstantSource clock,
+    BooleanSupplier allPeersKnowFileIds) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCreator.class);
 
   /** With backoff, the attempts to pin the shards take about six seconds in total. */
@@ -66,7 +72,17 @@ record BackupCreator(
   private static final Duration PIN_BACKOFF = Duration.ofMillis(50);
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(5);
 
-  private record Pinned(Collection<CollectionEntry> entries, List<PinnedShard> shards) {}
+  private record Pinned(Collection<CollectionEntry> entries, List<ListedShard> shards, Keys keys) {}
+
+  /** A pinned shard with its manifest, and the files that this lists. */
+  private record ListedShard(
+      PinnedShard pinned, byte[] manifest, List<ShardSnapshotFileEntry> files) {
+    static ListedShard of(PinnedShard pinned, Keys keys) {
+      var bytes = pinned.files().manifest();
+      var manifest = ReadableShards.requireRestorable(pinned.entry(), pinned.shard(), bytes);
+      return new ListedShard(pinned, bytes, ShardSnapshotFileEntry.of(manifest, keys));
+    }
+  }
 
   /** The new files of a shard, and whether its own peer has stored them. */
   private record ShardUpload(
@@ -96,10 +112,10 @@ record BackupCreator(
   }
 
   /** Leaves out this peer's files, which are linked if the store is on the same disk. */
-  private long newRemoteBytes(List<PinnedShard> shards) {
+  private long newRemoteBytes(List<ListedShard> shards) {
     var remote =
         shards.stream()
-            .filter(shard -> shard.files() instanceof PinnedReplicaFiles.Remote)
+            .filter(shard -> shard.pinned().files() instanceof PinnedReplicaFiles.Remote)
             .toList();
     if (remote.isEmpty()) {
       return 0;
@@ -112,7 +128,7 @@ record BackupCreator(
       List<String> named,
       Optional<StoredBackupSchedule> schedule,
       @Nullable UUID archive,
-      BiConsumer<BackupDescriptor, List<PinnedShard>> check) {
+      BiConsumer<BackupDescriptor, List<ListedShard>> check) {
 
     long started = clock.millis();
     var pinned = pin(named);
@@ -149,7 +165,7 @@ record BackupCreator(
           backup.addedBytes());
       return backup;
     } finally {
-      pinned.shards().forEach(PinnedShard::close);
+      pinned.shards().forEach(shard -> shard.pinned().close());
     }
   }
 
@@ -183,7 +199,9 @@ record BackupCreator(
       }
       entries.forEach(this::requireNotRestoredSince);
       entries.forEach(this::requireSameVectors);
-      return new Pinned(entries, shards);
+      var keys = allPeersKnowFileIds.getAsBoolean() ? Keys.BY_ID : Keys.BY_CHECKSUMS;
+      return new Pinned(
+          entries, shards.stream().map(shard -> ListedShard.of(shard, keys)).toList(), keys);
     } catch (RuntimeException e) {
       shards.forEach(PinnedShard::close);
       throw e;
@@ -275,13 +293,14 @@ record BackupCreator(
 
   private BackupDescriptor describe(Pinned pinned, BackupsApi.Origin origin) {
     var byCollection =
-        pinned.shards().stream().collect(Collectors.groupingBy(shard -> shard.entry().uuid()));
+        pinned.shards().stream()
+            .collect(Collectors.groupingBy(shard -> shard.pinned().entry().uuid()));
     var collections = new ArrayList<CollectionBackup>();
     for (var entry : pinned.entries()) {
       var manifests = new TreeMap<Integer, String>();
       for (var shard : byCollection.getOrDefault(entry.uuid(), List.of())) {
         manifests.put(
-            shard.shard().value(), new String(shard.files().manifest(), StandardCharsets.UTF_8));
+            shard.pinned().shard().value(), new String(shard.manifest(), StandardCharsets.UTF_8));
       }
       collections.add(
           new CollectionBackup(
@@ -289,7 +308,10 @@ record BackupCreator(
     }
     var descriptor =
         new BackupDescriptor(
-            SnapshotHeader.formatOf(collections.stream().map(CollectionBackup::content).toList()),
+            pinned.keys() == Keys.BY_ID
+                ? BackupDescriptor.FILE_IDS_FORMAT
+                : SnapshotHeader.formatOf(
+                    collections.stream().map(CollectionBackup::content).toList()),
             BackupDescriptor.SHARED_POOL,
             bytes(pinned.shards().stream().flatMap(BackupCreator::files)),
             0,
@@ -300,14 +322,15 @@ record BackupCreator(
   }
 
   /** Stores the files that no earlier backup has, and returns their size. */
-  private long storeNewFiles(List<PinnedShard> shards, UUID pending) {
+  private long storeNewFiles(List<ListedShard> shards, UUID pending) {
     var damaged = repository.damagedKeys();
     var reusable = repository.reusable(damaged);
     var added = new HashSet<String>();
     var uploads = new ArrayDeque<ShardUpload>();
-    for (var shard : shards) {
+    for (var listed : shards) {
+      var shard = listed.pinned();
       var files =
-          files(shard).filter(file -> !reusable.test(file) && added.add(file.key())).toList();
+          files(listed).filter(file -> !reusable.test(file) && added.add(file.key())).toList();
       var keys = files.stream().map(ShardSnapshotFileEntry::key).collect(Collectors.toSet());
       // This peer's own work goes first, so that it overlaps with that of the others.
       remote(shard)
@@ -341,11 +364,15 @@ record BackupCreator(
     }
     var folder = ReplicaFileSnapshotStore.place(pinner.frozen(), request.hold());
     var left = new HashSet<>(request.keys());
-    for (var file :
-        ShardSnapshotFileEntry.of(
-            LocalDisk.INSTANCE.read(folder.resolve(ShardSnapshotFileEntry.MANIFEST)))) {
-      if (left.remove(file.key())) {
-        repository.add(file.key(), to -> file.place(folder.resolve(file.path()), to));
+    var manifest = LocalDisk.INSTANCE.read(folder.resolve(ShardSnapshotFileEntry.MANIFEST));
+    // The request does not say which kind of keys it has.
+    for (var keys : Keys.values()) {
+      if (!left.isEmpty()) {
+        for (var file : ShardSnapshotFileEntry.of(manifest, keys)) {
+          if (left.remove(file.key())) {
+            repository.add(file.key(), to -> file.place(folder.resolve(file.path()), to));
+          }
+        }
       }
     }
     return true;
@@ -359,8 +386,8 @@ record BackupCreator(
     }
   }
 
-  private static Stream<ShardSnapshotFileEntry> files(PinnedShard shard) {
-    return ShardSnapshotFileEntry.of(shard.files().manifest()).stream();
+  private static Stream<ShardSnapshotFileEntry> files(ListedShard shard) {
+    return shard.files().stream();
   }
 
   private static long bytes(Stream<ShardSnapshotFileEntry> files) {

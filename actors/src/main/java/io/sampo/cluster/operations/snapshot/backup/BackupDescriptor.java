@@ -9,6 +9,7 @@ import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.shard.actor.ReplicaStateCodec;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.segment.Manifest;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored JSON descriptor of a backup.
  *
- * @param format the version, as in a {@link SnapshotHeader}
+ * @param format {@link #FILE_IDS_FORMAT}, or the version of a {@link SnapshotHeader}
  * @param pool the folder of its data files: {@link #SHARED_POOL}, or in earlier releases the id of
  *     the peer that created it
  * @param aliases the aliases of the backed-up collections
@@ -41,6 +42,12 @@ record BackupDescriptor(
     Map<String, String> aliases,
     BackupsApi.@Nullable Origin origin) {
   static final long SHARED_POOL = 0;
+
+  /**
+   * The format whose keys derive from file ids. Earlier releases must not read it: they would
+   * derive other keys, and delete its files as unneeded.
+   */
+  static final int FILE_IDS_FORMAT = 3;
 
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
@@ -73,12 +80,18 @@ record BackupDescriptor(
     }
   }
 
+  Keys keys() {
+    return format == FILE_IDS_FORMAT ? Keys.BY_ID : Keys.BY_CHECKSUMS;
+  }
+
   /** Returns the data files of all shards. */
   List<ShardSnapshotFileEntry> files() throws BadSnapshotException {
     try {
       return collections.stream()
           .flatMap(part -> part.manifests().values().stream())
-          .flatMap(manifest -> ShardSnapshotFileEntry.of(CollectionBackup.bytes(manifest)).stream())
+          .flatMap(
+              manifest ->
+                  ShardSnapshotFileEntry.of(CollectionBackup.bytes(manifest), keys()).stream())
           .toList();
     } catch (StorageException e) {
       var detail =
@@ -106,11 +119,9 @@ record BackupDescriptor(
 
   /** Returns the header of a full snapshot with the same content. */
   SnapshotHeader header() {
+    var contents = collections.stream().map(CollectionBackup::content).toList();
     return new SnapshotHeader(
-        format,
-        SnapshotHeader.Kind.NODE,
-        collections.stream().map(CollectionBackup::content).toList(),
-        aliases);
+        SnapshotHeader.formatOf(contents), SnapshotHeader.Kind.NODE, contents, aliases);
   }
 
   byte[] toBytes() {
@@ -124,7 +135,7 @@ record BackupDescriptor(
   static BackupDescriptor read(byte[] bytes) throws BadSnapshotException {
     try {
       var json = JSON.readTree(bytes);
-      SnapshotHeader.requireReadable(json.path("format").asInt());
+      SnapshotHeader.requireReadable(json.path("format").asInt(), FILE_IDS_FORMAT);
       var record = JSON.treeToValue(json, BackupDescriptor.class);
       if (!record.isComplete()) {
         throw new BadSnapshotException("its record is incomplete");

@@ -6,6 +6,8 @@ import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.restore.ForkTask;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.NewVector;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +71,7 @@ public sealed interface BackupRequest<R> {
    * @param source a peer whose store has the backup
    * @param place the collection's position among those that are restored
    * @param vectors the collection's vectors, which the shard must match
+   * @param keysById false in older backups, and in requests of 0.3.0
    */
   record StoredShard(
       UUID operation,
@@ -77,7 +81,18 @@ public sealed interface BackupRequest<R> {
       int place,
       int id,
       String manifest,
-      Map<String, NewVector> vectors) {}
+      Map<String, NewVector> vectors,
+      boolean keysById) {
+    /** Returns the key of each file by its path. */
+    Map<String, String> keys() {
+      var files =
+          ShardSnapshotFileEntry.of(
+              BackupDescriptor.CollectionBackup.bytes(manifest),
+              keysById ? Keys.BY_ID : Keys.BY_CHECKSUMS);
+      return files.stream()
+          .collect(Collectors.toMap(ShardSnapshotFileEntry::path, ShardSnapshotFileEntry::key));
+    }
+  }
 
   /** Lists the backups in the peer's store, except for the known ones. */
   record ListBackups(Set<String> known) implements BackupRequest<Listing> {

@@ -15,6 +15,7 @@ import io.sampo.cluster.operations.snapshot.restore.RestoreClient;
 import io.sampo.cluster.operations.snapshot.restore.RestoreService;
 import io.sampo.cluster.operations.snapshot.restore.RestoreSource;
 import io.sampo.cluster.operations.snapshot.restore.SoleReplicaFiles;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
@@ -131,7 +132,15 @@ public final class BackupService implements BackupsApi {
         new BackupPeers(
             node.self(), node.cluster().queries(), node.cluster().members(), this::handle);
     staging = new BackupStaging(repository, peers, repository.temporary(), node.memory());
-    creator = new BackupCreator(node.catalog(), pinner, repository, sweeper, peers, node.clock());
+    creator =
+        new BackupCreator(
+            node.catalog(),
+            pinner,
+            repository,
+            sweeper,
+            peers,
+            node.clock(),
+            () -> node.cluster().gateway().allPeersSupport(PeerProtocolVersions.RELEASE_0_4));
     bases = new BaseIndex(repository);
   }
 

@@ -12,6 +12,7 @@ import io.sampo.cluster.operations.snapshot.restore.RestoreSource;
 import io.sampo.cluster.operations.snapshot.restore.RestoreTarget;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -236,7 +237,8 @@ public final class BackupSource implements RestoreSource {
         plan.place(),
         shard,
         manifest,
-        NewVector.of(plan.content().config().params()));
+        NewVector.of(plan.content().config().params()),
+        descriptor.keys() == Keys.BY_ID);
   }
 
   private CompletableFuture<Void> stage(PeerId peer, StoredShard shard) {

@@ -24,7 +24,9 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Downloads shards of a backup to this peer and validates them. Methods block. */
 record BackupStaging(
@@ -61,9 +63,11 @@ record BackupStaging(
       var manifest = BackupDescriptor.CollectionBackup.bytes(shard.manifest());
       try (var image = extracted.read(() -> ShardImage.open(folder, manifest))) {
         requireSpace(folder, image.missingBytes());
-        if (!image.fetchFrom(source(shard))) {
-          return new DamagedFiles(
-              image.missing().stream().map(ShardSnapshotFileEntry::key).toList());
+        var keys = shard.keys();
+        Function<ShardSnapshotFileEntry, String> keyOf =
+            file -> Objects.requireNonNull(keys.get(file.path()));
+        if (!image.fetchFrom(source(shard, keyOf))) {
+          return new DamagedFiles(image.missing().stream().map(keyOf).toList());
         }
         image.writeManifest();
       }
@@ -92,11 +96,11 @@ record BackupStaging(
   }
 
   /** Reads from this peer's store if that has the backup, and otherwise through a peer. */
-  private ImageSource source(StoredShard shard) {
+  private ImageSource source(StoredShard shard, Function<ShardSnapshotFileEntry, String> keyOf) {
     boolean sharesStore = repository.find(shard.backup()).isPresent();
     return ImageSource.ofStreams(
         rest -> {
-          var key = rest.file().key();
+          var key = keyOf.apply(rest.file());
           if (sharesStore) {
             var name = BackupRepository.dataFile(shard.pool(), key);
             return rest.offsetBytes() == 0

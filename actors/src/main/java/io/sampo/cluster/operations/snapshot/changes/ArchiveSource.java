@@ -250,6 +250,7 @@ final class ArchiveSource implements RestoreSource {
             .afterBase(log -> log.shard().value() == shard && !isNewerThanBase(log), this::inBase);
     try (var engine =
         target.engines().open(base.download(basePlan, shard), basePlan.content().config())) {
+      target.engines().watchRepairs(target.entry().uuid(), engine);
       var view = engine.view();
       PointId after = null;
       while (true) {

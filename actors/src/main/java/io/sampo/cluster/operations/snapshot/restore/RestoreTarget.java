@@ -58,6 +58,7 @@ public record RestoreTarget(
       var points = new ArrayList<RestoredPointWriter.Source>();
       for (int source : from) {
         opened.add(engines.open(folders.apply(source), plan.content().config()));
+        engines.watchRepairs(entry.uuid(), opened.getLast());
         points.add(
             new RestoredPointWriter.Source(
                 opened.getLast().view(), plan.content().ownedBy(source)));

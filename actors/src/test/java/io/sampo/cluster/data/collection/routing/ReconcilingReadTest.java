@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -96,7 +97,11 @@ class ReconcilingReadTest {
   void open() {
     var factory =
         new TemporaryShardEngineFactory(
-            Runnable::run, InstantSource.system(), MemoryBudget.unlimited());
+            Runnable::run,
+            InstantSource.system(),
+            MemoryBudget.unlimited(),
+            UUID::randomUUID,
+            (_, _) -> {});
     for (int i = 0; i < 3; i++) {
       engines.add(factory.open(folder.resolve("replica-" + i), CONFIG));
     }
