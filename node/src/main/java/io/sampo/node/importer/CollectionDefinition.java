@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.CollectionReplicaPlacement;
 import io.sampo.node.admin.RestClient;
+import io.sampo.storage.schema.Datatype;
+import io.sampo.storage.vector.DenseVectorEncoding;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,24 @@ public record CollectionDefinition(
     var byName = new TreeMap<String, JsonNode>();
     vectors.forEachEntry(byName::put);
     return byName;
+  }
+
+  /** Returns the encodings of the cosine vectors by name, without those of unknown datatypes. */
+  public Map<String, DenseVectorEncoding> cosineEncodings() {
+    var encodings = new TreeMap<String, DenseVectorEncoding>();
+    denseVectors()
+        .forEach(
+            (vector, params) -> {
+              for (var datatype : Datatype.values()) {
+                if (params.path("distance").asText().equals("Cosine")
+                    && datatype
+                        .name()
+                        .equalsIgnoreCase(params.path("datatype").asText("float32"))) {
+                  encodings.put(vector, DenseVectorEncoding.of(datatype));
+                }
+              }
+            });
+    return encodings;
   }
 
   /** Returns the named strict mode limit, or a JSON MissingNode if strict mode is off. */

@@ -3,10 +3,14 @@ package io.sampo.node.importer;
 import io.sampo.node.admin.AdminException.Kind;
 import io.sampo.node.importer.CollectionImportCounters.Mismatch;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.schema.Datatype;
+import io.sampo.storage.vector.DenseVectorEncoding;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -55,6 +59,9 @@ final class PointSynchronizer {
   private final PointEquivalenceChecker comparator;
   private final String scope;
 
+  /** The cosine vectors that a write would round again. Parsing the others would only cost time. */
+  private final Map<String, DenseVectorEncoding> rounded;
+
   /** The target size of a read. A read is split if its response is more than twice as large. */
   private final int readBytes;
 
@@ -79,6 +86,11 @@ final class PointSynchronizer {
             BATCH_BYTES,
             MAX_UPSERTS_PER_READ * BATCH_BYTES);
     this.comparator = new PointEquivalenceChecker(target.collection().denseVectors());
+    this.rounded = new HashMap<>(target.collection().cosineEncodings());
+    rounded
+        .values()
+        .removeIf(
+            type -> type.keepsLengths() || type.equals(DenseVectorEncoding.of(Datatype.FLOAT32)));
     this.scope = target.shardKey() + " " + target.collection().name();
   }
 
@@ -164,7 +176,7 @@ final class PointSynchronizer {
     points.forEach(point -> deletedMeanwhile.remove(point.id()));
     delete(deletedMeanwhile.stream().filter(onTarget::contains).toList());
     if (pass.writes() && !outdated.isEmpty()) {
-      upsert(outdated);
+      upsert(outdated.stream().map(point -> point.toWritten(rounded)).toList());
     }
     return true;
   }

@@ -2,7 +2,13 @@ package io.sampo.node.importer;
 
 import io.sampo.http.json.request.PointVectorReader;
 import io.sampo.http.json.response.PointWriter;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.vector.CosinePreimage;
+import io.sampo.storage.vector.DenseVectorEncoding;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +38,25 @@ record RawJsonPoint(PointId id, byte[] vector, byte[] payload, @Nullable String 
     return PointVectorReader.parse(original.vector)
         .filter(vectors -> PointWriter.vectorHash(vectors).equals(vectorHash))
         .map(_ -> new RawJsonPoint(id, original.vector, payload));
+  }
+
+  /** Returns the point to write, so that these cosine vectors are stored as they were read. */
+  RawJsonPoint toWritten(Map<String, DenseVectorEncoding> cosine) {
+    if (cosine.isEmpty()) {
+      return this;
+    }
+    return PointVectorReader.parse(vector)
+        .map(
+            read -> {
+              var written = new LinkedHashMap<>(read);
+              cosine.forEach(
+                  (name, encoding) ->
+                      written.computeIfPresent(
+                          name, (_, value) -> CosinePreimage.of(value, encoding)));
+              var json = PointJsonCodec.of(new Point(id, written, Payload.EMPTY));
+              return new RawJsonPoint(id, json.vector, payload);
+            })
+        .orElse(this);
   }
 
   /** Returns an upper bound of the point's size in a request. */

@@ -13,10 +13,13 @@ import io.sampo.node.rows.JsonValues;
 import io.sampo.node.rows.Row;
 import io.sampo.node.rows.RowVector;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.vector.CosinePreimage;
+import io.sampo.storage.vector.DenseVectorEncoding;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,8 +58,15 @@ final class PointMapper {
   private final Map<String, Map<String, @Nullable Object>> documents = new LinkedHashMap<>();
   private final long vectorCount;
 
+  /** The cosine vectors that an export holds as the collection stores them. */
+  private final Map<String, DenseVectorEncoding> stored = new HashMap<>();
+
   PointMapper(LoadPlan plan) {
     this.plan = plan;
+    plan.survey()
+        .export()
+        .ifPresent(header -> stored.putAll(header.collection().cosineEncodings()));
+    stored.entrySet().retainAll(plan.collection().cosineEncodings().entrySet());
     var json = new ObjectMapper();
     plan.text()
         .ifPresent(
@@ -196,7 +206,7 @@ final class PointMapper {
     };
   }
 
-  private static void addVector(
+  private void addVector(
       LoadPlan.Vector wanted, @Nullable Object value, Map<String, Object> vectors)
       throws BadValueException {
     if (value == null) {
@@ -208,7 +218,15 @@ final class PointMapper {
           "expected %s, but found %s".formatted(wanted.shape(), vector.shape()));
     }
     vector.requireFinite();
-    vectors.put(wanted.name(), vector);
+    var encoding = stored.get(wanted.name());
+    vectors.put(wanted.name(), encoding == null ? vector : preimage(vector, encoding));
+  }
+
+  private static RowVector preimage(RowVector vector, DenseVectorEncoding encoding) {
+    var parts = vector.parts().stream().map(part -> CosinePreimage.of(part, encoding)).toList();
+    return vector instanceof RowVector.Multi
+        ? new RowVector.Multi(parts)
+        : new RowVector.Dense(parts.getFirst());
   }
 
   private void addDocuments(@Nullable Object value, Map<String, Object> vectors)

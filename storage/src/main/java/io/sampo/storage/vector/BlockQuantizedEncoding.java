@@ -47,18 +47,54 @@ final class BlockQuantizedEncoding implements DenseVectorEncoding {
     long at = 0;
     for (int from = 0; from < values.length; from += BLOCK) {
       int to = Math.min(values.length, from + BLOCK);
-      float largest = 0;
-      for (int i = from; i < to; i++) {
-        largest = Math.abs(values[i]) > Math.abs(largest) ? values[i] : largest;
-      }
-      float step = largest / lowest();
+      float step = largest(values, from, to) / lowest();
       memory.set(FLOAT, at, step);
       for (int i = from; i < to; i++) {
-        int code = step == 0 ? 0 : Math.clamp(Math.round(values[i] / step), lowest(), ~lowest());
-        write(memory, at + Float.BYTES, i - from, code);
+        write(memory, at + Float.BYTES, i - from, code(values[i], step));
       }
       at += blockBytes(to - from);
     }
+  }
+
+  /** Returns a block's first value of the largest magnitude. */
+  private static float largest(float[] values, int from, int to) {
+    float largest = 0;
+    for (int i = from; i < to; i++) {
+      largest = Math.abs(values[i]) > Math.abs(largest) ? values[i] : largest;
+    }
+    return largest;
+  }
+
+  private int code(float value, float step) {
+    return step == 0 ? 0 : Math.clamp(Math.round(value / step), lowest(), ~lowest());
+  }
+
+  /** Leaves each block's largest value as it is, because that sets the scale. */
+  @Override
+  public float[] extreme(float[] rounded, boolean longest) {
+    var extreme = rounded.clone();
+    for (int from = 0; from < rounded.length; from += BLOCK) {
+      int to = Math.min(rounded.length, from + BLOCK);
+      float largest = largest(rounded, from, to);
+      float step = largest / lowest();
+      float limit = Math.nextDown(Math.abs(largest));
+      boolean hasScale = false;
+      for (int i = from; i < to && step != 0; i++) {
+        int code = code(rounded[i], step);
+        if (rounded[i] == largest && (longest || !hasScale)) {
+          hasScale = true;
+          continue;
+        }
+        // The highest code also takes the values that are clamped to it.
+        float codes = Math.abs(code) + (longest ? (code == ~lowest() ? 1 : 0.5f) : -0.5f);
+        float value = Math.copySign(Math.clamp(codes * Math.abs(step), 0, limit), rounded[i]);
+        while (code(value, step) != code) {
+          value = Math.nextAfter(value, rounded[i]);
+        }
+        extreme[i] = value;
+      }
+    }
+    return extreme;
   }
 
   private void write(MemorySegment memory, long at, int index, int code) {

@@ -16,7 +16,7 @@ public final class CosineNormalizer {
   /** Returns the vector scaled to unit length, or the same array if it is zero or already unit. */
   public static float[] normalised(float[] values) {
     var squared = squaredNorm(values);
-    if (squared < NEAR_ZERO || Math.abs(squared - 1) <= NEAR_ONE) {
+    if (squared < NEAR_ZERO || isUnit(squared)) {
       return values;
     }
     var length = (float) Math.sqrt(squared);
@@ -31,7 +31,7 @@ public final class CosineNormalizer {
    * Returns Σ v², summed in a fixed order (that of AVX2) on every processor. Each replica
    * normalizes independently, and their vectors must be bit-identical.
    */
-  private static float squaredNorm(float[] values) {
+  static float squaredNorm(float[] values) {
     int steps = values.length - values.length % STEP;
     int whole = values.length - values.length % LANES;
     var lanes = new float[LANES];
@@ -56,6 +56,10 @@ public final class CosineNormalizer {
     }
     return ((lanes[0] + lanes[4]) + (lanes[2] + lanes[6]))
         + ((lanes[1] + lanes[5]) + (lanes[3] + lanes[7]));
+  }
+
+  static boolean isUnit(float squaredNorm) {
+    return Math.abs(squaredNorm - 1) <= NEAR_ONE;
   }
 
   private static float plusSquare(float sum, float value) {

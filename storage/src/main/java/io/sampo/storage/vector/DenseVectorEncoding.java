@@ -56,6 +56,14 @@ public sealed interface DenseVectorEncoding
     return rounded;
   }
 
+  /**
+   * Returns the longest or the shortest vector that rounds to {@code rounded}, which is that vector
+   * itself unless the encoding is lossy and normalizes.
+   */
+  default float[] extreme(float[] rounded, boolean longest) {
+    return rounded;
+  }
+
   /** Rounds a query vector to the precision at which this datatype is scored. */
   default float[] ofQuery(float[] values) {
     return rounded(values);

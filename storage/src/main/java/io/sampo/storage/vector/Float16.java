@@ -31,6 +31,18 @@ record Float16() implements DenseVectorEncoding {
   }
 
   @Override
+  public float[] extreme(float[] rounded, boolean longest) {
+    var extreme = new float[rounded.length];
+    for (int i = 0; i < rounded.length; i++) {
+      float magnitude = Math.abs(rounded[i]);
+      int bits = Float.floatToFloat16(magnitude);
+      float neighbor = Float.float16ToFloat((short) (longest ? bits + 1 : Math.max(0, bits - 1)));
+      extreme[i] = Math.copySign(Math.nextAfter((magnitude + neighbor) / 2, magnitude), rounded[i]);
+    }
+    return extreme;
+  }
+
+  @Override
   public DistanceKernels kernels() {
     return KERNELS;
   }
