@@ -26,9 +26,12 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
+import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.model.WriteOptions;
@@ -52,7 +55,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -304,7 +309,7 @@ class BackupsTest {
 
   @Test
   @Tag("long")
-  void aBackupLeavesOutAShardKeyThatStillUsesItsFallback() {
+  void aShardKeyThatStillUsesItsFallbackIsRestoredAsPartial() {
     try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
       var collections = node.node().collections();
       node.create(1, 1, ShardingMethod.CUSTOM);
@@ -321,7 +326,38 @@ class BackupsTest {
       TestNode.get(collections.delete("c", null));
       restore(node, backup);
 
-      assertThat(collections.shardKeys("c")).contains(List.of(ShardKeyFixtures.A));
+      assertThat(collections.shardKeys("c"))
+          .contains(List.of(ShardKeyFixtures.A, ShardKeyFixtures.SEVEN));
+      assertThat(entry(node).shards().values())
+          .containsExactly(Map.of(1L, ReplicaState.ACTIVE), Map.of(1L, ReplicaState.PARTIAL));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aShardKeyThatARestoreCreatesTakesNoWriteUntilItIsFilled() {
+    try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
+      var collections = node.node().collections();
+      node.create(1, 1, ShardingMethod.CUSTOM);
+      TestNode.get(
+          collections.createShardKey(
+              "c", new NewShardKey(ShardKeyFixtures.A, 1, 1, null, null), null));
+      var backup = backup(node);
+      TestNode.get(collections.deleteShardKey("c", ShardKeyFixtures.A, null));
+      var delete =
+          new UpdateRequest.Delete(
+              new PointSelector.Ids(List.of(PointId.num(1))),
+              new ShardKeySelector(List.of(ShardKeyFixtures.A), null));
+      Supplier<CompletionStage<UpdateResult>> write =
+          () -> node.node().points().update("c", delete, WriteOptions.WAIT);
+      var early = new CompletableFuture<CompletionStage<UpdateResult>>();
+      whenCopying(node, () -> early.complete(write.get()));
+
+      restore(node, backup);
+
+      assertThatThrownBy(() -> TestNode.get(TestNode.get(early)))
+          .hasMessageContaining("of collection c is being restored");
+      assertThat(TestNode.get(write.get()).status()).isEqualTo(UpdateResult.Status.COMPLETED);
     }
   }
 

@@ -16,6 +16,7 @@ import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.store.TestBucket;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.CollectionInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +101,11 @@ class RestoresTest {
         .singleElement()
         .extracting(status -> status.restore().step())
         .isEqualTo(new RestoreEntry.Step(first.id(), RestoreStage.VALIDATING, 0, 2));
+    assertThatThrownBy(() -> write(second, "c", 500, 501, 1))
+        .hasMessageContaining("c is being restored");
+    assertThatThrownBy(() -> points(second, "c")).hasMessageContaining("c is being restored");
+    assertThat(get(second.node().collections().info("c")).status())
+        .isEqualTo(CollectionInfo.Status.YELLOW);
     assertThatThrownBy(() -> restore(second, backup)).hasMessageContaining("c is being restored");
     assertThatThrownBy(() -> backup(second)).hasMessageContaining("c is being restored");
     assertThatThrownBy(() -> get(second.node().snapshots().backups().delete(backup.name())))

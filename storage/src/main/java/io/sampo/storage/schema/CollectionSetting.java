@@ -33,6 +33,9 @@ public record CollectionSetting<T>(
    */
   public record Constraint<T>(String description, BiPredicate<T, CollectionConfig> holds) {}
 
+  /** The key of a creation request's metadata that names the source of a fork. It is no setting. */
+  public static final String FORK_OF = "sampo_fork_of";
+
   /** The peer protocol version of release 0.3.0. */
   private static final int RELEASE_0_3 = 11;
 

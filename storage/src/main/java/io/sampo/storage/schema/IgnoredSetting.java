@@ -34,6 +34,13 @@ public record IgnoredSetting(String key, String reason, String remedy) {
     if (value == null || settings.values().containsKey(key)) {
       return Optional.empty();
     }
+    if (key.equals(CollectionSetting.FORK_OF)) {
+      return Optional.of(
+          new IgnoredSetting(
+              key,
+              "only a request that creates a collection can make a fork",
+              "Send it when you create a new collection, and remove it here"));
+    }
     if (KEYS.contains(key)) {
       return Optional.of(
           new IgnoredSetting(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.VectorField;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +20,7 @@ class CosinePreimageTest {
   @ParameterizedTest
   @EnumSource(Datatype.class)
   void aWriteOfThePreimageStoresTheSameBits(Datatype datatype) {
-    var field = new VectorField(0, "v", new NewVector.Dense(1, Distance.COSINE, false, datatype));
+    var field = new VectorField(0, "v", new VectorShape.Dense(1, Distance.COSINE, false, datatype));
     List<DoubleSupplier> kinds =
         List.of(
             random::nextGaussian,

@@ -53,6 +53,8 @@ public final class CatalogCodec {
             .addMixIn(OptimizationThreads.class, ByKind.class)
             .addMixIn(NewVector.class, ByKind.class)
             .addMixIn(CatalogCommand.ReviveShard.class, OmitUnsetCatalogFieldsMixin.class)
+            .addMixIn(CatalogCommand.CreateShardKey.class, OmitUnsetCatalogFieldsMixin.class)
+            .addMixIn(RestoreEntry.class, OmitUnsetCatalogFieldsMixin.class)
             .addModule(new CatalogJacksonModule())
             .addModule(new SimpleModule().addDeserializer(Object.class, new UserValue()))
             .build();

@@ -65,10 +65,24 @@ public sealed interface CatalogCommand {
    *
    * @param placement the peers of each shard, chosen by the sender
    * @param initial the state of the new replicas
+   * @param restored true if the collection's running restore is going to fill the key
    */
   record CreateShardKey(
-      String collection, ShardKey key, List<List<PeerId>> placement, ReplicaState initial)
-      implements CatalogCommand {}
+      String collection,
+      ShardKey key,
+      List<List<PeerId>> placement,
+      ReplicaState initial,
+      boolean restored)
+      implements CatalogCommand {
+    public CreateShardKey(
+        String collection, ShardKey key, List<List<PeerId>> placement, ReplicaState initial) {
+      this(collection, key, placement, initial, false);
+    }
+
+    public CreateShardKey byRestore() {
+      return new CreateShardKey(collection, key, placement, initial, true);
+    }
+  }
 
   /** Deletes a shard key with its shards and their points. */
   record DropShardKey(String collection, ShardKey key) implements CatalogCommand {}

@@ -7,6 +7,7 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.VectorVersions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +29,29 @@ final class ForkRules {
         .or(
             () ->
                 source.shardIds().stream()
-                    .filter(shard -> !source.hasActive(shard))
+                    .filter(shard -> !source.hasActive(shard) && !isUnfilled(source, shard))
                     .findFirst()
                     .map(
                         shard ->
                             new Rejection.BadRequest(
                                 "Shard %s of %s has no active replica"
                                     .formatted(shard, source.name()))));
+  }
+
+  /** Returns true if the shard's key is Partial, and no points are on their way to it. */
+  private static boolean isUnfilled(CollectionEntry source, ShardId shard) {
+    return !source.movesPoints()
+        && source
+            .keyOf(shard)
+            .flatMap(source::key)
+            .filter(key -> ShardKeyProperties.awaitsPoints(source, key))
+            .isPresent();
+  }
+
+  private static List<ShardKeyEntry> unfilledKeys(CollectionEntry source) {
+    return source.keys().stream()
+        .filter(key -> ShardKeyProperties.awaitsPoints(source, key))
+        .toList();
   }
 
   static CatalogCommandDecision start(
@@ -65,19 +82,50 @@ final class ForkRules {
     var job =
         new RestoreEntry.Job(
             start.job(), new RestoreEntry.Source.Fork(source.uuid(), source.name()), 0, 1);
-    var step = new RestoreEntry.Step(start.peer(), RestoreStage.COPYING, 0, source.shards().size());
-    return CatalogCommandDecision.accept(
-        true,
+    var events = new ArrayList<CatalogEvent>();
+    events.add(
         new CatalogEvent.CollectionForked(
             index,
             start.name(),
             start.uuid(),
             config.createdAt(start.createdMicros()).withVersions(VectorVersions.NONE),
-            source.name()),
+            source.name()));
+    int shards = source.shards().size();
+    // An unfilled key must not be activated with the others, so it is added again at the end.
+    for (var key : unfilledKeys(source)) {
+      events.add(new CatalogEvent.ShardKeyDropped(index + events.size(), start.name(), key.key()));
+      shards -= key.shards().size();
+    }
+    long since = index + events.size();
+    var step = new RestoreEntry.Step(start.peer(), RestoreStage.COPYING, 0, shards);
+    events.add(
         new CatalogEvent.RestoreChanged(
-            index + 1,
-            start.name(),
-            new RestoreEntry(job, step, index + 1, index + 1, true, true, null)));
+            since, start.name(), new RestoreEntry(job, step, since, since, true, true, null)));
+    return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  /** Gives a finished fork the Partial keys of its source, empty and on the same peers. */
+  static void addUnfilledKeys(
+      CatalogState state,
+      CollectionEntry entry,
+      RestoreEntry.Source.Fork fork,
+      List<CatalogEvent> events) {
+    var source = state.collection(fork.collection()).orElse(null);
+    if (source == null) {
+      return;
+    }
+    int last = entry.lastKeyed();
+    for (var key : unfilledKeys(source)) {
+      if (entry.key(key.key()).isEmpty()) {
+        var shards = new TreeMap<Integer, Map<Long, ReplicaState>>();
+        for (int shard : key.shards()) {
+          shards.put(++last, Objects.requireNonNull(source.shards().get(shard)));
+        }
+        events.add(
+            new CatalogEvent.ShardKeyCreated(
+                TransferRules.next(state, events), entry.name(), key.key(), shards));
+      }
+    }
   }
 
   /** Keeps the shard ids, which define the hash rings, and the peers, which have the files. */

@@ -45,6 +45,14 @@ interface OmitUnsetCatalogFieldsMixin {
   @JsonInclude(Include.NON_NULL)
   @Nullable RestoreEntry restore();
 
+  /** The shards of the keys that a restore has created. */
+  @JsonInclude(Include.NON_EMPTY)
+  List<RestoreEntry.ShardRange> newShards();
+
+  /** Whether a restore creates a shard key. */
+  @JsonInclude(Include.NON_DEFAULT)
+  boolean restored();
+
   /** The replicas that a step of a fork could not fill. */
   @JsonInclude(Include.NON_EMPTY)
   Map<ShardId, List<PeerId>> failed();

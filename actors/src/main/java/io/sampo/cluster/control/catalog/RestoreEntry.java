@@ -3,6 +3,7 @@ package io.sampo.cluster.control.catalog;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -10,13 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A collection's running or last restore. A fork is a restore from another collection. The entry's
- * size does not depend on the number of shards.
+ * size is bounded, whatever the number of shards.
  *
  * @param started the index of the event that started it
  * @param since the index of the event that began the current step, which fences earlier steps
  * @param created true if the restore has created the collection
  * @param incomplete true while the collection may hold only a part of what was to be restored
  * @param error why the step is being repeated, or why the restore has ended early
+ * @param newShards the shards of the keys that it has added to a collection that existed
  */
 public record RestoreEntry(
     Job job,
@@ -25,7 +27,29 @@ public record RestoreEntry(
     long since,
     boolean created,
     boolean incomplete,
-    @Nullable Rejection error) {
+    @Nullable Rejection error,
+    List<ShardRange> newShards) {
+
+  /** Beyond this, the last range grows, and also covers keys that clients have created. */
+  private static final int MAX_RANGES = 256;
+
+  public RestoreEntry {
+    newShards = newShards == null ? List.of() : List.copyOf(newShards); // 0.3.0 stores none
+  }
+
+  public RestoreEntry(
+      Job job,
+      Step step,
+      long started,
+      long since,
+      boolean created,
+      boolean incomplete,
+      @Nullable Rejection error) {
+    this(job, step, started, since, created, incomplete, error, List.of());
+  }
+
+  /** The shard ids from {@code first} to {@code last}, inclusive. */
+  public record ShardRange(int first, int last) {}
 
   /**
    * A request to restore one or more collections, which take their turns.
@@ -125,6 +149,28 @@ public record RestoreEntry(
   /** Returns true while it runs, and after a failure that has left the collection incomplete. */
   public boolean needsAttention() {
     return stage().isRunning() || incomplete;
+  }
+
+  /** Returns true if it has created the collection, and has not filled it yet. */
+  public boolean fillsCollection() {
+    return created && needsAttention();
+  }
+
+  /** Returns true if it has added the shard key to the collection, and has not filled it yet. */
+  public boolean fills(ShardKeyEntry key) {
+    int shard = key.firstShard();
+    return needsAttention()
+        && newShards.stream().anyMatch(range -> range.first() <= shard && shard <= range.last());
+  }
+
+  /** Adds the shards of a new key, whose ids are higher than all others. */
+  RestoreEntry withNewShards(int first, int last) {
+    var ranges = new ArrayList<>(newShards);
+    boolean extendsLast =
+        !ranges.isEmpty() && (ranges.getLast().last() + 1 == first || ranges.size() == MAX_RANGES);
+    int from = extendsLast ? ranges.removeLast().first() : first;
+    ranges.add(new ShardRange(from, last));
+    return new RestoreEntry(job, step, started, since, created, incomplete, error, ranges);
   }
 
   /** Returns true if the shard's files are being replaced. */

@@ -3,6 +3,7 @@ package io.sampo.cluster.control.catalog;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +29,39 @@ public final class RestoreRules {
             : new Rejection.Precondition(
                 "collection %s is incomplete, because its restore failed; repeat or abort the restore"
                     .formatted(entry.name())));
+  }
+
+  /**
+   * Returns the error for a client's read or write of a collection that a restore has created and
+   * not filled yet. A read would miss points, and the restore would erase a write.
+   */
+  public static Optional<Rejection> unfilled(CollectionEntry entry) {
+    var restore = entry.restore();
+    return restore != null && restore.fillsCollection()
+        ? Optional.of(unfilled("collection " + entry.name(), restore))
+        : Optional.empty();
+  }
+
+  /** Returns the same for a shard key that a restore has added to an existing collection. */
+  public static Optional<Rejection> unfilled(CollectionEntry entry, ShardKey key) {
+    var restore = entry.restore();
+    return restore != null
+            && !restore.newShards().isEmpty()
+            && entry.key(key).filter(restore::fills).isPresent()
+        ? Optional.of(
+            unfilled("shard key %s of collection %s".formatted(key.shown(), entry.name()), restore))
+        : Optional.empty();
+  }
+
+  private static Rejection unfilled(String subject, RestoreEntry restore) {
+    return new Rejection.ShardUnavailable(
+        subject
+            + (restore.stage().isRunning()
+                ? restore
+                    .fork()
+                    .map(source -> " is being filled as a fork of " + source.name())
+                    .orElse(" is being restored")
+                : " is incomplete, because its restore failed; repeat or abort the restore"));
   }
 
   private static Rejection busy(CollectionEntry entry) {
@@ -71,14 +105,22 @@ public final class RestoreRules {
       return CatalogCommandDecision.reject(resharding(entry));
     }
     long index = TransferRules.next(state, events);
-    boolean incomplete =
-        start.step().stage() != RestoreStage.VALIDATING || unfinished(entry).isPresent();
+    // What a failed restore has created stays closed to clients while this one repeats it.
+    var failed = Optional.ofNullable(entry.restore()).filter(RestoreEntry::needsAttention);
+    boolean incomplete = start.step().stage() != RestoreStage.VALIDATING || failed.isPresent();
     events.add(
         new CatalogEvent.RestoreChanged(
             index,
             entry.name(),
             new RestoreEntry(
-                start.job(), start.step(), index, index, creation != null, incomplete, null)));
+                start.job(),
+                start.step(),
+                index,
+                index,
+                creation != null || failed.filter(RestoreEntry::created).isPresent(),
+                incomplete,
+                null,
+                failed.map(RestoreEntry::newShards).orElse(List.of()))));
     var previous = start.previous();
     if (previous != null) {
       var finished = current(state, previous);
@@ -131,6 +173,9 @@ public final class RestoreRules {
       isolate(state, entry, installation, events);
     }
     events.add(changed(TransferRules.next(state, events), entry, next, advance.error()));
+    if (next.stage() == RestoreStage.FINISHED) {
+      restore.fork().ifPresent(fork -> ForkRules.addUnfilledKeys(state, entry, fork, events));
+    }
     return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
@@ -183,6 +228,10 @@ public final class RestoreRules {
   /** Rejects a decision that would change the shards, or copy a replica, under a restore. */
   static CatalogCommandDecision guard(CatalogState state, CatalogCommandDecision decision) {
     for (var event : decision.events()) {
+      if (event instanceof CatalogEvent.RestoreChanged(_, _, var restore)
+          && restore.stage() == RestoreStage.FINISHED) {
+        break; // the following events are the restore's own
+      }
       var entry =
           keyedCollection(event)
               .or(() -> ReplicaStateTransitionValidator.collection(event))
@@ -243,6 +292,14 @@ public final class RestoreRules {
     return new CatalogEvent.RestoreChanged(
         index,
         entry.name(),
-        new RestoreEntry(now.job(), next, now.started(), since, now.created(), incomplete, error));
+        new RestoreEntry(
+            now.job(),
+            next,
+            now.started(),
+            since,
+            now.created(),
+            incomplete,
+            error,
+            now.newShards()));
   }
 }

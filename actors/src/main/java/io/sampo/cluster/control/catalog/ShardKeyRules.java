@@ -92,8 +92,17 @@ public final class ShardKeyRules {
       peers.forEach(peer -> replicas.put(peer.value(), create.initial()));
       shards.put(entry.lastKeyed() + shards.size() + 1, replicas);
     }
-    return CatalogCommandDecision.accept(
-        true, new ShardKeyCreated(state.index() + 1, entry.name(), create.key(), shards));
+    var created = new ShardKeyCreated(state.index() + 1, entry.name(), create.key(), shards);
+    var restore = entry.runningRestore().filter(running -> create.restored() && !running.created());
+    return restore.isEmpty()
+        ? CatalogCommandDecision.accept(true, created)
+        : CatalogCommandDecision.accept(
+            true,
+            created,
+            new CatalogEvent.RestoreChanged(
+                state.index() + 2,
+                entry.name(),
+                restore.get().withNewShards(shards.firstKey(), shards.lastKey())));
   }
 
   static CatalogCommandDecision drop(CatalogState state, DropShardKey drop) {

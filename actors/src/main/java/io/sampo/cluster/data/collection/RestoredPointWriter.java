@@ -4,10 +4,13 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.change.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -17,21 +20,27 @@ import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardReader;
+import io.sampo.storage.vector.CosinePreimage;
+import io.sampo.storage.vector.DenseVectorEncoding;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -99,6 +108,23 @@ public final class RestoredPointWriter {
     return collections.opened(id);
   }
 
+  /** Creates a shard key that serves no client until the collection's restore has ended. */
+  public CompletionStage<Boolean> createShardKey(String collection, NewShardKey key) {
+    return collections.createShardKey(
+        collection,
+        key,
+        null,
+        command ->
+            command instanceof CatalogCommand.CreateShardKey create ? create.byRestore() : command);
+  }
+
+  /** Yields true once reads show all points that the shards have now, or false at the timeout. */
+  public CompletionStage<Boolean> awaitVisible(
+      CollectionEntry entry, List<ShardId> shards, Duration timeout) {
+    return new WriteVisibilityWaiter(routes, SystemClockScheduler.INSTANCE)
+        .awaitShards(entry, shards, timeout);
+  }
+
   /** Creates or replaces a payload index, bypassing strict mode, and waits for completion. */
   public CompletionStage<UpdateResult> createFieldIndex(
       String collection, JsonPath field, FieldSchema schema) {
@@ -155,6 +181,7 @@ public final class RestoredPointWriter {
     private final Predicate<ShardId> skipped;
     private final Map<ShardId, List<Point>> page = new HashMap<>();
     private final Queue<CompletableFuture<UpdateResult>> writing = new ArrayDeque<>();
+    private final Map<String, DenseVectorEncoding> cosine = new HashMap<>();
     private long pageBytes;
     private long count;
 
@@ -162,18 +189,38 @@ public final class RestoredPointWriter {
       this.entry = entry;
       this.ring = ring;
       this.skipped = skipped;
+      entry
+          .config()
+          .params()
+          .vectors()
+          .byName()
+          .forEach(
+              (name, vector) -> {
+                if (vector.distance() == Distance.COSINE) {
+                  cosine.put(name, DenseVectorEncoding.of(vector.datatype()));
+                }
+              });
     }
 
+    /** Adds a point whose vectors are as they were stored. */
     public void add(Point point) {
       var shard = ring.owner(point.id());
       if (skipped.test(shard)) {
         return;
       }
-      page.computeIfAbsent(shard, _ -> new ArrayList<>()).add(point);
+      page.computeIfAbsent(shard, _ -> new ArrayList<>()).add(toWritten(point));
       pageBytes += ResultHeapSizeEstimator.of(point.payload(), point.vectors());
       if (++count % PAGE == 0 || pageBytes >= PAGE_BYTES) {
         send();
       }
+    }
+
+    private Point toWritten(Point stored) {
+      var vectors = new LinkedHashMap<>(stored.vectors());
+      cosine.forEach(
+          (name, encoding) ->
+              vectors.computeIfPresent(name, (_, value) -> CosinePreimage.of(value, encoding)));
+      return new Point(stored.id(), vectors, stored.payload());
     }
 
     /** Waits until all points are applied, and returns how many were written. */
@@ -238,15 +285,39 @@ public final class RestoredPointWriter {
     long ring = entry.ring();
     @Nullable PointId next = null;
     do {
-      var page = router.view().read(page(next, false), deadline()).toCompletableFuture().join();
-      next = page.size() > PAGE ? page.getLast().id() : null;
-      var ids = page.stream().limit(PAGE).map(PointRecord::id).toList();
+      var page = storedIds(entry, router.view(), next);
+      next = page.next();
+      var ids = page.ids();
       var kept = keep.apply(ids).collect(Collectors.toSet());
       var others = ids.stream().filter(id -> !kept.contains(id)).toList();
       if (!others.isEmpty()) {
         update(router, ring, new UpdateRequest.Delete(new PointSelector.Ids(others), null)).join();
       }
     } while (next != null);
+  }
+
+  /** Some ids of a shard, and the position of the following ones. */
+  private record IdPage(List<PointId> ids, @Nullable PointId next) {}
+
+  /**
+   * A scroll misses the points that have expired or wait for their index, which could appear later.
+   * States include them, but also carry all vectors and payloads.
+   */
+  private static IdPage storedIds(CollectionEntry entry, ShardReader view, @Nullable PointId from) {
+    if (entry.config().settings().expiry().isEmpty()
+        && !Boolean.TRUE.equals(entry.config().optimizers().preventUnoptimized())) {
+      var page = view.read(page(from, false), deadline()).toCompletableFuture().join();
+      return new IdPage(
+          page.stream().limit(PAGE).map(PointRecord::id).toList(),
+          page.size() > PAGE ? page.getLast().id() : null);
+    }
+    var states =
+        view.read(new ShardReadRequest.ReadPointStates(from, PAGE), deadline())
+            .toCompletableFuture()
+            .join();
+    return new IdPage(
+        states.stream().filter(state -> state.stamps().alive()).map(ReplicatedPoint::id).toList(),
+        states.isEmpty() ? null : states.getLast().id());
   }
 
   private static ShardReadRequest.Scroll page(@Nullable PointId from, boolean whole) {

@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.standby;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.operations.standby.remote.Definition;
@@ -51,7 +52,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
       commands.add(new CatalogCommand.MirrorConfig(collection, source.config()));
     }
     changeIndexes(entry, source.indexes(), commands);
-    var wanted = source.keys().stream().map(Definition.Key::key).collect(Collectors.toSet());
+    var wanted = source.keys().stream().map(ShardKeyProperties::key).collect(Collectors.toSet());
     entry.keys().stream()
         .map(ShardKeyEntry::key)
         .filter(key -> !wanted.contains(key))
@@ -126,7 +127,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
                 .collections()
                 .createShardKey(
                     entry.name(),
-                    new NewShardKey(key.key(), key.shards(), null, null, null),
+                    NewShardKey.copyOf(key, entry.config()),
                     null,
                     command -> site.inTerm(collection, term, List.of(command))));
       }

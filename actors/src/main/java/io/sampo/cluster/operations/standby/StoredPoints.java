@@ -1,11 +1,11 @@
 package io.sampo.cluster.operations.standby;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.ShardLog;
-import io.sampo.cluster.operations.snapshot.archive.ReadableShards;
 import io.sampo.cluster.operations.standby.remote.SourceRequest;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.digest.Digest;
@@ -163,7 +163,7 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
    */
   private boolean isUnfilled(CollectionEntry entry, ShardId shard) {
     return entry.isKeyed()
-        && ReadableShards.awaitsPoints(entry, shard)
+        && ShardKeyProperties.awaitsPoints(entry, shard)
         && required(entry, shard).size() == 0
         && entry.transfers().stream().noneMatch(transfer -> transfer.target() == shard.value());
   }

@@ -233,6 +233,18 @@ class CollectionSettingsTest {
   }
 
   @Test
+  void reportsTheKeyOfAForkInAnUpdate() {
+    var config = accepted(patch(stored(Map.of()), null, Map.of("sampo_fork_of", "other")));
+
+    assertThat(IgnoredSetting.in(config))
+        .singleElement()
+        .satisfies(
+            ignored ->
+                assertThat(ignored.description())
+                    .contains("sampo_fork_of", "creates a collection"));
+  }
+
+  @Test
   void declarationsAreConsistent() {
     assertThat(CollectionSetting.MIN_IN_SYNC.firstProtocolVersion())
         .isEqualTo(PeerProtocolVersions.RELEASE_0_3);

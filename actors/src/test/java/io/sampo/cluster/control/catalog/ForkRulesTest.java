@@ -51,6 +51,26 @@ class ForkRulesTest {
   }
 
   @Test
+  void anUnfilledShardKeyStaysPartialAndTakesNoPartInTheCopying() {
+    var source = after(ShardKeyFixtures.withTenants(1), ShardKeyFixtures.tenant(2, PARTIAL));
+    var start =
+        new CatalogCommand.StartFork(
+            "b",
+            FORK_ID,
+            CatalogFixtures.entry(source).uuid(),
+            null,
+            5,
+            new UUID(7, 7),
+            new PeerId(1));
+    var forking = after(source, start);
+
+    assertThat(fork(forking).runningRestore().orElseThrow().step().total()).isOne();
+    assertThat(fork(forking).shards()).hasSize(1);
+    assertThat(fork(advanced(forking, RestoreStage.FINISHED, Map.of())).shards().values())
+        .containsExactly(Map.of(1L, ACTIVE, 2L, ACTIVE), Map.of(1L, PARTIAL, 2L, PARTIAL));
+  }
+
+  @Test
   void aForkThatFailsIsDeleted() {
     var failed = advanced(after(SOURCE, START), RestoreStage.FAILED, Map.of());
 

@@ -1,8 +1,10 @@
 package io.sampo.cluster.data.collection.api;
 
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.CollectionConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,5 +24,20 @@ public record NewShardKey(
     @Nullable ReplicaState initial) {
   public NewShardKey {
     placement = placement == null ? null : List.copyOf(placement);
+  }
+
+  /** Returns the request for a key's copy in a collection with this configuration. */
+  public static NewShardKey copyOf(ShardKeyProperties key, CollectionConfig config) {
+    var replicas = key.replicas();
+    if (key.unfilled()) {
+      return new NewShardKey(key.key(), key.shards(), replicas, null, ReplicaState.PARTIAL);
+    }
+    // With fewer replicas, the key would reject its own points.
+    return new NewShardKey(
+        key.key(),
+        key.shards(),
+        replicas == null ? null : Math.max(replicas, config.settings().minInSync()),
+        null,
+        null);
   }
 }

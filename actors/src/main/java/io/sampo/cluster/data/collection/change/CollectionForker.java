@@ -3,10 +3,13 @@ package io.sampo.cluster.data.collection.change;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreOutcome;
+import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.schema.CollectionSetting;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.NewCollection;
 import io.sampo.storage.schema.OptimizersConfig;
@@ -18,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 record CollectionForker(CatalogBackedCollectionsApi.Dependencies node) {
-  /** The key of a creation request's metadata that names the source. It is not stored. */
-  private static final String KEY = "sampo_fork_of";
+  private static final String KEY = CollectionSetting.FORK_OF;
 
   /** How long a request without a timeout waits, which is as long as a step waits for a peer. */
   private static final Duration MAX_WAIT = Duration.ofHours(1);
@@ -46,6 +49,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies node) {
     }
     var catalog = node.catalog();
     var limit = Objects.requireNonNullElse(timeout, MAX_WAIT);
+    var started = node.peers().now();
     var outcome = new RestoreOutcome(start.job(), List.of(name));
     // Listen first: a fork that fails is deleted together with its error.
     var _ = catalog.await(outcome, limit);
@@ -68,12 +72,24 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies node) {
                               CompletableFuture.failedStage(
                                   new RejectedException(new Rejection.Timeout("fork", limit))));
                 })
-            .thenApply(
+            .thenCompose(
                 _ -> {
                   outcome.requireSuccess();
-                  return true;
-                });
+                  return awaitVisible(
+                      start.uuid(), limit.minus(Duration.between(started, node.peers().now())));
+                })
+            .thenApply(_ -> true);
     return new CatalogPropagation(catalog, node.peers()).after(forked, timeout);
+  }
+
+  /** With {@code prevent_unoptimized}, the copied points that have no index yet are hidden. */
+  private CompletionStage<Boolean> awaitVisible(UUID fork, Duration limit) {
+    var waiter = new WriteVisibilityWaiter(node.routes(), SystemClockScheduler.INSTANCE);
+    return node.catalog()
+        .state()
+        .collection(fork)
+        .map(entry -> waiter.awaitShards(entry, entry.shardIds(), limit))
+        .orElseGet(() -> CompletableFuture.completedStage(false));
   }
 
   private CatalogCommand.StartFork command(String name, NewCollection request) {

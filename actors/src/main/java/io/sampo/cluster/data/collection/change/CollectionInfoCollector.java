@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.collection.change;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
@@ -147,7 +148,7 @@ public record CollectionInfoCollector(
   }
 
   static CollectionInfo sum(CollectionEntry entry, List<ReplicaStatusAndCounts> shards) {
-    var status = Status.GREEN;
+    var status = RestoreRules.unfilled(entry).isPresent() ? Status.YELLOW : Status.GREEN;
     String error = null;
     long points = 0;
     long indexed = 0;

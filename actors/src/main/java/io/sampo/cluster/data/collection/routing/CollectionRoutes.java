@@ -3,6 +3,7 @@ package io.sampo.cluster.data.collection.routing;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.PersistentMap;
 import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Maps a collection's shard keys and point ids to shards. Immutable, except for its routers. */
@@ -196,9 +198,21 @@ public final class CollectionRoutes {
   }
 
   private Collection<ShardKeyHashRing> selected(@Nullable ShardKeySelector selector) {
+    requireFilled(RestoreRules.unfilled(entry));
     return selector == null
         ? reading.values()
-        : ShardKeyResolver.readers(selector, this::replicas).stream().map(this::ring).toList();
+        : filled(ShardKeyResolver.readers(selector, this::replicas)).map(this::ring).toList();
+  }
+
+  private Stream<ShardKey> filled(List<ShardKey> keys) {
+    keys.forEach(key -> requireFilled(RestoreRules.unfilled(entry, key)));
+    return keys.stream();
+  }
+
+  private static void requireFilled(Optional<Rejection> unfilled) {
+    if (unfilled.isPresent()) {
+      throw new RejectedException(unfilled.get());
+    }
   }
 
   /**
@@ -212,8 +226,9 @@ public final class CollectionRoutes {
 
   /** Returns the hash ring of each shard key that a write addresses. The list is never empty. */
   public List<ShardKeyHashRing> writers(@Nullable ShardKeySelector selector) {
+    requireFilled(RestoreRules.unfilled(entry));
     if (selector != null) {
-      return ShardKeyResolver.writers(selector, this::replicas).stream().map(this::writer).toList();
+      return filled(ShardKeyResolver.writers(selector, this::replicas)).map(this::writer).toList();
     }
     if (entry.isKeyed()) {
       throw new RejectedException(new Rejection.BadInput("Shard key not specified"));

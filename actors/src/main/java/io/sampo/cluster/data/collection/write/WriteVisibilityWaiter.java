@@ -6,9 +6,11 @@ import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,6 +77,32 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
     }
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
         .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
+  }
+
+  /**
+   * Waits, one shard at a time, until reads show the points that it has. Yields false at the
+   * timeout, and at once if no optimizer may index them.
+   */
+  public CompletionStage<Boolean> awaitShards(
+      CollectionEntry entry, List<ShardId> shards, Duration timeout) {
+    var optimizers = entry.config().optimizers();
+    var visible = CompletableFuture.completedFuture(true);
+    if (!Boolean.TRUE.equals(optimizers.preventUnoptimized())) {
+      return visible;
+    }
+    boolean indexes = !new OptimizationThreads.Fixed(0).equals(optimizers.maxOptimizationThreads());
+    long endNanos = scheduler.nanoTime() + (indexes ? timeout.toNanos() : 0);
+    for (var shard : shards) {
+      visible =
+          visible.thenCompose(
+              inTime ->
+                  inTime
+                      ? await(
+                          routes.router(entry.replica(shard)),
+                          Duration.ofNanos(endNanos - scheduler.nanoTime()))
+                      : CompletableFuture.completedFuture(false));
+    }
+    return visible;
   }
 
   private CompletionStage<Boolean> await(ShardRouter shard, Duration timeout) {

@@ -2,10 +2,9 @@ package io.sampo.cluster.operations.snapshot.archive;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.actor.ReplicaStateCodec;
-import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.engine.ValidatedShardSnapshot;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -15,7 +14,6 @@ import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -29,7 +27,7 @@ public final class ReadableShards {
     var rings = ReshardingHashRings.of(entry);
     var unfilled =
         entry.keys().stream()
-            .filter(key -> awaitsPoints(entry, key))
+            .filter(key -> ShardKeyProperties.awaitsPoints(entry, key))
             .flatMap(key -> key.shardIds().stream())
             .collect(Collectors.toSet());
     return entry.shardIds().stream()
@@ -39,23 +37,6 @@ public final class ReadableShards {
                 rings.stream()
                     .allMatch(both -> !both.concerns(shard) || both.readers().contains(shard)))
         .toList();
-  }
-
-  /**
-   * Returns true if the key's points are still in its fallback key, until {@code replicate_points}
-   * has copied them. A shard with an incarnation is Partial for another reason: it was lost, and
-   * its restore has not finished.
-   */
-  public static boolean awaitsPoints(CollectionEntry entry, ShardKeyEntry key) {
-    return key.shardIds().stream().allMatch(shard -> awaitsPoints(entry, shard));
-  }
-
-  /** Returns the same for one shard of a key. */
-  public static boolean awaitsPoints(CollectionEntry entry, ShardId shard) {
-    var states = entry.shards().getOrDefault(shard.value(), Map.of()).values();
-    return entry.epochsOf(shard).incarnation() == 0
-        && !states.isEmpty()
-        && states.stream().allMatch(ReplicaState.PARTIAL::equals);
   }
 
   /**

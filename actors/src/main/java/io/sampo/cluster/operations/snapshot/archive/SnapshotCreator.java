@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.snapshot.archive;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.api.ShardManifest;
 import io.sampo.shard.actor.ReplicaHandle;
@@ -214,6 +215,10 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
   }
 
   private Part part(CollectionEntry entry) {
+    var unfilled = RestoreRules.unfilled(entry);
+    if (unfilled.isPresent()) {
+      throw new RejectedException(unfilled.get());
+    }
 
     var here = new LinkedHashMap<ShardId, ReplicaHandle>();
     ReadableShards.of(entry)

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
@@ -53,6 +54,8 @@ public record SnapshotHeader(
    * @param shardCount the collection's total number of shards, including those not in the snapshot
    * @param foreignPoints true if shards may store points that they do not own, as during a
    *     resharding
+   * @param keyProperties of the keys that are unfilled, which {@code keys} omits, and of those with
+   *     a number of replicas of their own
    */
   public record Content(
       String name,
@@ -61,7 +64,13 @@ public record SnapshotHeader(
       List<ShardKeyEntry> keys,
       int shardCount,
       List<Integer> shards,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean foreignPoints) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean foreignPoints,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ShardKeyProperties> keyProperties) {
+
+    public Content {
+      keyProperties = keyProperties == null ? List.of() : keyProperties; // absent before 0.4.0
+    }
+
     /** Describes the collection as if it had only its {@link ReadableShards}. */
     public static Content of(CollectionEntry entry, List<Integer> shards) {
       var readable =
@@ -79,7 +88,11 @@ public record SnapshotHeader(
               .toList(),
           readable.size(),
           shards,
-          entry.resharding() != null);
+          entry.resharding() != null,
+          entry.keys().stream()
+              .map(key -> ShardKeyProperties.of(entry, key))
+              .filter(key -> key.replicas() != null)
+              .toList());
     }
 
     /** Returns a test for the stored points of a shard that are to be restored. */

@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.snapshot.archive;
 
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Kind;
@@ -72,15 +73,27 @@ public final class SnapshotHeaderValidator {
     }
     rules.present("keys", content.keys());
     rules.present("shards", content.shards());
+    content.keyProperties().forEach(this::keyProperties);
     if (violations.isEmpty()) {
       shards(content);
+    }
+  }
+
+  private void keyProperties(ShardKeyProperties key) {
+    if (rules.present("keyProperties", key) && rules.present("keyProperties.key", key.key())) {
+      var path = "keyProperties." + key.key().shown();
+      violations.between(path + ".shards", (long) key.shards(), 1, MAX_SHARDS_PER_KEY);
+      rules.check(key.replicas() == null || key.replicas() > 0, path, "has no replicas");
     }
   }
 
   private void shards(Content content) {
     var params = content.config().params();
     boolean keyed = params.shardingMethod() == ShardingMethod.CUSTOM;
-    rules.check(keyed || content.keys().isEmpty(), "keys", "need custom sharding");
+    rules.check(
+        keyed || (content.keys().isEmpty() && content.keyProperties().isEmpty()),
+        "keys",
+        "need custom sharding");
     rules.check(
         keyed || content.shardCount() == params.shardNumber(),
         "shard_number",

@@ -121,7 +121,8 @@ final class ArchiveSource implements RestoreSource {
         content.keys(),
         content.shardCount(),
         content.shards(),
-        false);
+        false,
+        content.keyProperties());
   }
 
   private static Chain chain(ArchiveContext node, UUID collection, UUID id) {

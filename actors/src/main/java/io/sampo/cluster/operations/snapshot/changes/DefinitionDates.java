@@ -7,7 +7,7 @@ import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.shard.core.UpdatedPointIdExtractor;
 import io.sampo.shard.model.Origin;
 import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorShape;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -177,8 +177,8 @@ final class DefinitionDates {
 
   /** A name can come and go repeatedly, so each change is sought after the name's previous one. */
   private Times findNext(Content before, Content after, Map<String, Long> changedAt) {
-    var old = NewVector.of(before.config().params());
-    var now = NewVector.of(after.config().params());
+    var old = VectorShape.of(before.config().params());
+    var now = VectorShape.of(after.config().params());
     long created = NEVER;
     long dropped = 0;
     for (var vector : old.entrySet()) {

@@ -32,7 +32,8 @@ final class DefinitionLog {
           content.keys(),
           content.shardCount(),
           shards,
-          false);
+          false,
+          content.keyProperties());
     }
   }
 

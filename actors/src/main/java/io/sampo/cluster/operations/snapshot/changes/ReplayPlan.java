@@ -7,7 +7,7 @@ import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorShape;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -129,6 +129,6 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
   static boolean hasSameSchema(Content one, Content other) {
     return one.indexes().equals(other.indexes())
         && one.config().versions().equals(other.config().versions())
-        && NewVector.of(one.config().params()).equals(NewVector.of(other.config().params()));
+        && VectorShape.of(one.config().params()).equals(VectorShape.of(other.config().params()));
   }
 }

@@ -6,12 +6,13 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreStage;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.VectorShape;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -136,8 +137,16 @@ record ForkStepRunner(
         || (restored != null && restored.started() > restore.started())) {
       throw failure("its source was resharded or restored meanwhile");
     }
-    if (!NewVector.of(source.config().params()).equals(NewVector.of(entry.config().params()))) {
+    if (!VectorShape.of(source.config().params()).equals(VectorShape.of(entry.config().params()))) {
       throw failure("the named vectors changed meanwhile");
+    }
+    for (var key : source.keys()) {
+      // Its points may have left the fallback key before that was linked.
+      if (key.firstShard() <= entry.lastKeyed()
+          && entry.key(key.key()).isEmpty()
+          && !ShardKeyProperties.awaitsPoints(source, key)) {
+        throw failure("the shard key " + key.key().shown() + " got its points meanwhile");
+      }
     }
     needed.forEach(
         (shard, peers) -> {

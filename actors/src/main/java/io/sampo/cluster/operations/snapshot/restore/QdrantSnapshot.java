@@ -105,7 +105,8 @@ record QdrantSnapshot(QdrantStorageReader data, QdrantJson json, Reservation mem
             .toList(),
         collection.shards().size() + collection.missingShards().size(),
         collection.shards().stream().map(QdrantShard::id).toList(),
-        false);
+        false,
+        List.of());
   }
 
   /**
@@ -127,7 +128,8 @@ record QdrantSnapshot(QdrantStorageReader data, QdrantJson json, Reservation mem
         entry.keys(),
         entry.shards().size(),
         List.of(target.shard().value()),
-        false);
+        false,
+        List.of());
   }
 
   /** Groups the shards to restore by shard key. Without keys, they are all one group. */

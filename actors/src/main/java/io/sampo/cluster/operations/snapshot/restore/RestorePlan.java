@@ -12,12 +12,14 @@ import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Kind;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
-import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -129,10 +131,10 @@ public record RestorePlan(String collection, Content content, int place, List<In
     return new RestorePlan(entry.name(), content, place, List.of(shard.value()));
   }
 
-  /** Rejects a snapshot whose vector configuration or sharding differs from the collection's. */
+  /** Rejects a snapshot whose vectors or sharding do not fit the collection. */
   static void compare(CollectionEntry entry, Content content) {
     SnapshotCollectionResolver.requireNotResharding(entry);
-    if (!NewVector.of(entry.config().params()).equals(NewVector.of(content.config().params()))) {
+    if (!vectorsFit(entry, content)) {
       throw incompatible("its vectors differ");
     }
     if (entry.config().params().shardingMethod() != content.config().params().shardingMethod()
@@ -147,6 +149,36 @@ public record RestorePlan(String collection, Content content, int place, List<In
         throw incompatible("the shard key " + key.key().shown() + " has another number of shards");
       }
     }
+  }
+
+  /**
+   * Vectors of the same name must have the same shape. Only the collection's own snapshots may have
+   * other names, since vectors are added and deleted. Any other is probably the wrong file.
+   */
+  private static boolean vectorsFit(CollectionEntry entry, Content content) {
+    var own = VectorShape.of(entry.config().params());
+    var restored = VectorShape.of(content.config().params());
+    var created = entry.config().params().createdMicros();
+    boolean isOwn =
+        Objects.equals(created, content.config().params().createdMicros())
+            && (created != null || entry.name().equals(content.name()));
+    return (isOwn || own.keySet().equals(restored.keySet()))
+        && restored.entrySet().stream()
+            .allMatch(
+                vector ->
+                    isSame(
+                        vector.getValue(), own.getOrDefault(vector.getKey(), vector.getValue())));
+  }
+
+  private static boolean isSame(VectorShape one, VectorShape other) {
+    return withDatatype(one).equals(withDatatype(other));
+  }
+
+  private static VectorShape withDatatype(VectorShape shape) {
+    return shape instanceof VectorShape.Dense(var size, var distance, var multivector, var datatype)
+            && datatype == null
+        ? new VectorShape.Dense(size, distance, multivector, Datatype.FLOAT32)
+        : shape;
   }
 
   static RejectedException incompatible(String why) {

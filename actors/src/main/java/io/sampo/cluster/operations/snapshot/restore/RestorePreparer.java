@@ -3,25 +3,32 @@ package io.sampo.cluster.operations.snapshot.restore;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.NewVector;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a collection the shard keys, replicas and payload indexes that a restore needs. Idempotent.
+ * Gives a collection the shard keys, replicas, vectors and payload indexes that a restore needs.
+ * Idempotent.
  */
 record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
   private static final Logger LOG = LoggerFactory.getLogger(RestorePreparer.class);
@@ -33,13 +40,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
     var plan = run.plan();
     // The collection may have changed while the files were downloaded.
     RestorePlan.compare(run.entry(), plan.content());
-    for (var key : plan.content().keys()) {
-      var entry = run.entry();
-      if (entry.key(key.key()).isEmpty()) {
-        var wanted = new NewShardKey(key.key(), key.shards().size(), null, null, null);
-        join(node.collections().createShardKey(entry.name(), wanted, null));
-      }
-    }
+    createKeys(plan.content());
     join(node.points().awaitReplicas(run.entry()));
     var retained = run.source().retention().indexes();
     for (var shard : plan.targets(run.entry())) {
@@ -52,7 +53,48 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
         recreate(entry, shard, setAside);
       }
     }
+    createVectors(plan.content());
     alignIndexes(run.entry(), plan.content().indexes(), retained);
+  }
+
+  private void createKeys(Content content) {
+    var replicas = new HashMap<ShardKey, @Nullable Integer>();
+    content.keyProperties().forEach(key -> replicas.put(key.key(), key.replicas()));
+    for (var key : content.keys()) {
+      var entry = run.entry();
+      if (entry.key(key.key()).isEmpty()) {
+        var wanted =
+            new ShardKeyProperties(key.key(), key.shards().size(), false, replicas.get(key.key()));
+        join(
+            node.points().createShardKey(entry.name(), NewShardKey.copyOf(wanted, entry.config())));
+      }
+    }
+  }
+
+  /** Creates the missing keys that were Partial. They take no part in the restore. Blocks. */
+  void createUnfilledKeys() {
+    for (var key : run.plan().content().keyProperties()) {
+      var entry = run.entry();
+      if (key.unfilled() && entry.key(key.key()).isEmpty()) {
+        join(
+            node.collections()
+                .createShardKey(entry.name(), NewShardKey.copyOf(key, entry.config()), null));
+      }
+    }
+  }
+
+  /** Creates the named vectors that have been deleted since. */
+  private void createVectors(Content content) {
+    NewVector.of(content.config().params())
+        .forEach(
+            (name, vector) -> {
+              var entry = run.entry();
+              if (!NewVector.of(entry.config().params()).containsKey(name)) {
+                join(
+                    node.collections()
+                        .createVectorName(entry.name(), name, vector, WriteOptions.WAIT));
+              }
+            });
   }
 
   private boolean isLost(CollectionEntry entry, ShardId shard, List<PeerId> setAside) {

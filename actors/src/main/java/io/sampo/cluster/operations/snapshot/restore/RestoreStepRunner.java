@@ -8,21 +8,58 @@ import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.VectorShape;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Does the work of one step of a restore. Every step can be repeated after a crash. */
 record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreStepRunner.class);
+
+  /** How long to wait for points that are hidden until they are indexed. */
+  private static final Duration INDEXING_TIMEOUT = Duration.ofHours(2);
+
   /** How long to wait for replicas whose recovery does not start. */
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
   /** Blocks, and returns the step to commit next. */
   RestoreEntry.Step next() {
-    var step = run.restore().step();
+    var next = work(run.restore().step());
+    if (next.stage() == RestoreStage.FINISHED) {
+      new RestorePreparer(node, run).createUnfilledKeys();
+      awaitVisible();
+    }
+    return next;
+  }
+
+  /**
+   * With {@code prevent_unoptimized}, reads show the former points until the new ones are indexed.
+   */
+  private void awaitVisible() {
+    var entry = run.entry();
+    var visible =
+        node.points()
+            .awaitVisible(entry, run.plan().targets(entry), INDEXING_TIMEOUT)
+            .toCompletableFuture();
+    if (!run.await(INDEXING_TIMEOUT, _ -> visible.isDone()) || !visible.join()) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new RejectedException(
+            new Rejection.ShardUnavailable("peer " + node.self() + " is stopping"));
+      }
+      LOG.warn(
+          "Some restored points of collection {} stay hidden until they are indexed", entry.name());
+    }
+  }
+
+  private RestoreEntry.Step work(RestoreEntry.Step step) {
     return switch (step.stage()) {
       case VALIDATING -> validate(step);
       case PREPARING -> {
@@ -64,6 +101,8 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
             && (isSole || run.isDurable())
             && !plan.content().foreignPoints()
             && entry.indexes().equals(plan.content().indexes())
+            && VectorShape.of(entry.config().params())
+                .equals(VectorShape.of(plan.content().config().params()))
             && plan.renumberedKey(entry, shard).isEmpty();
     var holder =
         takesFiles ? run.source().stage(plan, shard, holders, isSole) : Optional.<PeerId>empty();
@@ -116,7 +155,7 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
     var entry = run.entry();
     var ofShards =
         new RestoreEntry.Step(step.peer(), RestoreStage.PREPARING, 0, run.plan().shards().size());
-    if (entry.unsettledShards().stream().anyMatch(shard -> isLost(entry, shard))) {
+    if (run.plan().targets(entry).stream().anyMatch(shard -> isLost(entry, shard))) {
       return ofShards;
     }
     int done = run.source().replay(step.done(), entry.uuid());

@@ -1,8 +1,7 @@
 package io.sampo.cluster.operations.standby.remote;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.operations.snapshot.archive.ReadableShards;
-import io.sampo.storage.model.ShardKey;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.List;
@@ -12,25 +11,16 @@ import java.util.UUID;
 
 /** What a standby copies of a collection besides its points, as of a catalog index. */
 public record Definition(
-    long index, CollectionConfig config, SortedMap<String, FieldSchema> indexes, List<Key> keys) {
-  /**
-   * A shard key with its number of shards.
-   *
-   * @param unfilled true while it is Partial, and requests use its fallback key
-   */
-  public record Key(ShardKey key, int shards, boolean unfilled) {}
-
+    long index,
+    CollectionConfig config,
+    SortedMap<String, FieldSchema> indexes,
+    List<ShardKeyProperties> keys) {
   public static Definition of(long index, CollectionEntry entry) {
     return new Definition(
         index,
         entry.config(),
         new TreeMap<>(entry.indexes()),
-        entry.keys().stream()
-            .map(
-                key ->
-                    new Key(
-                        key.key(), key.shards().size(), ReadableShards.awaitsPoints(entry, key)))
-            .toList());
+        entry.keys().stream().map(key -> ShardKeyProperties.of(entry, key)).toList());
   }
 
   /** Returns a hash of all but the index. */
