@@ -9,11 +9,13 @@ import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy;
+import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -166,6 +168,30 @@ class PagedReadsTest {
         hits -> found.addAll(ids(hits)));
 
     assertThat(found).isEqualTo(IDS);
+  }
+
+  @Test
+  void aScrollInStepsStaysWithItsCollectionWhenTheAliasMoves() {
+    var collections = PEERS.getFirst().node().collections();
+    get(collections.create("many", TestNode.forkRequest(1, Map.of()), null));
+    var many =
+        LongStream.range(1000, 1600)
+            .mapToObj(id -> new Point(PointId.num(id), Map.of(), Payload.EMPTY))
+            .toList();
+    var upsert = new UpdateRequest.Upsert(many, UpdateRequest.UpdateMode.UPSERT, null, null);
+    get(points().update("many", upsert, WriteOptions.WAIT));
+    get(collections.changeAliases(List.of(new AliasAction.Create("many", "live")), null));
+    var scroll =
+        new ReadRequest.Scroll(
+            null, ALL, null, PayloadSelector.NONE, VectorSelector.NONE, null, null);
+    var first = points().scrollPages("live", scroll, options());
+    assertThat(get(first).content().points()).hasSizeLessThan(many.size());
+
+    get(collections.changeAliases(List.of(new AliasAction.Create("c", "live")), null));
+
+    var found = new ArrayList<PointRecord>();
+    consume(first, page -> found.addAll(page.points()));
+    assertThat(found).map(PointRecord::id).isEqualTo(many.stream().map(Point::id).toList());
   }
 
   @Test
