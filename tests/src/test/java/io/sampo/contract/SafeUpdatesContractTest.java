@@ -17,11 +17,13 @@ import io.qdrant.client.grpc.Points.UpdateMode;
 import io.qdrant.client.grpc.Points.UpsertPoints;
 import io.qdrant.client.grpc.PointsGrpc;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -129,6 +131,87 @@ class SafeUpdatesContractTest {
   }
 
   @Test
+  void keyBelongsToOneWholeBatch() throws IOException {
+    var collection = Collection.create("whole");
+    var first = "{'upsert': %s}".formatted(point(1, "upsert"));
+    var second = "{'upsert': %s}".formatted(point(2, "upsert"));
+    var delete = "{'delete': {'points': [1, 2]}}";
+    collection.batch(200, "batch", first, second);
+    collection.upsert(200, point(1, "upsert"), KEY, "single");
+
+    collection.batch(400, "batch", first, second, delete);
+    collection.batch(400, "batch", first);
+    collection.batch(400, "single", delete);
+    collection.call(400, "POST /points/delete?wait=true", "{'points': [2]}", KEY, "batch");
+
+    collection.batch(200, "batch", first, second);
+    assertThat(collection.count()).isEqualTo(2);
+  }
+
+  @Test
+  void limitsDoNotRejectTheRepetitionOfAStoredUpdate() throws IOException {
+    var collection = Collection.create("limited");
+    var two = "{'points': [{'id': 1, 'vector': {}}, {'id': 2, 'vector': {}}]}";
+    var operation = "{'upsert': %s}".formatted(two);
+    collection.upsert(200, two, KEY, "single");
+    collection.batch(200, "batch", operation, operation);
+
+    var statuses = new TreeMap<String, Integer>();
+    statuses.put("'max_points_count': 1", 400);
+    statuses.put("'upsert_max_batchsize': 1", 400);
+    statuses.put("'write_rate_limit': 1, 'upsert_max_batchsize': 2", 429);
+    for (var limit : statuses.entrySet()) {
+      collection.call(
+          200, "PATCH ", "{'strict_mode_config': {'enabled': true, %s}}".formatted(limit.getKey()));
+      int status = limit.getValue();
+
+      collection.upsert(200, two, KEY, "single");
+      collection.batch(200, "batch", operation, operation);
+
+      collection.upsert(status, two);
+      collection.upsert(status, two, KEY, "new");
+      collection.upsert(status, two.replace('2', '3'), KEY, "single");
+      collection.batch(status, "batch", operation, operation, operation);
+    }
+    assertThat(collection.count()).isEqualTo(2);
+  }
+
+  @Test
+  void forksAndRestoredCollectionsKnowNoKeys() throws IOException {
+    var source = Collection.create("template");
+    source.upsert(200, point(1, "upsert"), KEY, "k");
+    source.deleteAll();
+    var name = source.call(200, "POST /snapshots", "").at("/result/name").asText();
+    Path file;
+    try (var files = Files.walk(server.folder())) {
+      file = files.filter(path -> path.endsWith(name)).findFirst().orElseThrow();
+    }
+    var fork = new Collection("fork");
+    fork.call(200, "PUT ", "{'metadata': {'sampo_fork_of': 'template'}}");
+    var restored = new Collection("restored");
+    for (var target : List.of(restored, source)) {
+      target.call(200, "PUT /snapshots/recover", "{'location': '%s'}".formatted(file.toUri()));
+    }
+
+    for (var copy : List.of(fork, restored, source)) {
+      copy.upsert(200, point(1, "upsert"), KEY, "k");
+      assertThat(copy.count()).as(copy.name()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void deletionThatListsPointsIgnoresItsFilter() throws IOException {
+    var collection = Collection.create("ignored");
+    collection.upsert(200, point(1, "upsert"));
+    var both = "{'points': [1], 'filter': {'must': [{'has_id': [2]}]}}";
+
+    var response = collection.call(200, "POST /points/delete?wait=true", both, REQUIRE, "true");
+
+    assertThat(response.path("result").has("changed")).isFalse();
+    assertThat(collection.count()).isZero();
+  }
+
+  @Test
   @Tag("long")
   void repetitionAfterACrashGetsTheFirstOutcome() throws IOException {
     var collection = Collection.create("crashed");
@@ -170,6 +253,11 @@ class SafeUpdatesContractTest {
 
     JsonNode upsert(int status, String body, String... headers) throws IOException {
       return call(status, "PUT /points?wait=true", body, headers).path("result");
+    }
+
+    void batch(int status, String key, String... operations) throws IOException {
+      var body = "{'operations': [%s]}".formatted(String.join(", ", operations));
+      call(status, "POST /points/batch?wait=true", body, KEY, key);
     }
 
     void deleteAll() throws IOException {

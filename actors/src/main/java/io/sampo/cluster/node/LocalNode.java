@@ -53,6 +53,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -244,6 +245,11 @@ public final class LocalNode {
 
   CatalogState catalog() {
     return context.catalog().state();
+  }
+
+  /** Shows {@code guard} each change of collections before this peer knows it. For tests. */
+  void guardCatalog(Consumer<CatalogState> guard) {
+    context.catalog().guardCollections(guard);
   }
 
   MetadataServices metadataPlane() {

@@ -57,7 +57,7 @@ public record GoldenFile<T>(
    */
   private static String released(String shown) {
     return shown.replaceAll(
-        "(?: null| 0| false| \\(0 (?:0 )?\\(\\)(?: null)?(?: 0)*\\)| \\(\\)| \\(\\(\\)\\))+\\)",
+        "(?: null| 0| false| \\(null\\)| \\(0 (?:0 )?\\(\\)(?: null)?(?: 0)*\\)| \\(\\)| \\(\\(\\)\\))+\\)",
         ")");
   }
 

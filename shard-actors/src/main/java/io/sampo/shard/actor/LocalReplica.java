@@ -681,6 +681,9 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public boolean markCaughtUp(int leadershipEpoch) {
+    if (!confirmed) {
+      files.revealUnindexed();
+    }
     synchronized (epoch) {
       if (epoch.get() != leadershipEpoch) {
         return false;

@@ -13,6 +13,7 @@ import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateOperation;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +119,23 @@ final class ReplicaCommandHandler {
     if (!replayed && event instanceof OperationLogged taken) {
       replay(taken);
     }
+    if (endsCopy(event)) {
+      worker.revealUnindexed();
+    }
     return ReplicaStateMachine.evolve(newest(state), event);
+  }
+
+  /**
+   * Returns true if clients are about to read points that the replica has received. A resharding's
+   * targets are in sync before its last points, so it ends with a merge of no points.
+   */
+  private static boolean endsCopy(ReplicaEvent event) {
+    if (event instanceof ReplicaEvent.StateChanged(_, var from, var to)) {
+      return !from.servesReads() && to.servesReads();
+    }
+    return event instanceof OperationLogged taken
+        && taken.update() instanceof UpdateOperation.MergePoints(var points)
+        && points.isEmpty();
   }
 
   /**

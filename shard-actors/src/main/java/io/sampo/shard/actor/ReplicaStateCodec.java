@@ -75,6 +75,11 @@ public final class ReplicaStateCodec {
     return write(read(own).adopting(read(other)));
   }
 
+  /** Returns the stored state for a restore or a fork, which inherits no idempotency keys. */
+  public static byte[] withoutReceipts(byte[] bytes) {
+    return bytes.length == 0 ? bytes : write(read(bytes).with(Receipts.NONE));
+  }
+
   /** Returns the operations that a shard with this stored state has. */
   public static VersionVector versionVector(byte[] bytes) {
     return read(bytes).versionVector();

@@ -243,4 +243,12 @@ final class ResidentEngine {
       }
     }
   }
+
+  /** See {@link WalApplyWorker#revealUnindexed}. A closed replica hides no points. */
+  void revealUnindexed() {
+    var applying = worker;
+    if (applying != null) {
+      applying.revealUnindexed();
+    }
+  }
 }

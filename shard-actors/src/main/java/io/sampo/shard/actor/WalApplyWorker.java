@@ -225,4 +225,17 @@ final class WalApplyWorker {
       LOG.debug("{}: the node is stopping; unapplied operations remain in the WAL", folder);
     }
   }
+
+  /**
+   * Shows the points of all operations so far, even those that are not indexed. Clients may have
+   * seen them on the replica from which they were copied.
+   */
+  void revealUnindexed() {
+    synchronized (this) {
+      if (running) {
+        tasks.addLast(new Task(0, engine::revealUnindexed));
+      }
+    }
+    engine.revealUnindexed();
+  }
 }

@@ -95,10 +95,13 @@ public record Receipts(Chain numbered, Chain keyed) {
   public Receipts with(List<Receipt> added) {
     var all = this;
     for (var receipt : added) {
-      all =
-          receipt.id().request().hasKey()
-              ? new Receipts(all.numbered, all.keyed.with(receipt))
-              : new Receipts(all.numbered.with(receipt), all.keyed);
+      if (!receipt.id().request().hasKey()) {
+        all = new Receipts(all.numbered.with(receipt), all.keyed);
+      } else if (receipt.equals(Receipt.FORGET_KEYS)) {
+        all = new Receipts(all.numbered, Chain.EMPTY);
+      } else {
+        all = new Receipts(all.numbered, all.keyed.with(receipt));
+      }
     }
     return all;
   }

@@ -29,6 +29,11 @@ public record RingSlice(int shard, List<Integer> runs) {
     return new RingSlice(shard.value(), runs);
   }
 
+  /** Returns true if the ring has no other shard, so that the slice holds all ids. */
+  public boolean coversAll() {
+    return runs.equals(List.of(shard, shard));
+  }
+
   public List<ShardId> ring() {
     var shards = new ArrayList<ShardId>();
     for (int i = 0; i < runs.size(); i += 2) {

@@ -528,6 +528,22 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   @Override
+  public void revealUnindexed() {
+    if (current.deferred() == 0) {
+      return;
+    }
+    writing.lock();
+    try {
+      if (failed == null) {
+        writer.points().deferral().reveal(writer.points().segments());
+        current = writer.snapshot(current.operation());
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  @Override
   public void configure(CollectionConfig config) {
     writing.lock();
     try {

@@ -35,17 +35,22 @@ public record WriteHeaders(@Nullable String idempotencyKey, @Nullable String req
 
   /**
    * Returns the options for the operation at {@code index} of a batch, which has its own
-   * idempotency key. The key contains a space, so no client can send it.
+   * idempotency key.
    */
   public static WriteOptions forOperation(WriteOptions batch, int index) {
     var key = batch.idempotencyKey();
     if (key == null) {
       return batch;
     }
-    var options = batch.withIdempotencyKey(key + " " + index);
+    var options = batch.withIdempotencyKey(keyOfOperation(key, index));
     return batch.originals().isEmpty()
         ? options
         : options.withOriginals(List.of(batch.originals().get(index)));
+  }
+
+  /** Returns the key of one operation of a batch. It has a space, so no client can send it. */
+  public static String keyOfOperation(String batchKey, int index) {
+    return batchKey + " " + index;
   }
 
   private static String parseKey(String header) {

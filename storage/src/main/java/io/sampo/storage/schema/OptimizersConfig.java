@@ -59,4 +59,9 @@ public record OptimizersConfig(
         later(maxOptimizationThreads, base.maxOptimizationThreads),
         later(preventUnoptimized, base.preventUnoptimized));
   }
+
+  /** Returns true if {@code prevent_unoptimized} is on. */
+  public boolean hidesUnindexed() {
+    return Boolean.TRUE.equals(preventUnoptimized);
+  }
 }

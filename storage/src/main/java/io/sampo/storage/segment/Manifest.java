@@ -72,6 +72,11 @@ public record Manifest(
         modifiers);
   }
 
+  public Manifest withReplicaState(byte[] state) {
+    return new Manifest(
+        operation, shift, state, nextSegment, schema, indexes, segments, tombstones, modifiers);
+  }
+
   /** Returns a copy in which one segment lists other files. */
   public Manifest withFiles(int segment, SegmentFiles files) {
     UnaryOperator<SegmentEntry> change =

@@ -160,9 +160,15 @@ public final class PointsHiddenUntilIndexed {
     return row;
   }
 
-  /** Makes all rows that were hidden until indexed visible to clients. */
+  /** Reveals all hidden rows, and stops hiding new ones in these segments. */
   public void release(List<Segment> segments) {
-    segments.forEach(segment -> segment.seen().release());
+    segments.forEach(segment -> segment.seen().limit(new long[0]));
+    reveal(segments);
+  }
+
+  /** Makes all rows that were hidden until indexed visible to clients. */
+  public void reveal(List<Segment> segments) {
+    segments.forEach(segment -> segment.seen().reveal());
     List.copyOf(former.keySet()).forEach(this::hide);
     count = 0;
   }

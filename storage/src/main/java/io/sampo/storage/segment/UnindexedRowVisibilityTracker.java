@@ -93,9 +93,8 @@ public final class UnindexedRowVisibilityTracker {
     return visibleSupersededCount;
   }
 
-  /** Makes all rows that were hidden until indexed visible, and stops hiding new ones. */
-  void release() {
-    maxBytes = new long[0];
+  /** Makes all rows that were hidden until indexed visible. The limits still apply to new rows. */
+  void reveal() {
     bound = Integer.MAX_VALUE;
     deferred = 0;
   }

@@ -95,6 +95,12 @@ public interface ShardEngine extends AutoCloseable {
   default void retryIndexes() {}
 
   /**
+   * Shows the points that {@code prevent_unoptimized} hides so far. Later writes are hidden as
+   * before. Thread-safe.
+   */
+  default void revealUnindexed() {}
+
+  /**
    * Sets the listener that is called when a scrub, a merge or a transfer finds a corrupt file. The
    * shard then rejects operations, and does not reopen while the file is corrupt. The listener must
    * not block. It is not called for index files, which the engine rebuilds.

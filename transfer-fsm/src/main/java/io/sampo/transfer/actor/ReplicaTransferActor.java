@@ -8,6 +8,7 @@ import io.sampo.transfer.model.TransferStage;
 import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Base class of the actors that copy data to one target replica for a transfer recorded in the
@@ -64,15 +65,18 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
             _ -> {
               CompletionStage<StepResult> all = CompletableFuture.completedFuture(StepResult.DONE);
               for (var peer : port.activePeers(transfer)) {
-                all =
-                    all.thenCompose(
-                        result ->
-                            result == StepResult.DONE
-                                ? port.replayWal(transfer, peer)
-                                : CompletableFuture.completedFuture(result));
+                all = ifDone(all, () -> port.replayWal(transfer, peer));
               }
               return all;
             });
+  }
+
+  /** Continues with {@code next} if the step is complete, and otherwise returns its result. */
+  static CompletionStage<StepResult> ifDone(
+      CompletionStage<StepResult> step, Supplier<CompletionStage<StepResult>> next) {
+    return step.thenCompose(
+        result ->
+            result == StepResult.DONE ? next.get() : CompletableFuture.completedFuture(result));
   }
 
   /**

@@ -14,7 +14,9 @@ final class StreamRecordsActor extends ReplicaTransferActor {
   StreamRecordsActor(Transfer transfer, ReplicaState targetState, ShardTransferClusterClient port) {
     super(transfer, targetState, port);
     stage(TransferStage.PREPARING, this::prepare);
-    stage(TransferStage.COPYING, () -> port.copyPoints(transfer));
+    stage(
+        TransferStage.COPYING,
+        () -> ifDone(port.copyPoints(transfer), () -> done(port.awaitIndexing(transfer))));
     stage(TransferStage.CATCHING_UP, this::catchUp);
   }
 }

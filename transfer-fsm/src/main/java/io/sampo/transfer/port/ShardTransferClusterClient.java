@@ -37,6 +37,18 @@ public interface ShardTransferClusterClient {
    */
   CompletionStage<StepResult> sendSelectedPoints(Transfer transfer);
 
+  /** Makes the source fetch the writes that only other active replicas of its shard have. */
+  CompletionStage<Void> gatherAtSource(Transfer transfer);
+
+  /** Copies the source's receipts to the shard that has received its selected points. */
+  CompletionStage<Void> copyReceipts(Transfer transfer);
+
+  /**
+   * With {@code prevent_unoptimized}, waits until the target has indexed its points, so that they
+   * do not slow down searches once it serves them. Also completes if that cannot be awaited.
+   */
+  CompletionStage<Void> awaitIndexing(Transfer transfer);
+
   /** Commits the state {@code to} for the target replica if its current state is {@code from}. */
   CompletionStage<Void> setTargetState(Transfer transfer, ReplicaState from, ReplicaState to);
 

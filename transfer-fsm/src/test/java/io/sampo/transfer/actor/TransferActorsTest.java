@@ -64,7 +64,7 @@ class TransferActorsTest {
     }
     // Operations without a result complete with null.
     return CompletableFuture.completedFuture(
-        name.matches("(copy|replay|send|migrate).*") ? StepResult.DONE : null);
+        name.matches("(copyPoints|copyFiles|replay|send|migrate).*") ? StepResult.DONE : null);
   }
 
   private void script(String call, Object... results) {
@@ -152,7 +152,12 @@ class TransferActorsTest {
     run(TransferMethod.STREAM_RECORDS, ReplicaState.PARTIAL);
     assertThat(calls)
         .isEqualTo(
-            withCatchUp("awaitActiveReplicas", "recoverTargetWrites", "copyPoints", "copyPoints"));
+            withCatchUp(
+                "awaitActiveReplicas",
+                "recoverTargetWrites",
+                "copyPoints",
+                "copyPoints",
+                "awaitIndexing"));
   }
 
   @Test
@@ -166,7 +171,7 @@ class TransferActorsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PARTIAL,0", "RECOVERY,2", "ACTIVE_READ,6"})
+  @CsvSource({"PARTIAL,0", "RECOVERY,3", "ACTIVE_READ,8"})
   void replicatePointsResumesFromTheStateOfTheTarget(ReplicaState target, int skipped) {
     var selection = new Transfer.Selection(new ReplicaId(SHARD.collection(), new ShardId(4)), "");
     run(
@@ -175,11 +180,16 @@ class TransferActorsTest {
     var all =
         List.of(
             "sendSelectedPoints",
+            "awaitIndexing",
+            "sendSelectedPoints",
             "setTargetState PARTIAL RECOVERY",
             "awaitAllPeers",
+            "awaitActiveReplicas",
+            "gatherAtSource",
             "sendSelectedPoints",
             "setTargetState RECOVERY ACTIVE_READ",
             "awaitAllPeers",
+            "copyReceipts",
             "finish");
     assertThat(calls).isEqualTo(all.subList(skipped, all.size()));
   }

@@ -17,6 +17,7 @@ import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.collection.write.RepetitionFinder;
 import io.sampo.cluster.data.collection.write.StampedWriter;
 import io.sampo.cluster.data.collection.write.UpdateSemaphore;
 import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
@@ -185,6 +186,8 @@ public record CollectionAndPointApis(
                 rates,
                 new CollectionSizeCache(infos::sizes),
                 new WriteVisibilityWaiter(routes, SystemClockScheduler.INSTANCE),
+                new RepetitionFinder(
+                    routes, dependencies.self(), dependencies.replicas(), dependencies.others()),
                 dependencies.upkeep(),
                 dependencies.inference(),
                 permits,

@@ -159,7 +159,9 @@ final class RoutingPointsApi implements PointsApi {
     CompletionStage<List<UpdateResult>> done =
         requests.isEmpty()
             ? CompletableFuture.completedStage(List.of())
-            : admit(collection, requests, options).thenApply(_ -> new ArrayList<>());
+            : admit(collection, requests, options)
+                .thenCompose(_ -> claimKey(collection, requests, options))
+                .thenApply(_ -> new ArrayList<>());
     for (int i = 0; i < requests.size(); i++) {
       int index = i;
       done =
@@ -173,6 +175,18 @@ final class RoutingPointsApi implements PointsApi {
                           }));
     }
     return done;
+  }
+
+  /** Reserves the idempotency key for this batch, unless its first operation is invalid. */
+  private CompletionStage<?> claimKey(
+      String collection, List<UpdateRequest> batch, WriteOptions options) {
+    var key = options.idempotencyKey();
+    if (key == null) {
+      return CompletableFuture.completedStage(null);
+    }
+    var target = routes.of(collection);
+    RequestVectorValidator.writable(target.entry().config().params(), batch.getFirst());
+    return updates.claimKey(target, key, batch, options);
   }
 
   @Override

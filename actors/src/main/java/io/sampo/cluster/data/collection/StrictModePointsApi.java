@@ -9,6 +9,7 @@ import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.collection.write.RepetitionFinder;
 import io.sampo.cluster.data.collection.write.UpdateSemaphore;
 import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
 import io.sampo.cluster.data.query.LookupAccess;
@@ -69,6 +70,7 @@ final class StrictModePointsApi implements PointsApi {
       RateLimits rates,
       CollectionSizeCache sizes,
       WriteVisibilityWaiter visibility,
+      RepetitionFinder repetitions,
       QuotaAndIssueServices upkeep,
       InferenceApi inference,
       Optional<UpdateSemaphore> permits,
@@ -228,7 +230,11 @@ final class StrictModePointsApi implements PointsApi {
   }
 
   private CompletionStage<List<UpdateResult>> change(
-      String collection, List<UpdateRequest> requests, WriteOptions options, Writer writer) {
+      String collection,
+      List<UpdateRequest> requests,
+      WriteOptions options,
+      UpdateAdmission admission,
+      Writer writer) {
     var entry = dependencies.catalog().state().resolve(collection);
     if (entry.isEmpty()) {
       return write(requests, options, writer);
@@ -237,36 +243,22 @@ final class StrictModePointsApi implements PointsApi {
     var strict = StrictMode.of(found.config(), found.indexes());
     Writer sized =
         (resolved, given) ->
-            grow(
-                found,
-                strict,
-                resolved,
-                () ->
-                    dependencies
-                        .visibility()
-                        .after(found, resolved, given, () -> write(resolved, given, writer)));
-    Supplier<CompletionStage<List<UpdateResult>>> change =
-        () -> embed(found, strict, requests, options, sized);
-    try {
-      if (strict.isEmpty()) {
-        return withinQuotas(found, strict, requests, change);
-      }
-      requests.forEach(strict.get()::check);
-      return charges
-          .updates(found, strict.get(), requests)
-          .thenCompose(_ -> withinQuotas(found, strict, requests, change));
-    } catch (RejectedException e) {
-      return CompletableFuture.failedStage(e);
-    }
+            admission
+                .check(() -> checkSizes(found, strict, resolved, given))
+                .thenCompose(
+                    _ ->
+                        dependencies
+                            .visibility()
+                            .after(found, resolved, given, () -> write(resolved, given, writer)));
+    return admission
+        .check(() -> checkStrictMode(found, strict, requests))
+        .thenCompose(_ -> admission.check(() -> checkQuotas(found, strict, requests)))
+        .thenCompose(_ -> embed(found, requests, options, sized));
   }
 
   /** Embeds before an update takes a permit, so that a slow provider delays no other update. */
   private CompletionStage<List<UpdateResult>> embed(
-      CollectionEntry found,
-      Optional<StrictMode> strict,
-      List<UpdateRequest> requests,
-      WriteOptions options,
-      Writer writer) {
+      CollectionEntry found, List<UpdateRequest> requests, WriteOptions options, Writer writer) {
     var resolving =
         dependencies.inference().resolveUpdates(found.config().params(), requests, options);
     if (resolving.isEmpty()) {
@@ -274,11 +266,7 @@ final class StrictModePointsApi implements PointsApi {
     }
     return resolving
         .get()
-        .thenCompose(
-            resolved -> {
-              strict.ifPresent(mode -> resolved.forEach(mode::check));
-              return writer.write(resolved, options.withOriginals(requests));
-            });
+        .thenCompose(resolved -> writer.write(resolved, options.withOriginals(requests)));
   }
 
   private CompletionStage<List<UpdateResult>> write(
@@ -289,34 +277,47 @@ final class StrictModePointsApi implements PointsApi {
         : permits.get().run(() -> writer.write(requests, options));
   }
 
-  private <T> CompletionStage<T> withinQuotas(
-      CollectionEntry found,
-      Optional<StrictMode> strict,
-      List<UpdateRequest> requests,
-      Supplier<CompletionStage<T>> change) {
-    // Deletes bypass quotas, so that a client that is over a quota can free space.
-    if (requests.stream().allMatch(UpdateRequest.Delete.class::isInstance)) {
-      return change.get();
+  private CompletionStage<?> checkStrictMode(
+      CollectionEntry found, Optional<StrictMode> strict, List<UpdateRequest> requests) {
+    if (strict.isEmpty()) {
+      return ADMITTED;
     }
-    dependencies.upkeep().quotas().check(strict.map(StrictMode::maxResidentMemoryPercent));
-    return dependencies.upkeep().peers().admit(found).thenCompose(_ -> change.get());
+    requests.forEach(strict.get()::check);
+    return charges.updates(found, strict.get(), requests);
   }
 
-  private <T> CompletionStage<T> grow(
+  private CompletionStage<?> checkQuotas(
+      CollectionEntry found, Optional<StrictMode> strict, List<UpdateRequest> requests) {
+    // Deletes bypass quotas, so that a client that is over a quota can free space.
+    if (requests.stream().allMatch(UpdateRequest.Delete.class::isInstance)) {
+      return ADMITTED;
+    }
+    dependencies.upkeep().quotas().check(strict.map(StrictMode::maxResidentMemoryPercent));
+    return dependencies.upkeep().peers().admit(found);
+  }
+
+  /** Checks the vectors that were embedded for the updates, and the size of the collection. */
+  private CompletionStage<?> checkSizes(
       CollectionEntry found,
       Optional<StrictMode> strict,
       List<UpdateRequest> requests,
-      Supplier<CompletionStage<T>> change) {
-    if (strict.isEmpty() || !strict.get().limitsSizes()) {
-      return change.get();
+      WriteOptions options) {
+    if (strict.isEmpty()) {
+      return ADMITTED;
+    }
+    if (!options.originals().isEmpty()) {
+      requests.forEach(strict.get()::check);
+    }
+    if (!strict.get().limitsSizes()) {
+      return ADMITTED;
     }
     var growth =
         requests.stream()
             .map(PointCountAndBytes::of)
             .reduce(PointCountAndBytes.NONE, PointCountAndBytes::plus);
     return growth.equals(PointCountAndBytes.NONE)
-        ? change.get()
-        : dependencies.sizes().admit(found, strict.get(), growth).thenCompose(_ -> change.get());
+        ? ADMITTED
+        : dependencies.sizes().admit(found, strict.get(), growth);
   }
 
   @Override
@@ -326,6 +327,9 @@ final class StrictModePointsApi implements PointsApi {
             collection,
             List.of(request),
             options,
+            new UpdateAdmission(
+                options.idempotencyKey(),
+                key -> dependencies.repetitions().isRepeated(collection, key, request)),
             (resolved, given) ->
                 points.update(collection, resolved.getFirst(), given).thenApply(List::of))
         .thenApply(List::getFirst);
@@ -338,6 +342,9 @@ final class StrictModePointsApi implements PointsApi {
         collection,
         requests,
         options,
+        new UpdateAdmission(
+            options.idempotencyKey(),
+            key -> dependencies.repetitions().isRepeatedBatch(collection, key, requests)),
         (resolved, given) -> points.updateBatch(collection, resolved, given));
   }
 

@@ -117,7 +117,22 @@ public final class ReshardingPointMigrator {
             .map(shard -> new ReplicaId(source.collection(), shard))
             .toList();
     // This also shows that the source was still in sync, and so has not missed a write.
-    return client.awaitCommitted(source).thenCompose(_ -> client.copyReceipts(source, targets));
+    return client
+        .awaitCommitted(source)
+        .thenCompose(_ -> client.copyReceipts(source, targets))
+        .thenCompose(
+            _ ->
+                entry(source).config().optimizers().hidesUnindexed()
+                    ? reveal(targets, division.change().number())
+                    : CompletableFuture.completedFuture(null));
+  }
+
+  /** Sends a merge of no points, at which replicas show the copies that are not indexed yet. */
+  private CompletionStage<Void> reveal(List<ReplicaId> targets, long resharding) {
+    return CompletableFuture.allOf(
+        targets.stream()
+            .map(target -> client.merge(target, resharding, List.of()).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
   }
 
   private Optional<ReshardingHashRings> rings(CollectionEntry entry) {

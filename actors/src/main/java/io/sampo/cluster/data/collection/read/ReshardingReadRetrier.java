@@ -84,13 +84,21 @@ public record ReshardingReadRetrier(
       return CompletableFuture.failedFuture(e);
     }
     return response
-        .handle((_, _) -> MAX_POLLS)
-        .thenCompose(this::awaitCurrentCatalog)
+        .handle((_, _) -> peers.mayHaveMissedMetadata())
         .thenCompose(
-            _ ->
-                routes.readVersion(collection) == version
-                    ? response
-                    : read(collection, read, attempts - 1));
+            wasInDoubt ->
+                awaitCurrentCatalog(MAX_POLLS)
+                    .thenCompose(
+                        _ ->
+                            routes.readVersion(collection) == version
+                                    && !(wasInDoubt && mayHaveMissedAMove(collection))
+                                ? response
+                                : read(collection, read, attempts - 1)));
+  }
+
+  /** A peer that has just caught up may have read a fallback key that its tenant has left. */
+  private boolean mayHaveMissedAMove(String collection) {
+    return !peers.mayHaveMissedMetadata() && routes.of(collection).entry().isKeyed();
   }
 
   /**

@@ -114,6 +114,11 @@ final class LeaderWriteRouter {
 
   /** Routes the write to its leader replica and returns the result for the client. */
   CompletionStage<UpdateResult> run() {
+    if (write instanceof ShardWriteRequest.Receipts
+        && !dependencies.lead().supportsFencing(dependencies.sets().of(id))) {
+      // A peer of 0.2.0 could not read them, and no receipt is looked up beside one.
+      return CompletableFuture.completedFuture(new UpdateResult(0L, UpdateResult.Status.COMPLETED));
+    }
     return attempt()
         .exceptionallyCompose(
             failure ->

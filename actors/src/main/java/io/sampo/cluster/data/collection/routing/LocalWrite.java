@@ -32,7 +32,7 @@ record LocalWrite(
 
   /** Returns the write without what a 0.2.0 peer cannot read. */
   ShardWriteRequest withoutIdentity() {
-    return write instanceof ShardWriteRequest.Points(var part, var ring, _)
+    return write instanceof ShardWriteRequest.Points(var part, var ring, _, _)
         ? new ShardWriteRequest.Points(part, ring)
         : write;
   }
@@ -44,7 +44,7 @@ record LocalWrite(
     }
     // Repetitions of a key may arrive at the same time through different peers.
     boolean needsOneLeader =
-        write instanceof ShardWriteRequest.Points(var part, _, var writeId)
+        write instanceof ShardWriteRequest.Points(var part, _, var writeId, _)
             && (ReplicaWriteRequestFactory.readsPoints(part)
                 || editsExpiringPoints(part, set)
                 || (writeId != null && writeId.request().hasKey()));

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.collection.routing;
 
 /**
- * Signals that a write reached a shard whose points are being resharded. Nothing was written; the
+ * Signals that a write reached a shard whose points are moving to another. Nothing was written; the
  * caller must route the write again, possibly after a delay.
  */
 public final class PointsMovedException extends RuntimeException {

@@ -1,6 +1,8 @@
 package io.sampo.cluster.data.collection.routing;
 
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.RequestId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -10,6 +12,7 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +43,11 @@ public interface RemoteShardClient {
    */
   default CompletionStage<Long> schemaProgress(PeerId peer, UUID collection, long index) {
     return CompletableFuture.completedFuture(0L);
+  }
+
+  /** Fetches a replica's receipts of one request. A peer of 0.3.0 returns those of all. */
+  default CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, RequestId of) {
+    throw new IllegalStateException("there are no other peers");
   }
 
   /** Encodes a filter in the peer wire format. */

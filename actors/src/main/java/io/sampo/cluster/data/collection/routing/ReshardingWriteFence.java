@@ -8,16 +8,19 @@ import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateRequest;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fences writes during resharding, based on the local catalog. It rejects writes routed with an
- * outdated hash ring and writes to points whose ownership is being switched. It also keeps all but
- * the current follower from writing to a standby's collection. Thread-safe.
+ * outdated hash ring and writes to points whose ownership is being switched. It also keeps a
+ * tenant's writes out of the fallback key that it is leaving, and all but the current follower from
+ * writing to a standby's collection. Thread-safe.
  */
 public final class ReshardingWriteFence {
   private final Catalog catalog;
@@ -42,12 +45,13 @@ public final class ReshardingWriteFence {
       case ShardWriteRequest.Points _
           when StandbyRules.role(state, shard.collection()).isPresent() ->
           false;
+      case ShardWriteRequest.Points points when hasLeft(state, shard, points.target()) -> false;
       case ShardWriteRequest.Mirrored(var term, var ring, _) ->
           (divided == null ? ring == 0 : ring == divided.ring() && divided.division().isEmpty())
               && (term == 0
                   ? StandbyRules.role(state, shard.collection()).isEmpty()
                   : term == StandbyRules.writerTerm(state, shard.collection()));
-      case ShardWriteRequest.Points(var part, var ring, _) ->
+      case ShardWriteRequest.Points(var part, var ring, _, _) ->
           divided == null
               ? ring == null
               : Objects.requireNonNullElse(ring, 0L) == divided.ring()
@@ -123,6 +127,14 @@ public final class ReshardingWriteFence {
       known = now;
     }
     return now.collections();
+  }
+
+  private static boolean hasLeft(CatalogState state, ReplicaId shard, @Nullable ShardKey target) {
+    return target != null
+        && state
+            .collection(shard.collection())
+            .filter(entry -> ShardKeyResolver.hasLeftFallback(entry, target))
+            .isPresent();
   }
 
   private static boolean isAlive(ReplicatedPoint state) {

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.collection.routing;
 
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.RejectedException;
@@ -7,6 +9,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -36,7 +39,10 @@ final class ShardKeyResolver {
         : List.of(requireFallback(target, fallback.get(), keys));
   }
 
-  /** Returns the distinct shard keys that a write is sent to; never empty. */
+  /**
+   * Returns the distinct shard keys that a write is sent to; never empty. Until a target is Active,
+   * that is its fallback, where {@link #hasLeftFallback} may hold the write back.
+   */
   static List<ShardKey> writers(ShardKeySelector selector, Keys keys) {
     var fallback = fallback(selector);
     if (fallback.isEmpty()) {
@@ -46,14 +52,25 @@ final class ShardKeyResolver {
       return named(selector, keys, Rejection.BadInput::new);
     }
     var target = selector.keys().getFirst();
-    if (isUsable(keys.of(target), ReplicaState::isActive)
-        || isTakingOverFromFallback(keys.of(target))) {
-      return List.of(target);
-    }
-    var instead = requireFallback(target, fallback.get(), keys);
-    boolean alsoTarget =
-        keys.of(target).orElse(List.of()).stream().anyMatch(ShardKeyResolver::isRead);
-    return alsoTarget ? List.of(target, instead) : List.of(instead);
+    return isUsable(keys.of(target), ReplicaState::isActive)
+        ? List.of(target)
+        : List.of(requireFallback(target, fallback.get(), keys));
+  }
+
+  /**
+   * Returns true if the fallback must take no more writes for {@code target}, because that key
+   * serves them or is receiving the last points of a move.
+   */
+  static boolean hasLeftFallback(CollectionEntry entry, ShardKey target) {
+    var shards =
+        entry.key(target).map(ShardKeyEntry::shards).orElse(List.of()).stream()
+            .map(shard -> List.copyOf(entry.shards().getOrDefault(shard, Map.of()).values()))
+            .toList();
+    return shards.contains(List.of(ReplicaState.RECOVERY))
+        || shards.contains(List.of(ReplicaState.ACTIVE_READ))
+        || (!shards.isEmpty()
+            && shards.stream()
+                .allMatch(states -> states.stream().anyMatch(ReplicaState::isActive)));
   }
 
   private static Optional<ShardKey> fallback(ShardKeySelector selector) {
@@ -86,21 +103,6 @@ final class ShardKeyResolver {
   private static boolean hasEnabledReplica(ReplicaSet set, Predicate<ReplicaState> good) {
     return set.states().entrySet().stream()
         .anyMatch(entry -> good.test(entry.getValue()) && set.isEnabled(entry.getKey()));
-  }
-
-  /**
-   * Returns true if these shards are about to take over from the fallback shard key, because a
-   * transfer is copying the last points. Writes must wait during this phase; a write to the
-   * fallback key would not be copied.
-   */
-  private static boolean isTakingOverFromFallback(Optional<List<ReplicaSet>> shards) {
-    return shards.orElse(List.of()).stream()
-        .anyMatch(set -> List.copyOf(set.states().values()).equals(List.of(ReplicaState.RECOVERY)));
-  }
-
-  private static boolean isRead(ReplicaSet set) {
-    return !set.states().isEmpty()
-        && set.states().values().stream().allMatch(ReplicaState.ACTIVE_READ::equals);
   }
 
   private static ShardKey requireFallback(ShardKey target, ShardKey fallback, Keys keys) {

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.shard.model.WriteId;
 import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
@@ -17,10 +18,11 @@ public sealed interface ShardWriteRequest {
    * @param ring the hash ring version used to split the update, see {@link
    *     io.sampo.cluster.control.catalog.CollectionEntry#ring}; {@code null} means 0
    * @param id the identity that all attempts share; {@code null} if the sender runs 0.2.0
+   * @param target the shard key that the client named, if this shard belongs to its fallback
    */
-  record Points(UpdateRequest part, @Nullable Long ring, @Nullable WriteId id)
+  record Points(
+      UpdateRequest part, @Nullable Long ring, @Nullable WriteId id, @Nullable ShardKey target)
       implements ShardWriteRequest {
-
     public Points(UpdateRequest part) {
       this(part, null, null);
     }
@@ -29,8 +31,16 @@ public sealed interface ShardWriteRequest {
       this(part, ring, null);
     }
 
+    public Points(UpdateRequest part, @Nullable Long ring, @Nullable WriteId id) {
+      this(part, ring, id, null);
+    }
+
     public static Points of(UpdateRequest part, long ring, @Nullable WriteId id) {
       return new Points(part, ring == 0 ? null : ring, id);
+    }
+
+    public Points withTarget(@Nullable ShardKey key) {
+      return new Points(part, ring, id, key);
     }
   }
 
@@ -59,7 +69,7 @@ public sealed interface ShardWriteRequest {
     }
   }
 
-  /** Receipts that resharding copies into this shard, encoded by {@code ReceiptCodec}. */
+  /** Receipts that are copied into this shard, encoded by {@code ReceiptCodec}. */
   record Receipts(byte[] encoded) implements ShardWriteRequest {}
 
   /**

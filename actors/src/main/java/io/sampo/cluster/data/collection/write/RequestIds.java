@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 import java.util.TreeSet;
 
 /** Gives this peer's updates their identities, and tracks which are in flight. Thread-safe. */
@@ -32,8 +33,17 @@ final class RequestIds {
 
   /** Returns the identity of an update with an idempotency key, which is the same on all peers. */
   static RequestId of(String key, UpdateRequest request) {
+    return of(key, UpdateFingerprint.of(request));
+  }
+
+  /** Returns the identity of a whole batch. Each of its operations has one of its own. */
+  static RequestId ofBatch(String key, List<UpdateRequest> operations) {
+    return of(key, UpdateFingerprint.of(operations));
+  }
+
+  private static RequestId of(String key, long fingerprint) {
     var hash = ByteBuffer.wrap(sha256(key.getBytes(StandardCharsets.UTF_8)));
-    return new RequestId(hash.getLong(), hash.getLong(), 0, UpdateFingerprint.of(request));
+    return new RequestId(hash.getLong(), hash.getLong(), 0, fingerprint);
   }
 
   private static byte[] sha256(byte[] bytes) {

@@ -11,6 +11,7 @@ import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.RingSlice;
 import io.sampo.shard.model.WriteId;
 import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -22,6 +23,7 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -29,8 +31,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits updates by shard and sends the parts. A part that is fenced by resharding is retried, and
- * split again once the hash ring changes. All attempts of a part have the same {@link WriteId}.
+ * Splits updates by shard and sends the parts. A part that is fenced by a resharding or a tenant's
+ * move is retried, and split again once its route changes. All attempts of a part have the same
+ * {@link WriteId}.
  */
 public final class ShardUpdateDispatcher {
   /**
@@ -40,6 +43,9 @@ public final class ShardUpdateDispatcher {
   private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration POLL = Duration.ofMillis(10);
+
+  private static final UpdateRequest NO_OP =
+      new UpdateRequest.Delete(new PointSelector.Ids(List.of()), null);
 
   private final RoutingTable routes;
   private final Scheduler scheduler;
@@ -58,10 +64,7 @@ public final class ShardUpdateDispatcher {
       UpdateRequest request,
       WriteOptions options) {
     routes.checkWritable(target.entry());
-    var limit = Objects.requireNonNullElse(options.timeout(), FENCE_TIMEOUT);
-    long untilNanos =
-        scheduler.nanoTime()
-            + (limit.compareTo(FENCE_TIMEOUT) < 0 ? limit : FENCE_TIMEOUT).toNanos();
+    long untilNanos = deadlineNanos(options);
     var parts = split(rings, request, List.of());
     parts.forEach(part -> target.router(part.shard()).checkMinInSync());
     var key = options.idempotencyKey();
@@ -81,21 +84,64 @@ public final class ShardUpdateDispatcher {
         .whenComplete((_, _) -> ids.finish(id));
   }
 
-  /** The identity, the write options and the retry deadline of one update. */
+  /**
+   * Stores the receipt of a whole batch on the shards that its operations address, before any of
+   * them runs. It fails if a shard knows the key from another update or batch.
+   */
+  public CompletionStage<?> claimKey(
+      CollectionRoutes target, String key, List<UpdateRequest> batch, WriteOptions options) {
+    routes.checkWritable(target.entry());
+    var parts = new LinkedHashMap<ShardId, Part>();
+    for (var operation : batch) {
+      try {
+        split(target.writers(operation.shardKey()), operation, List.of())
+            .forEach(part -> parts.putIfAbsent(part.shard(), part));
+      } catch (RejectedException _) {
+        break; // the batch will end at this operation, with this error
+      }
+    }
+    parts.keySet().forEach(shard -> target.router(shard).checkMinInSync());
+    var id = RequestIds.ofBatch(key, options.originals().isEmpty() ? batch : options.originals());
+    var logged = new WriteOptions(false, options.ordering(), options.timeout());
+    return send(
+        target,
+        List.copyOf(parts.values()),
+        new RetryContext(id, logged, deadlineNanos(options), true, false));
+  }
+
+  private long deadlineNanos(WriteOptions options) {
+    var limit = Objects.requireNonNullElse(options.timeout(), FENCE_TIMEOUT);
+    return scheduler.nanoTime()
+        + (limit.compareTo(FENCE_TIMEOUT) < 0 ? limit : FENCE_TIMEOUT).toNanos();
+  }
+
+  /**
+   * The identity, the write options and the retry deadline of one update.
+   *
+   * @param isClaim whether the parts only select the shards, which store nothing but a receipt
+   */
   private record RetryContext(
-      RequestId id, WriteOptions options, long untilNanos, boolean retried) {
+      RequestId id, WriteOptions options, long untilNanos, boolean isClaim, boolean retried) {
     RetryContext(RequestId id, WriteOptions options, long untilNanos) {
-      this(id, options, untilNanos, false);
+      this(id, options, untilNanos, false, false);
     }
 
     RetryContext retry() {
-      return new RetryContext(id, options, untilNanos, true);
+      return new RetryContext(id, options, untilNanos, isClaim, true);
     }
   }
 
   /** One shard's part of an update, which covers the points in all slices of {@code scope}. */
   private record Part(
-      @Nullable ShardKey key, ShardId shard, List<RingSlice> scope, UpdateRequest request) {}
+      @Nullable ShardKey key, ShardId shard, List<RingSlice> scope, UpdateRequest request) {
+    /** Returns the shard key that the client named, if the part goes to its fallback. */
+    @Nullable ShardKey target() {
+      var selector = request.shardKey();
+      return selector == null || selector.fallback() == null || selector.keys().contains(key)
+          ? null
+          : selector.keys().getFirst();
+    }
+  }
 
   private static List<Part> split(
       List<ShardKeyHashRing> rings, UpdateRequest request, List<RingSlice> within) {
@@ -121,7 +167,10 @@ public final class ShardUpdateDispatcher {
   private CompletionStage<UpdateResult> send(CollectionRoutes target, Part part, RetryContext way) {
     var id = new WriteId(way.id(), part.scope(), 0);
     var router = target.router(part.shard());
-    var write = ShardWriteRequest.Points.of(part.request(), target.entry().ring(), id);
+    var write =
+        ShardWriteRequest.Points.of(
+                way.isClaim() ? NO_OP : part.request(), target.entry().ring(), id)
+            .withTarget(part.target());
     var step =
         way.options().profile().begin("shard").set(ProfileDetail.SHARD, part.shard().value());
     var options = way.options().within(step);
@@ -135,8 +184,9 @@ public final class ShardUpdateDispatcher {
   }
 
   /**
-   * Retries one shard's part of an update after resharding blocked it. The part is split again only
-   * if the hash ring has changed, and a filter then keeps to the points that the shard owned.
+   * Retries one shard's part of an update after it was fenced. The part is split again only if its
+   * shard key or the hash ring has changed, and a filter then keeps to the points that the shard
+   * owned.
    */
   private CompletionStage<UpdateResult> later(
       CollectionRoutes before, Part part, RetryContext way) {
@@ -155,12 +205,21 @@ public final class ShardUpdateDispatcher {
                 throw new RejectedException(Rejection.NotFound.collection(before.entry().name()));
               }
               routes.checkWritable(now.entry());
-              if (now.entry().ring() == before.entry().ring()) {
+              var ring =
+                  part.target() == null
+                      ? now.writer(part.key())
+                      : now.writers(part.request().shardKey()).getFirst();
+              boolean sameKey = Objects.equals(ring.key(), part.key());
+              if (sameKey && now.entry().ring() == before.entry().ring()) {
                 return send(now, part, way);
               }
               var own =
                   UpdateSelections.within(part.request(), UpdateSelections.ranges(part.scope()));
-              return send(now, split(List.of(now.writer(part.key())), own, part.scope()), way);
+              // The receipts that a tenant's move has copied name the new shard in place of the
+              // old.
+              var within =
+                  part.scope().stream().filter(slice -> sameKey || !slice.coversAll()).toList();
+              return send(now, split(List.of(ring), own, within), way);
             });
   }
 }

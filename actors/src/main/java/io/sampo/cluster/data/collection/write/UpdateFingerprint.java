@@ -35,6 +35,10 @@ final class UpdateFingerprint {
     return hash(request);
   }
 
+  static long of(List<UpdateRequest> batch) {
+    return hash(batch);
+  }
+
   private static long hash(@Nullable Object value) {
     return switch (value) {
       case null -> 0;

@@ -144,7 +144,7 @@ public final class PeerReplicationClient implements ReplicaClient {
 
   @Override
   public CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, Duration limit) {
-    return requests.ask(peer, replica, new ReplicationRequest.GetReceipts(), "Transfer", limit);
+    return requests.ask(peer, replica, new ReplicationRequest.GetReceipts(null), "Transfer", limit);
   }
 
   @Override

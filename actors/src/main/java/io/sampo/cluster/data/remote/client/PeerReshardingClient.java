@@ -3,8 +3,6 @@ package io.sampo.cluster.data.remote.client;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
@@ -15,10 +13,7 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +26,9 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration INDEXING_TIMEOUT = Duration.ofHours(2);
-  private static final Duration POLL = Duration.ofMillis(200);
 
   private final ShardTransport peers;
-  private final RemoteShardClient replicas;
+
   private final Catalog catalog;
   private final Scheduler scheduler;
   private final Supplier<MetadataCommandClient> gateway;
@@ -46,18 +39,17 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
       Catalog catalog,
       Supplier<MetadataCommandClient> gateway,
       ClusterMembershipView others) {
-    this(peers, peers, catalog, gateway, others, SystemClockScheduler.INSTANCE);
+    this(peers, catalog, gateway, others, SystemClockScheduler.INSTANCE);
   }
 
   PeerReshardingClient(
       ShardTransport peers,
-      RemoteShardClient replicas,
       Catalog catalog,
       Supplier<MetadataCommandClient> gateway,
       ClusterMembershipView others,
       Scheduler scheduler) {
     this.peers = peers;
-    this.replicas = replicas;
+
     this.catalog = catalog;
     this.scheduler = scheduler;
     this.gateway = gateway;
@@ -84,15 +76,7 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
 
   @Override
   public CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from) {
-    return ask(peer, replica, new ReplicationRequest.Pull(from.value()))
-        .thenAccept(
-            response -> {
-              if (response == StepResult.WAL_TRUNCATED) {
-                throw new RejectedException(
-                    new Rejection.ShardUnavailable(
-                        "the WAL of peer " + from + " does not reach back far enough"));
-              }
-            });
+    return peers.pull(peer, replica, from, "Resharding", STEP_TIMEOUT);
   }
 
   @Override
@@ -102,30 +86,11 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
 
   @Override
   public CompletionStage<Void> awaitGraphs(PeerId peer, ReplicaId replica) {
-    var done = new CompletableFuture<Void>();
-    awaitGraphs(peer, replica, Long.MAX_VALUE, done);
-    return scheduler.within(INDEXING_TIMEOUT, done).exceptionally(_ -> null);
-  }
-
-  /**
-   * Polls until the replica has indexed the points that it held when polling began. Newer points
-   * are ignored; otherwise continuous writes could prevent the wait from ending.
-   */
-  private void awaitGraphs(
-      PeerId peer, ReplicaId replica, long points, CompletableFuture<Void> done) {
-    ask(peer, replica, new ReadRequest.GetStats())
-        .whenComplete(
-            (stats, failure) -> {
-              if (!done.isDone()
-                  && failure == null
-                  && stats.status() == CollectionInfo.Status.YELLOW
-                  && stats.indexedVectors() < points) {
-                scheduler.later(
-                    POLL, () -> awaitGraphs(peer, replica, Math.min(points, stats.points()), done));
-              } else {
-                done.complete(null);
-              }
-            });
+    return catalog
+        .state()
+        .collection(replica.collection())
+        .map(entry -> new IndexingWaiter(peers, scheduler).await(peer, entry, replica.shard()))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   @Override

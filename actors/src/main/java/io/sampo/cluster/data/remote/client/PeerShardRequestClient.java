@@ -23,7 +23,9 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.RequestId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ProfileDetail;
@@ -51,6 +53,7 @@ import java.util.function.Function;
 /** The client for reads and forwarded writes to replicas on other peers. */
 public final class PeerShardRequestClient implements RemoteShardClient, ShardTransport {
   private static final Duration MERGE_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration RECEIPTS_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration STATS_TIMEOUT = Duration.ofSeconds(2);
 
   /**
@@ -95,6 +98,13 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   }
 
   @Override
+  public CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, RequestId of) {
+    return protocolOf(peer) < PeerProtocolVersions.RELEASE_0_3
+        ? CompletableFuture.completedFuture(List.of())
+        : ask(peer, replica, new ReplicationRequest.GetReceipts(of), "Update", RECEIPTS_TIMEOUT);
+  }
+
+  @Override
   public String encodeFilter(Filter filter) {
     return FilterCodec.write(filter);
   }
@@ -127,7 +137,11 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     var timeout = options.timeout();
     var request =
         new ReplicationRequest.Write(
-            write,
+            write instanceof ShardWriteRequest.Points points
+                    && points.target() != null
+                    && protocolOf(peer) < PeerProtocolVersions.RELEASE_0_4
+                ? points.withTarget(null)
+                : write,
             options.await(),
             options.ordering(),
             timeout == null ? null : timeout.toMillis(),

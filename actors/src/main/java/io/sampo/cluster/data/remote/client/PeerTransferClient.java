@@ -4,13 +4,19 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.CommandBatcher;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.shard.actor.ReceiptCodec;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.WriteOptions;
 import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferMethod;
@@ -21,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Carries out the steps of a shard transfer through peer requests and catalog commands. */
 public final class PeerTransferClient implements ShardTransferClusterClient {
@@ -49,19 +56,17 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
 
   @Override
   public List<PeerId> activePeers(Transfer transfer) {
-    return catalog.state().collection(transfer.replica().collection()).stream()
+    return activePeers(transfer.replica()).filter(peer -> !peer.equals(transfer.to())).toList();
+  }
+
+  private Stream<PeerId> activePeers(ReplicaId shard) {
+    return catalog.state().collection(shard.collection()).stream()
         .flatMap(
             entry ->
-                entry
-                    .shards()
-                    .getOrDefault(transfer.replica().shard().value(), Map.of())
-                    .entrySet()
-                    .stream())
+                entry.shards().getOrDefault(shard.shard().value(), Map.of()).entrySet().stream())
         .filter(replica -> replica.getValue().isActive())
         .map(replica -> new PeerId(replica.getKey()))
-        .filter(peer -> !peer.equals(transfer.to()))
-        .sorted(ReplicaSet.BY_ID)
-        .toList();
+        .sorted(ReplicaSet.BY_ID);
   }
 
   @Override
@@ -97,9 +102,58 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
   }
 
   @Override
+  public CompletionStage<Void> gatherAtSource(Transfer transfer) {
+    var others = activePeers(transfer.replica()).filter(peer -> !peer.equals(transfer.from()));
+    return CompletableFuture.allOf(
+        others
+            .map(
+                from ->
+                    peers.pull(transfer.from(), transfer.replica(), from, "Transfer", STEP_TIMEOUT))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture[]::new));
+  }
+
+  @Override
+  public CompletionStage<Void> copyReceipts(Transfer transfer) {
+    if (!gateway.get().allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var target = target(transfer);
+    return ask(transfer.from(), transfer, new ReplicationRequest.GetReceipts(null))
+        .thenCompose(
+            receipts -> {
+              var moved = receipts.stream().map(one -> one.movedTo(target.shard())).toList();
+              var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(moved));
+              var request =
+                  new ReplicationRequest.Write(
+                      write, true, WriteOptions.Ordering.WEAK, null, 1, null);
+              return peers.ask(transfer.to(), target, request, "Transfer", STEP_TIMEOUT);
+            })
+        .thenApply(_ -> null);
+  }
+
+  @Override
+  public CompletionStage<Void> awaitIndexing(Transfer transfer) {
+    var target = target(transfer);
+    return catalog
+        .state()
+        .collection(target.collection())
+        .filter(entry -> entry.config().optimizers().hidesUnindexed())
+        .map(
+            entry ->
+                new IndexingWaiter(peers, SystemClockScheduler.INSTANCE)
+                    .await(transfer.to(), entry, target.shard()))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  private static ReplicaId target(Transfer transfer) {
+    return transfer.selection().map(Transfer.Selection::into).orElse(transfer.replica());
+  }
+
+  @Override
   public CompletionStage<Void> setTargetState(
       Transfer transfer, ReplicaState from, ReplicaState to) {
-    var target = transfer.selection().map(Transfer.Selection::into).orElse(transfer.replica());
+    var target = target(transfer);
     return commit(
         new CatalogCommand.SetReplicaStates(
             target.collection(), List.of(target.shard()), transfer.to(), from, to));

@@ -1,9 +1,12 @@
 package io.sampo.cluster.data.remote.client;
 
+import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -43,5 +46,19 @@ interface ShardTransport {
                 step == StepResult.DONE
                     ? CompletableFuture.completedFuture(null)
                     : askUntilDone(peer, replica, request, operation, timeout));
+  }
+
+  /** Makes a peer's replica fetch what it lacks from the WAL of {@code from}, or fails. */
+  default CompletionStage<Void> pull(
+      PeerId peer, ReplicaId replica, PeerId from, String operation, Duration timeout) {
+    return ask(peer, replica, new ReplicationRequest.Pull(from.value()), operation, timeout)
+        .thenAccept(
+            response -> {
+              if (response == StepResult.WAL_TRUNCATED) {
+                throw new RejectedException(
+                    new Rejection.ShardUnavailable(
+                        "the WAL of peer " + from + " does not reach back far enough"));
+              }
+            });
   }
 }

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.remote.codec;
 import io.sampo.cluster.data.collection.routing.Handover;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.RequestId;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
@@ -59,8 +60,8 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
     }
   }
 
-  /** Requests the replica's receipts. */
-  record GetReceipts() implements ReplicationRequest<List<Receipt>> {
+  /** Requests the replica's receipts of one request, or all if {@code of} is {@code null}. */
+  record GetReceipts(@Nullable RequestId of) implements ReplicationRequest<List<Receipt>> {
     @Override
     public ShardResponseMapper<List<Receipt>> responseType() {
       return ShardResponseMapper.RECEIPTS;

@@ -60,9 +60,11 @@ public final class ShardCodec {
       mapper.configOverride(type).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY));
     }
     // Omit the later fields when they are null, so that the message is as in older releases.
-    mapper
-        .configOverride(ShardWriteRequest.Points.class)
-        .setInclude(JsonInclude.Value.construct(Include.NON_NULL, Include.USE_DEFAULTS));
+    for (var type : List.of(ShardWriteRequest.Points.class, ReplicationRequest.GetReceipts.class)) {
+      mapper
+          .configOverride(type)
+          .setInclude(JsonInclude.Value.construct(Include.NON_NULL, Include.USE_DEFAULTS));
+    }
     mapper.addMixIn(Handover.class, OptionalFields.class);
     mapper.addMixIn(UpdateResult.class, OptionalFields.class);
     mapper.setAnnotationIntrospector(

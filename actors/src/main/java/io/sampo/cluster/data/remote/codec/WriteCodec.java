@@ -7,6 +7,7 @@ import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.shard.actor.ReceiptCodec;
 import io.sampo.shard.model.WriteId;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
@@ -47,6 +48,9 @@ public final class WriteCodec {
   /** The same prefix before migrated points. */
   private static final byte FENCED_MOVED = 8;
 
+  /** The first byte of a prefix to an upsert, with the shard key that it falls back from. */
+  private static final byte FALLBACK = 11;
+
   private static final byte NONE = 0;
   private static final byte SOME = 1;
 
@@ -66,7 +70,10 @@ public final class WriteCodec {
   /** Returns whether the message is an upsert request. */
   public static boolean isRequest(byte[] bytes) {
     return bytes.length > 0
-        && (bytes[0] == REQUEST || bytes[0] == RING_REQUEST || bytes[0] == FENCED);
+        && (bytes[0] == REQUEST
+            || bytes[0] == RING_REQUEST
+            || bytes[0] == FENCED
+            || bytes[0] == FALLBACK);
   }
 
   /** Returns whether the message carries points that migrate to another shard. */
@@ -85,7 +92,7 @@ public final class WriteCodec {
       case RequestEnvelope request
           when request.ask() instanceof ReplicationRequest.Write ask
               && ask.write()
-                  instanceof ShardWriteRequest.Points(UpdateRequest.Upsert upsert, var ring, _)
+                  instanceof ShardWriteRequest.Points(UpdateRequest.Upsert upsert, var ring, _, _)
               && upsert.mode() == UpdateRequest.UpdateMode.UPSERT
               && upsert.filter() == null ->
           request(request, ask, new UpdateOperation.Upsert(upsert.points()), ring);
@@ -105,16 +112,51 @@ public final class WriteCodec {
    */
   static Object read(byte[] bytes) {
     try {
-      var in = ByteBuffer.wrap(bytes);
-      return switch (in.get()) {
-        case REQUEST -> request(in, null, Fencing.NONE);
-        case RING_REQUEST, MOVED -> request(in, in.getLong(), Fencing.NONE);
-        case FENCED, FENCED_MOVED -> fenced(in);
-        default -> updated(in);
-      };
+      return read(ByteBuffer.wrap(bytes), null);
+
     } catch (BufferUnderflowException | IndexOutOfBoundsException | OperationFormatException e) {
       throw new IllegalArgumentException("cannot decode a write message", e);
     }
+  }
+
+  private static Object read(ByteBuffer in, @Nullable ShardKey target) {
+    return switch (in.get()) {
+      case REQUEST -> request(in, null, Fencing.NONE, target);
+      case RING_REQUEST, MOVED -> request(in, in.getLong(), Fencing.NONE, target);
+      case FENCED, FENCED_MOVED -> fenced(in, target);
+      case FALLBACK -> {
+        if (target != null) {
+          throw new IllegalArgumentException("a write message has two shard keys");
+        }
+        yield read(
+            in, in.get() == SOME ? new ShardKey.Name(text(in)) : new ShardKey.Num(in.getLong()));
+      }
+      default -> updated(in);
+    };
+  }
+
+  private static byte[] fallbackPrefix(ShardWriteRequest write) {
+    return switch (write instanceof ShardWriteRequest.Points points ? points.target() : null) {
+      case null -> new byte[0];
+      case ShardKey.Num(var number) ->
+          ByteBuffer.allocate(2 + Long.BYTES).put(FALLBACK).put(NONE).putLong(number).array();
+      case ShardKey.Name(var name) -> {
+        var text = name.getBytes(UTF_8);
+        yield ByteBuffer.allocate(2 + Integer.BYTES + text.length)
+            .put(FALLBACK)
+            .put(SOME)
+            .putInt(text.length)
+            .put(text)
+            .array();
+      }
+    };
+  }
+
+  private static String text(ByteBuffer in) {
+    int length = in.getInt();
+    var text = UTF_8.decode(in.slice(in.position(), length)).toString();
+    in.position(in.position() + length);
+    return text;
   }
 
   private static byte[] request(
@@ -123,9 +165,11 @@ public final class WriteCodec {
       UpdateOperation operation,
       @Nullable Long ring) {
     var name = request.operation().getBytes(UTF_8);
+    var prefix = fallbackPrefix(ask.write());
     return OperationCodec.bytes(
-        HEAD_BYTES + name.length + OperationSizeEstimator.estimateBytes(operation),
+        HEAD_BYTES + prefix.length + name.length + OperationSizeEstimator.estimateBytes(operation),
         out -> {
+          out.put(prefix);
           var fencing = Fencing.of(ask);
           if (!fencing.equals(Fencing.NONE)) {
             fencing.put(
@@ -183,24 +227,23 @@ public final class WriteCodec {
     }
   }
 
-  private static RequestEnvelope fenced(ByteBuffer in) {
+  private static RequestEnvelope fenced(ByteBuffer in, @Nullable ShardKey target) {
     var fencing = Fencing.read(in);
-    return request(in, in.get() == REQUEST ? null : in.getLong(), fencing);
+    return request(in, in.get() == REQUEST ? null : in.getLong(), fencing, target);
   }
 
-  private static RequestEnvelope request(ByteBuffer in, @Nullable Long ring, Fencing fencing) {
+  private static RequestEnvelope request(
+      ByteBuffer in, @Nullable Long ring, Fencing fencing, @Nullable ShardKey target) {
     var collection = new UUID(in.getLong(), in.getLong());
     int shard = in.getInt();
     long limitMillis = in.getLong();
-    int length = in.getInt();
-    var name = UTF_8.decode(in.slice(in.position(), length)).toString();
-    in.position(in.position() + length);
+    var name = text(in);
     boolean await = in.get() == SOME;
     var ordering = ORDERINGS.get(in.get());
     var timeoutMillis = number(in);
     int hops = in.getInt();
     var handover = handover(in, fencing);
-    var write = shardWrite(OperationCodec.read(in).operation(), ring, fencing.id());
+    var write = shardWrite(OperationCodec.read(in).operation(), ring, fencing.id(), target);
     return new RequestEnvelope(
         collection,
         shard,
@@ -210,10 +253,16 @@ public final class WriteCodec {
   }
 
   private static ShardWriteRequest shardWrite(
-      UpdateOperation operation, @Nullable Long ring, @Nullable WriteId id) {
+      UpdateOperation operation,
+      @Nullable Long ring,
+      @Nullable WriteId id,
+      @Nullable ShardKey target) {
     if (operation instanceof UpdateOperation.Upsert(var points)) {
       return new ShardWriteRequest.Points(
-          new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null), ring, id);
+          new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null),
+          ring,
+          id,
+          target);
     }
     if (operation instanceof UpdateOperation.MergePoints(var points) && ring != null) {
       return new ShardWriteRequest.Moved(ring, points);

@@ -54,8 +54,15 @@ record ReplicationHandler(
                               ? replicas.openedSoon(id)
                               : CompletableFuture.completedFuture(null))
                   .thenCompose(_ -> versions(id)));
-      case ReplicationRequest.GetReceipts r ->
-          r.respond(replicas.get(id).replica().thenApply(state -> state.receipts().toList()));
+      case ReplicationRequest.GetReceipts r -> {
+        var of = r.of();
+        yield r.respond(
+            replicas
+                .get(id)
+                .replica()
+                .thenApply(
+                    state -> of == null ? state.receipts().toList() : state.receipts().of(of)));
+      }
       case ReplicationRequest.ReadWal r -> r.respond(readWal(id, r));
       case ReplicationRequest.Pull r ->
           r.respond(

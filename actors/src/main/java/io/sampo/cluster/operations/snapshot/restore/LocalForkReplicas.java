@@ -9,7 +9,6 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
-import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.shard.replication.ReplicaClient;
@@ -158,7 +157,7 @@ public final class LocalForkReplicas {
                                   new ReplicaWriteRequest.Copied(
                                       operation.stamp(), operation.update()),
                                   false,
-                                  terms.withTag(new WriteTag(0, operation.tag().receipts())))
+                                  terms)
                               .here()
                               .logged()
                               .toCompletableFuture())

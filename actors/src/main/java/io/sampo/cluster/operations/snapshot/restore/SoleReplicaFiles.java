@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.snapshot.restore;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.operations.incarnation.ShardIncarnations;
+import io.sampo.shard.actor.ReplicaStateCodec;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
@@ -72,9 +73,10 @@ public record SoleReplicaFiles(
               .map(entry -> entry.config().versions())
               .orElse(VectorVersions.NONE);
       var target = folder.resolve(ShardSnapshotFileEntry.MANIFEST);
+      var copied = ManifestCodec.decodeCopy(target, manifest);
+      var state = ReplicaStateCodec.withoutReceipts(copied.replicaState());
       LocalDisk.INSTANCE.replaceWithoutSync(
-          target,
-          ManifestCodec.encode(ManifestCodec.decodeCopy(target, manifest).withVersions(versions)));
+          target, ManifestCodec.encode(copied.withVersions(versions).withReplicaState(state)));
       files.adopt(id, folder, wanted).toCompletableFuture().join();
     } finally {
       LocalDisk.INSTANCE.delete(folder);

@@ -11,14 +11,17 @@ import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.EndResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -26,13 +29,16 @@ import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.schema.ShardingMethod;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +79,38 @@ class ReshardingWriteFenceTest {
             .filter(id -> division.moves(id) == moves)
             .limit(1)
             .toList());
+  }
+
+  @Test
+  void aFallbackTakesNoWritesOfATenantThatIsLeavingOrHasLeft() {
+    var tenant = new ShardKey.Name("tenant");
+    var delete = new UpdateRequest.Delete(new PointSelector.Matching(Filter.ALL), null);
+    var write = new ShardWriteRequest.Points(delete).withTarget(tenant);
+    var keyed =
+        new Catalog(
+            CatalogFixtures.after(
+                CatalogState.EMPTY, ShardKeyFixtures.collection("c", ShardingMethod.CUSTOM)));
+    Consumer<CatalogCommand> commit =
+        command -> keyed.publish(CatalogFixtures.after(keyed.state(), command));
+    var fence = new ReshardingWriteFence(keyed);
+    var peer = new PeerId(1);
+    var placement = List.of(List.of(peer));
+    commit.accept(new CatalogCommand.CreateShardKey("c", new ShardKey.Num(0), placement, ACTIVE));
+    var fallback = CatalogFixtures.entry(keyed.state()).replica(new ShardId(1));
+    assertThat(fence.admits(fallback, write)).isTrue();
+
+    var from = ReplicaState.PARTIAL;
+    commit.accept(new CatalogCommand.CreateShardKey("c", tenant, placement, from));
+    assertThat(fence.admits(fallback, write)).isTrue();
+
+    var shards = List.of(new ShardId(2));
+    for (var to : List.of(ReplicaState.RECOVERY, ReplicaState.ACTIVE_READ, ACTIVE)) {
+      commit.accept(
+          new CatalogCommand.SetReplicaStates(fallback.collection(), shards, peer, from, to));
+      assertThat(fence.admits(fallback, write)).as("%s", to).isFalse();
+      assertThat(fence.admits(fallback, write.withTarget(null))).as("%s", to).isTrue();
+      from = to;
+    }
   }
 
   @Test

@@ -71,19 +71,21 @@ class ShardKeyResolverTest {
   }
 
   @Test
-  void aTargetThatGetsTheLastPointsOfItsFallbackIsWaitedForByWrites() {
+  void aTargetThatGetsTheLastPointsIsNotUsedYet() {
     has(T, ReplicaState.RECOVERY);
     has(U, ReplicaState.ACTIVE);
+
     assertThat(readers(FALLBACK)).containsExactly(U);
-    assertThat(writers(FALLBACK)).containsExactly(T);
+    assertThat(writers(FALLBACK)).containsExactly(U);
   }
 
   @Test
-  void aTargetThatIsReadButNotCompleteIsReadAloneAndWrittenToTogether() {
+  void readsSwitchToTheTargetBeforeWrites() {
     has(T, ReplicaState.ACTIVE_READ);
     has(U, ReplicaState.ACTIVE);
+
     assertThat(readers(FALLBACK)).containsExactly(T);
-    assertThat(writers(FALLBACK)).containsExactly(T, U);
+    assertThat(writers(FALLBACK)).containsExactly(U);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.collection.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.shard.model.RequestId;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.InferenceInput;
@@ -11,6 +12,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.model.WriteHeaders;
 import io.sampo.storage.payload.Payloads;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
@@ -70,6 +72,19 @@ class UpdateFingerprintTest {
 
     assertThat(updates.map(UpdateFingerprint::of))
         .containsExactly(8343790548835837972L, -3356423823171691428L, -739427218518678271L);
+  }
+
+  /** The receipts of 0.3.0 hold the first 16 bytes of the SHA-256 of these texts. */
+  @Test
+  void keysAreHashedAsReleased() {
+    var update = upsert(point(1, 1, 0));
+
+    assertThat(RequestIds.of("k", update))
+        .isEqualTo(
+            new RequestId(0x8254c329a92850f6L, 0xd539dd376f4816eeL, 0, 8343790548835837972L));
+    assertThat(RequestIds.of(WriteHeaders.keyOfOperation("k", 1), update))
+        .isEqualTo(
+            new RequestId(0xca786f1e02cd1fa6L, 0x858ba7d98a5653bbL, 0, 8343790548835837972L));
   }
 
   @Test

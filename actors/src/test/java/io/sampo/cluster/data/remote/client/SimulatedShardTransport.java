@@ -96,7 +96,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
       MetadataCommandClient gateway,
       ClusterMembershipView others,
       Scheduler scheduler) {
-    return new PeerReshardingClient(this, replicas(), catalog, () -> gateway, others, scheduler);
+    return new PeerReshardingClient(this, catalog, () -> gateway, others, scheduler);
   }
 
   /** Returns remote replicas that forward writes as the real implementation does. */

@@ -7,6 +7,8 @@ import io.sampo.cluster.data.collection.routing.Handover;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.remote.server.ManagementRequestClassifier;
+import io.sampo.shard.model.RequestId;
+import io.sampo.shard.model.WriteId;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.model.CollectionInfo;
@@ -170,6 +172,26 @@ class ShardCodecTest {
             null),
         upsert(true, WriteOptions.Ordering.MEDIUM, null, null),
         upsert(false, WriteOptions.Ordering.WEAK, 1500L, new Handover(new PeerId(5), -1)));
+  }
+
+  @Test
+  void anUpsertToAFallbackKeyNamesItsTarget() {
+    var points = List.of(new Point(NUMBER, Map.of(), PAYLOAD));
+    var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
+    var id = new WriteId(new RequestId(1, 2, 0, 3L), List.of(), 0);
+    for (var write :
+        List.of(
+            new ShardWriteRequest.Points(upsert, null, null, new ShardKey.Name("größe")),
+            new ShardWriteRequest.Points(upsert, 4L, id, new ShardKey.Num(-1)))) {
+      var ask =
+          new ReplicationRequest.Write(write, true, WriteOptions.Ordering.WEAK, null, 1, null);
+      var request = new RequestEnvelope(new UUID(1, 2), 3, "Update", 4_000, ask);
+
+      assertThat(WriteCodec.isRequest(ShardCodec.write(request, RequestEnvelope.class))).isTrue();
+      assertThat(again(request, RequestEnvelope.class))
+          .usingRecursiveComparison()
+          .isEqualTo(request);
+    }
   }
 
   @Test

@@ -1,0 +1,50 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Waits until a replica that has received points has built their vector indexes. */
+record IndexingWaiter(ShardTransport peers, Scheduler scheduler) {
+  private static final Duration TIMEOUT = Duration.ofHours(2);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  /** Also completes if the replica does not respond or index, and after {@link #TIMEOUT}. */
+  CompletionStage<Void> await(PeerId peer, CollectionEntry entry, ShardId shard) {
+    var params = entry.config().params();
+    int vectors = params.vectors().byName().size() + params.sparseVectors().size();
+    var done = new CompletableFuture<Void>();
+    poll(peer, entry.replica(shard), vectors, Long.MAX_VALUE, done);
+    return scheduler.within(TIMEOUT, done).exceptionally(_ -> null);
+  }
+
+  /**
+   * Polls until the replica has indexed as many vectors as its points could have when polling
+   * began. Newer points are ignored; otherwise continuous writes could keep the wait from ending.
+   */
+  private void poll(
+      PeerId peer, ReplicaId replica, int perPoint, long wanted, CompletableFuture<Void> done) {
+    peers
+        .ask(peer, replica, new ReadRequest.GetStats(), "Transfer", REQUEST_TIMEOUT)
+        .whenComplete(
+            (stats, failure) -> {
+              if (!done.isDone()
+                  && failure == null
+                  && stats.status() == CollectionInfo.Status.YELLOW
+                  && stats.indexedVectors() < wanted) {
+                long held = Math.min(wanted, (stats.points() + stats.deferred()) * perPoint);
+                scheduler.later(POLL, () -> poll(peer, replica, perPoint, held, done));
+              } else {
+                done.complete(null);
+              }
+            });
+  }
+}
