@@ -189,11 +189,15 @@ class SafeUpdatesContractTest {
     var fork = new Collection("fork");
     fork.call(200, "PUT ", "{'metadata': {'sampo_fork_of': 'template'}}");
     var restored = new Collection("restored");
-    for (var target : List.of(restored, source)) {
+    // The snapshot's files lack this index, so its points are written instead.
+    var indexed = Collection.create("indexed");
+    indexed.call(200, "PUT /index?wait=true", "{'field_name': 'a', 'field_schema': 'integer'}");
+    indexed.upsert(200, point(1, "upsert"), KEY, "k");
+    for (var target : List.of(restored, source, indexed)) {
       target.call(200, "PUT /snapshots/recover", "{'location': '%s'}".formatted(file.toUri()));
     }
 
-    for (var copy : List.of(fork, restored, source)) {
+    for (var copy : List.of(fork, restored, source, indexed)) {
       copy.upsert(200, point(1, "upsert"), KEY, "k");
       assertThat(copy.count()).as(copy.name()).isEqualTo(1);
     }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.collection;
 
+import io.sampo.shard.actor.ReceiptCodec;
+import io.sampo.shard.model.Receipt;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -333,6 +335,13 @@ public final class RestoredPointWriter {
       ShardRouter router, long ring, UpdateRequest part) {
     guard.run();
     return router.write(ShardWriteRequest.Points.of(part, ring, null), WriteOptions.WAIT);
+  }
+
+  /** Makes a shard forget its idempotency keys, because the restore may undo their updates. */
+  public void forgetKeys(ReplicaId shard) {
+    guard.run();
+    var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(List.of(Receipt.FORGET_KEYS)));
+    routes.router(shard).write(write, WriteOptions.WAIT).join();
   }
 
   private static Deadline deadline() {

@@ -33,6 +33,7 @@ public record RestoreTarget(
   /** Starts the incarnation in which the shard's points are replaced. */
   void begin(ShardId shard) {
     incarnations.beginRestore(entry.replica(shard));
+    writer.forgetKeys(entry.replica(shard));
   }
 
   /**
