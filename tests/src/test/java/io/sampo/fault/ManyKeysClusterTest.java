@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.Peer;
-import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -122,15 +120,6 @@ class ManyKeysClusterTest {
   }
 
   private static JsonNode send(Peer peer, String method, String path, String body) {
-    var outcome =
-        peer.send(
-            method,
-            COLLECTION + path,
-            Optional.of(body).filter(text -> !text.isEmpty()),
-            Duration.ofMinutes(1));
-    assertThat(outcome)
-        .as("%s %s %s on %s", method, path, body, peer)
-        .matches(RequestOutcome::isOk);
-    return ((RequestOutcome.Responded) outcome).result();
+    return peer.call(method, COLLECTION + path, body, Duration.ofMinutes(1));
   }
 }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * cluster. Under reads and writes on all peers, it kills and restarts one peer of each build, then
  * upgrades the old peers one by one. No acknowledged write may be lost, all replicas must converge,
  * and all peers must return the same results for every type of read. Both builds must apply a
- * compressed log entry.
+ * compressed log entry, and changes of vectors and indexes.
  */
 public final class MixedBuilds {
   private static final int PEERS = 3;
@@ -71,11 +71,16 @@ public final class MixedBuilds {
     told("same answers");
     takesLarge();
     told("large change made");
+    MixedSchemaCheck.create(cluster);
+    MixedSchemaCheck.run(cluster);
+    told("vectors and indexes changed");
     var settings = new RoundSettings(seed, PEERS, 2, 1, "mixed", CALM, Set.of());
     var report = HistoryRound.run(cluster, settings, () -> trouble(responses));
     told("all replicas equal");
     responses.check();
     told("same answers");
+    MixedSchemaCheck.run(cluster);
+    told("vectors and indexes changed");
     System.out.println(report);
     return report.isWell();
   }

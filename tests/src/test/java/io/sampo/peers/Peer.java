@@ -214,6 +214,15 @@ public final class Peer implements AutoCloseable {
     return RequestOutcome.to(process.url(), method, path, body, limit.plus(RESPONSE_SLACK));
   }
 
+  /** Sends a request that must succeed, and returns its result. An empty body is omitted. */
+  public JsonNode call(String method, String path, String body, Duration limit) {
+    var outcome = send(method, path, Optional.of(body).filter(text -> !text.isEmpty()), limit);
+    if (outcome instanceof RequestOutcome.Responded response && response.isOk()) {
+      return response.result();
+    }
+    throw new AssertionError("%s %s %s on %s: %s".formatted(method, path, body, this, outcome));
+  }
+
   /** Creates a small collection of one shard. */
   public RequestOutcome create(String collection, Duration limit) {
     return send(
