@@ -15,13 +15,11 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.schema.ShardSchema;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -149,12 +147,9 @@ public final class ReplicaPointCopier {
       this.id = id;
       this.local = local;
       this.untilNanos = untilNanos;
-      long lastDrop = lastDrop();
-      this.sameVectors = WriteTerms.when(() -> lastDrop() == lastDrop);
-    }
-
-    private long lastDrop() {
-      return schema().map(schema -> schema.versions().lastDrop()).orElse(0L);
+      long lastDrop = replicas.schemas().lastDrop(id.collection());
+      this.sameVectors =
+          WriteTerms.when(() -> replicas.schemas().lastDrop(id.collection()) == lastDrop);
     }
 
     CompletionStage<Progress> begin() {
@@ -169,14 +164,12 @@ public final class ReplicaPointCopier {
     /** Deletes all points. Beside a peer of 0.3.0, only this gives the replica missing vectors. */
     private CompletionStage<?> empty() {
       var done = apply(new UpdateOperation.Reset());
-      return schema()
+      return replicas
+          .schemas()
+          .of(id.collection())
           .filter(schema -> schema.version() == 0)
           .map(schema -> done.thenCompose(_ -> apply(new UpdateOperation.SetSchema(schema))))
           .orElse(done);
-    }
-
-    private Optional<ShardSchema> schema() {
-      return replicas.schemas().of(id.collection());
     }
 
     /** Applies an operation to the local replica only. Fails if the transfer has ended. */

@@ -24,8 +24,11 @@ public final class FilteredPointSender {
     /**
      * Upserts or deletes the points on {@code peer}, except where that peer has newer versions.
      * Completes when the peer acknowledges the write.
+     *
+     * @param lastDrop see {@link ReplicaPointStreamer#lastDrop}
      */
-    CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<ReplicatedPoint> points);
+    CompletionStage<Void> merge(
+        PeerId peer, ReplicaId replica, List<ReplicatedPoint> points, long lastDrop);
   }
 
   /** The replica that receives the points. */
@@ -44,8 +47,15 @@ public final class FilteredPointSender {
    */
   public CompletionStage<Boolean> send(
       ReplicaId source, long transfer, Target target, Filter filter) {
-    return feed.send(
-        source, transfer, Filter.ALL, 1, points -> send(source, target, filter, points));
+    return feed.lastDrop(source)
+        .thenCompose(
+            lastDrop ->
+                feed.send(
+                    source,
+                    transfer,
+                    Filter.ALL,
+                    1,
+                    points -> send(source, target, filter, points, lastDrop)));
   }
 
   /**
@@ -53,7 +63,7 @@ public final class FilteredPointSender {
    * may hold an older version of a deleted point.
    */
   private CompletionStage<Void> send(
-      ReplicaId source, Target target, Filter filter, List<ReplicatedPoint> points) {
+      ReplicaId source, Target target, Filter filter, List<ReplicatedPoint> points, long lastDrop) {
     var alive = new HashSet<PointId>();
     points.stream().filter(point -> point.stamps().alive()).forEach(one -> alive.add(one.id()));
     return feed.read(
@@ -68,7 +78,7 @@ public final class FilteredPointSender {
                       .toList();
               return chosen.isEmpty()
                   ? CompletableFuture.completedFuture(null)
-                  : client.merge(target.peer(), target.replica(), chosen);
+                  : client.merge(target.peer(), target.replica(), chosen, lastDrop);
             });
   }
 }

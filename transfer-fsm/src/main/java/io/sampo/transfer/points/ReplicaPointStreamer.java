@@ -145,6 +145,17 @@ public final class ReplicaPointStreamer {
     return pacer == null ? CompletableFuture.completedFuture(null) : pacer.rest(startNanos);
   }
 
+  /**
+   * Returns the version of the last deletion of a vector, once the replica has applied it. A target
+   * that knows a later one must reject the points read from now on: they may have deleted values.
+   */
+  public CompletionStage<Long> lastDrop(ReplicaId source) {
+    long lastDrop = replicas.schemas().lastDrop(source.collection());
+    return lastDrop == 0
+        ? CompletableFuture.completedFuture(0L)
+        : settled(source).thenApply(_ -> lastDrop);
+  }
+
   /** Completes when the replica has applied its whole WAL, so that reads see every logged write. */
   public CompletionStage<Void> settled(ReplicaId source) {
     return open(source).settled();

@@ -49,8 +49,10 @@ public final class ReshardingPointMigrator {
      * Merges point states into a shard, and completes when its replicas have accepted them.
      *
      * @param resharding id of the resharding that must still be running; ignored for deletions
+     * @param lastDrop see {@link ReplicaPointStreamer#lastDrop}
      */
-    CompletionStage<Void> merge(ReplicaId shard, long resharding, List<ReplicatedPoint> points);
+    CompletionStage<Void> merge(
+        ReplicaId shard, long resharding, List<ReplicatedPoint> points, long lastDrop);
 
     /** Copies the receipts of a local replica, so that its writes do not run again elsewhere. */
     CompletionStage<Void> copyReceipts(ReplicaId source, List<ReplicaId> targets);
@@ -93,8 +95,9 @@ public final class ReshardingPointMigrator {
             ? client.fence(source, division.change().since())
             : CompletableFuture.completedFuture(null);
     return fenced
+        .thenCompose(_ -> feed.lastDrop(source))
         .thenCompose(
-            _ ->
+            lastDrop ->
                 feed.send(
                     source,
                     resharding,
@@ -103,7 +106,7 @@ public final class ReshardingPointMigrator {
                     states ->
                         client
                             .awaitCommitted(source)
-                            .thenCompose(_ -> migrate(source, division, states))))
+                            .thenCompose(_ -> migrate(source, division, states, lastDrop))))
         .thenCompose(
             done ->
                 done && handsOver
@@ -131,7 +134,7 @@ public final class ReshardingPointMigrator {
   private CompletionStage<Void> reveal(List<ReplicaId> targets, long resharding) {
     return CompletableFuture.allOf(
         targets.stream()
-            .map(target -> client.merge(target, resharding, List.of()).toCompletableFuture())
+            .map(target -> client.merge(target, resharding, List.of(), 0).toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
 
@@ -145,7 +148,7 @@ public final class ReshardingPointMigrator {
   }
 
   private CompletionStage<Void> migrate(
-      ReplicaId source, ReshardingHashRings division, List<ReplicatedPoint> states) {
+      ReplicaId source, ReshardingHashRings division, List<ReplicatedPoint> states, long lastDrop) {
     long number = division.change().number();
     var byShard = new LinkedHashMap<ShardId, List<ReplicatedPoint>>();
     for (var state : states) {
@@ -162,7 +165,8 @@ public final class ReshardingPointMigrator {
                         .merge(
                             new ReplicaId(source.collection(), part.getKey()),
                             number,
-                            part.getValue())
+                            part.getValue(),
+                            lastDrop)
                         .toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
@@ -238,7 +242,7 @@ public final class ReshardingPointMigrator {
         return forget(last);
       }
       return client
-          .merge(shard, 0, marks)
+          .merge(shard, 0, marks, 0)
           .thenCompose(_ -> feed.rest(startNanos))
           .thenCompose(
               _ ->

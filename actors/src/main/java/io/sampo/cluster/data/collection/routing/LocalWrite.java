@@ -120,7 +120,7 @@ record LocalWrite(
       }
       case ShardWriteRequest.Schema(var operation) ->
           lead.apply(new ReplicaWriteRequest.Resolved(operation), terms);
-      case ShardWriteRequest.Moved(var resharding, var points) ->
+      case ShardWriteRequest.Moved(var resharding, var points, _) ->
           lead.apply(
               new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(points)),
               set.settings().changeRetention().isPresent()

@@ -58,9 +58,10 @@ public final class ReshardingWriteFence {
                   && divided.division().filter(now -> holds(now, shard, part)).isEmpty();
       case ShardWriteRequest.Schema _, ShardWriteRequest.Receipts _ -> true;
       case ShardWriteRequest.Barrier(var index) -> catalog.state().index() >= index;
-      case ShardWriteRequest.Moved(var number, var points) ->
+      case ShardWriteRequest.Moved(var number, var points, var lastDrop) ->
           points.stream().noneMatch(ReshardingWriteFence::isAlive)
               || (divided != null
+                  && lastDrop(state, shard) <= Math.max(number, lastDrop)
                   && divided
                       .division()
                       .map(ReshardingHashRings::change)
@@ -135,6 +136,14 @@ public final class ReshardingWriteFence {
             .collection(shard.collection())
             .filter(entry -> ShardKeyResolver.hasLeftFallback(entry, target))
             .isPresent();
+  }
+
+  /** Points that were read before this version may have the values of a deleted vector. */
+  private static long lastDrop(CatalogState state, ReplicaId shard) {
+    return state
+        .collection(shard.collection())
+        .map(entry -> entry.config().versions().lastDrop())
+        .orElse(0L);
   }
 
   private static boolean isAlive(ReplicatedPoint state) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.collection.routing;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.shard.model.WriteId;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardKey;
@@ -50,8 +51,19 @@ public sealed interface ShardWriteRequest {
   /**
    * Points that resharding moves into this shard, with their version stamps. {@code resharding} is
    * the id of the resharding operation.
+   *
+   * @param lastDrop the last deletion of a vector that the points reflect; 0 if that preceded the
+   *     resharding
    */
-  record Moved(long resharding, List<ReplicatedPoint> points) implements ShardWriteRequest {}
+  record Moved(
+      long resharding,
+      List<ReplicatedPoint> points,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long lastDrop)
+      implements ShardWriteRequest {
+    public Moved(long resharding, List<ReplicatedPoint> points) {
+      this(resharding, points, 0);
+    }
+  }
 
   /**
    * Points with the stamps of another collection, or a change of that collection's schema.

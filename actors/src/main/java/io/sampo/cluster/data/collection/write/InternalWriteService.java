@@ -48,10 +48,13 @@ public final class InternalWriteService implements ReshardingPointMigrator.Shard
   }
 
   @Override
-  public CompletionStage<Void> merge(ReplicaId id, long resharding, List<ReplicatedPoint> points) {
+  public CompletionStage<Void> merge(
+      ReplicaId id, long resharding, List<ReplicatedPoint> points, long lastDrop) {
     return routes
         .router(id)
-        .write(new ShardWriteRequest.Moved(resharding, points), WriteOptions.WAIT)
+        .write(
+            new ShardWriteRequest.Moved(resharding, points, lastDrop > resharding ? lastDrop : 0),
+            WriteOptions.WAIT)
         .thenApply(_ -> null);
   }
 

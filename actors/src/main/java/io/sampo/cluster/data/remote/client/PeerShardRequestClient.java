@@ -110,8 +110,10 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   }
 
   /** Merges versioned points and tombstones into a peer's replica, by last-write-wins. */
-  public CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<ReplicatedPoint> points) {
-    return ask(peer, replica, new TransferRequest.Merge(points), "Transfer", MERGE_TIMEOUT);
+  public CompletionStage<Void> merge(
+      PeerId peer, ReplicaId replica, List<ReplicatedPoint> points, long lastDrop) {
+    return ask(
+        peer, replica, new TransferRequest.Merge(points, lastDrop), "Transfer", MERGE_TIMEOUT);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.model.StepResult;
@@ -32,8 +33,14 @@ public sealed interface TransferRequest<R> extends ShardRequest<R> {
   /** Deletes the points that belong to other shards. */
   record Clean() implements Step {}
 
-  /** Merges points from another shard into the replica, by their version stamps. */
-  record Merge(List<ReplicatedPoint> points) implements TransferRequest<Void> {
+  /**
+   * Merges points from another shard into the replica, by their version stamps.
+   *
+   * @param lastDrop the last deletion of a vector that the points reflect
+   */
+  record Merge(
+      List<ReplicatedPoint> points, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long lastDrop)
+      implements TransferRequest<Void> {
     @Override
     public ShardResponseMapper<Void> responseType() {
       return ShardResponseMapper.ACK;

@@ -98,7 +98,9 @@ public final class WriteCodec {
           request(request, ask, new UpdateOperation.Upsert(upsert.points()), ring);
       case RequestEnvelope call
           when call.ask() instanceof ReplicationRequest.Write ask
-              && ask.write() instanceof ShardWriteRequest.Moved(var resharding, var points) ->
+              && ask.write()
+                  instanceof ShardWriteRequest.Moved(var resharding, var points, var lastDrop)
+              && lastDrop == 0 ->
           request(call, ask, new UpdateOperation.MergePoints(points), resharding);
       case ShardResponse.Updated(var result) -> updated(result);
       default -> null;

@@ -6,6 +6,7 @@ import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
@@ -34,7 +35,7 @@ record TransferHandler(LocalReplicaLookup replicas, ShardServer.TransferServices
       case TransferRequest.Release r -> r.respond(moves.frozen().release(r.transfer()));
       case TransferRequest.SendChosen r ->
           r.respond(send(id, r).thenApply(ShardResponseMapper::step));
-      case TransferRequest.Merge r -> r.respond(merge(id, r.points()));
+      case TransferRequest.Merge r -> r.respond(merge(id, r.points(), r.lastDrop()));
       case TransferRequest.GivePoints r ->
           r.respond(moves.mover().migrate(id, r.resharding()).thenApply(ShardResponseMapper::step));
       case TransferRequest.Clean r ->
@@ -48,8 +49,10 @@ record TransferHandler(LocalReplicaLookup replicas, ShardServer.TransferServices
     return moves.points().send(id, request.transfer(), target, FilterCodec.read(request.filter()));
   }
 
-  private CompletionStage<Void> merge(ReplicaId id, List<ReplicatedPoint> points) {
+  private CompletionStage<Void> merge(ReplicaId id, List<ReplicatedPoint> points, long lastDrop) {
     var merge = new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(points));
-    return replicas.get(id).submit(merge, true).here().applied().thenApply(_ -> null);
+    var terms =
+        WriteTerms.when(() -> replicas.registry().schemas().lastDrop(id.collection()) <= lastDrop);
+    return replicas.get(id).submit(merge, true, terms).here().applied().thenApply(_ -> null);
   }
 }

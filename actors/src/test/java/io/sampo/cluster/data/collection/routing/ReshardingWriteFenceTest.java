@@ -12,11 +12,13 @@ import io.sampo.cluster.control.catalog.CatalogCommand.EndResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.cluster.control.catalog.VectorVersionRules;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
@@ -181,5 +183,24 @@ class ReshardingWriteFenceTest {
     agree(new AbortResharding(COLLECTION_ID, 0, "test"));
     assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isFalse();
     assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, gone))).isTrue();
+  }
+
+  @Test
+  void rejectsCopiesThatWereReadBeforeAVectorWasDeleted() {
+    var stamp = new Stamp(new PeerId(1), 1, 1, 1);
+    var copy = List.of(ReplicatedPoint.of(PointId.num(1), PointWriteTimestamps.put(stamp)));
+    start(false);
+    long number = running().number();
+    var state = catalog.state();
+    var decision =
+        CatalogStateMachine.decide(state, new CatalogCommand.DropVector("c", ""), Long.MAX_VALUE);
+    catalog.publish(
+        CatalogStateMachine.evolve(
+            state, VectorVersionRules.record(state, decision.change(new UUID(3, 4)), true)));
+
+    assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isFalse();
+    assertThat(
+            gate.admits(SHARD, new ShardWriteRequest.Moved(number, copy, catalog.state().index())))
+        .isTrue();
   }
 }
