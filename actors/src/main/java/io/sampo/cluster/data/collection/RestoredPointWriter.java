@@ -1,7 +1,5 @@
 package io.sampo.cluster.data.collection;
 
-import io.sampo.shard.actor.ReceiptCodec;
-import io.sampo.shard.model.Receipt;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -12,7 +10,9 @@ import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
+import io.sampo.shard.actor.ReceiptCodec;
 import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
