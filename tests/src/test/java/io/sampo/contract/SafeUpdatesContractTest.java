@@ -30,6 +30,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests conditions and idempotency keys over REST and gRPC. In JSON, ' stands for ". */
 class SafeUpdatesContractTest {
@@ -182,10 +184,7 @@ class SafeUpdatesContractTest {
     source.upsert(200, point(1, "upsert"), KEY, "k");
     source.deleteAll();
     var name = source.call(200, "POST /snapshots", "").at("/result/name").asText();
-    Path file;
-    try (var files = Files.walk(server.folder())) {
-      file = files.filter(path -> path.endsWith(name)).findFirst().orElseThrow();
-    }
+    var file = snapshotFile(name);
     var fork = new Collection("fork");
     fork.call(200, "PUT ", "{'metadata': {'sampo_fork_of': 'template'}}");
     var restored = new Collection("restored");
@@ -193,13 +192,41 @@ class SafeUpdatesContractTest {
     var indexed = Collection.create("indexed");
     indexed.call(200, "PUT /index?wait=true", "{'field_name': 'a', 'field_schema': 'integer'}");
     indexed.upsert(200, point(1, "upsert"), KEY, "k");
-    for (var target : List.of(restored, source, indexed)) {
+    for (var target : List.of(restored, indexed)) {
       target.call(200, "PUT /snapshots/recover", "{'location': '%s'}".formatted(file.toUri()));
     }
 
-    for (var copy : List.of(fork, restored, source, indexed)) {
+    for (var copy : List.of(fork, restored, indexed)) {
       copy.upsert(200, point(1, "upsert"), KEY, "k");
       assertThat(copy.count()).as(copy.name()).isEqualTo(1);
+    }
+  }
+
+  /** A payload index that the backup lacks makes the restore write its points. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restoreBringsBackTheKeysOfTheBackup(boolean byWrites) throws IOException {
+    var collection = Collection.create("own-" + byWrites);
+    collection.upsert(200, point(1, "upsert"), KEY, "before");
+    collection.deleteAll();
+    var name = collection.call(200, "POST /snapshots", "").at("/result/name").asText();
+    collection.upsert(200, point(2, "upsert"), KEY, "after");
+    if (byWrites) {
+      collection.call(
+          200, "PUT /index?wait=true", "{'field_name': 'a', 'field_schema': 'integer'}");
+    }
+    collection.call(
+        200, "PUT /snapshots/recover", "{'location': '%s'}".formatted(snapshotFile(name).toUri()));
+
+    collection.upsert(200, point(1, "upsert"), KEY, "before");
+    assertThat(collection.count()).isZero();
+    collection.upsert(200, point(2, "upsert"), KEY, "after");
+    assertThat(collection.count()).isOne();
+  }
+
+  private static Path snapshotFile(String name) throws IOException {
+    try (var files = Files.walk(server.folder())) {
+      return files.filter(path -> path.endsWith(name)).findFirst().orElseThrow();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
@@ -78,6 +79,10 @@ public final class ReplicaStateCodec {
   /** Returns the stored state for a restore or a fork, which inherits no idempotency keys. */
   public static byte[] withoutReceipts(byte[] bytes) {
     return bytes.length == 0 ? bytes : write(read(bytes).with(Receipts.NONE));
+  }
+
+  public static List<Receipt> receipts(byte[] bytes) {
+    return read(bytes).receipts().toList();
   }
 
   /** Returns the operations that a shard with this stored state has. */

@@ -11,6 +11,7 @@ import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
 import io.sampo.shard.actor.ReceiptCodec;
+import io.sampo.shard.actor.ReplicaStateCodec;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaId;
@@ -339,8 +340,23 @@ public final class RestoredPointWriter {
 
   /** Makes a shard forget its idempotency keys, because the restore may undo their updates. */
   public void forgetKeys(ReplicaId shard) {
+    write(shard, List.of(Receipt.FORGET_KEYS));
+  }
+
+  /** Gives a shard the idempotency keys in the stored state of a replica. */
+  public void restoreKeys(ReplicaId shard, byte[] replicaState) {
+    var keyed =
+        ReplicaStateCodec.receipts(replicaState).stream()
+            .filter(receipt -> receipt.id().request().hasKey())
+            .toList();
+    if (!keyed.isEmpty()) {
+      write(shard, keyed);
+    }
+  }
+
+  private void write(ReplicaId shard, List<Receipt> receipts) {
     guard.run();
-    var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(List.of(Receipt.FORGET_KEYS)));
+    var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(receipts));
     routes.router(shard).write(write, WriteOptions.WAIT).join();
   }
 

@@ -165,7 +165,8 @@ public sealed interface BackupRequest<R> {
    * Replaces the files of a shard's only replica with a staged shard; false if that is not
    * possible.
    */
-  record Install(StoredShard shard, UUID collection, ShardId target, long catalogIndex)
+  record Install(
+      StoredShard shard, UUID collection, ShardId target, long catalogIndex, boolean keepsKeys)
       implements BooleanRequest {}
 
   /** Runs the step of a restore that began at catalog index {@code since}. */

@@ -410,10 +410,12 @@ public final class BackupService implements BackupsApi {
       case BackupRequest.Hosts(var collection, var shard, var index) ->
           atCatalog(
               index, () -> node.replicas().find(new ReplicaId(collection, shard)).isPresent());
-      case BackupRequest.Install(var shard, var collection, var target, var index) ->
+      case BackupRequest.Install(var shard, var collection, var target, var index, var keepsKeys) ->
           atCatalog(
               index,
-              () -> files.replace(new ReplicaId(collection, target), staging.folder(shard), index));
+              () ->
+                  files.replace(
+                      new ReplicaId(collection, target), staging.folder(shard), keepsKeys, index));
       case BackupRequest.Discard(var operation) ->
           shortTask(done(() -> staging.discard(operation)));
     };

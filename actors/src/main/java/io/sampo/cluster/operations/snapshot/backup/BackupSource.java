@@ -200,7 +200,8 @@ public final class BackupSource implements RestoreSource {
     return peers
         .ask(
             holder,
-            new BackupRequest.Install(stored, target.collection(), target.shard(), catalogIndex))
+            new BackupRequest.Install(
+                stored, target.collection(), target.shard(), catalogIndex, plan.keepsKeys()))
         .join();
   }
 

@@ -126,7 +126,7 @@ public final class LocalForkReplicas {
     var pinned = files.files().frozen().resolve(files.ids().get().toString());
     try {
       replica.freeze(pinned).toCompletableFuture().join();
-      files.install(id, pinned, () -> current(task).isPresent());
+      files.install(id, pinned, false, () -> current(task).isPresent());
     } finally {
       LocalDisk.INSTANCE.delete(pinned);
     }

@@ -34,6 +34,14 @@ public record RestorePlan(String collection, Content content, int place, List<In
   /** The most shards that a restored collection may have, the same as for a new collection. */
   private static final int MAX_SHARDS = 1024;
 
+  /**
+   * Returns true if the target has the source's name. Only then do the source's idempotency keys
+   * come back, so that a late retry of a restored write does not run again.
+   */
+  public boolean keepsKeys() {
+    return collection.equals(content.name());
+  }
+
   /** Plans the restore. Rejects a snapshot incompatible with existing collections or aliases. */
   public static List<RestorePlan> check(
       ShardCollectionOrNodeRef scope, SnapshotHeader header, CatalogState state, boolean overwrites)

@@ -55,7 +55,7 @@ record SampoSnapshotSource(
   @Override
   public boolean install(
       RestorePlan plan, int shard, ReplicaId target, PeerId holder, long catalogIndex) {
-    return files.replace(target, folder(plan, shard), catalogIndex);
+    return files.replace(target, folder(plan, shard), plan.keepsKeys(), catalogIndex);
   }
 
   @Override

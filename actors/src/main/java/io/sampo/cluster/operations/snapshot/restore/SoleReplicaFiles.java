@@ -35,14 +35,14 @@ public record SoleReplicaFiles(
    * Returns false, with nothing changed, if the copy is too old to install, if there is another
    * replica, or if a restore has advanced since {@code catalogIndex}. Blocks.
    */
-  public boolean replace(ReplicaId id, Path copy, long catalogIndex) {
+  public boolean replace(ReplicaId id, Path copy, boolean keepsKeys, long catalogIndex) {
     BooleanSupplier wanted = () -> mayReplace(id, catalogIndex);
     if (!wanted.getAsBoolean() || !ShardSnapshotInstaller.isComplete(copy)) {
       return false;
     }
     long incarnation = incarnations.beginRestore(id);
     try {
-      install(id, copy, wanted);
+      install(id, copy, keepsKeys, wanted);
     } catch (CompletionException e) {
       if (wanted.getAsBoolean()) {
         throw e;
@@ -57,7 +57,7 @@ public record SoleReplicaFiles(
    * Shares only sealed files with {@code copy}, because the replica appends to the others. The
    * copy's vectors become the collection's, even if those were created again since.
    */
-  void install(ReplicaId id, Path copy, BooleanSupplier wanted) {
+  void install(ReplicaId id, Path copy, boolean keepsKeys, BooleanSupplier wanted) {
     var folder = files.frozen().resolve(ids.get().toString());
     try {
       var manifest = LocalDisk.INSTANCE.read(copy.resolve(ShardSnapshotFileEntry.MANIFEST));
@@ -74,7 +74,10 @@ public record SoleReplicaFiles(
               .orElse(VectorVersions.NONE);
       var target = folder.resolve(ShardSnapshotFileEntry.MANIFEST);
       var copied = ManifestCodec.decodeCopy(target, manifest);
-      var state = ReplicaStateCodec.withoutReceipts(copied.replicaState());
+      var state =
+          keepsKeys
+              ? copied.replicaState()
+              : ReplicaStateCodec.withoutReceipts(copied.replicaState());
       LocalDisk.INSTANCE.replaceWithoutSync(
           target, ManifestCodec.encode(copied.withVersions(versions).withReplicaState(state)));
       files.adopt(id, folder, wanted).toCompletableFuture().join();
