@@ -455,8 +455,8 @@ final class ShardOptimizer {
   private @Nullable RunningMerge begin() {
     writing.lock();
     try {
-      var next = next();
-      if (closed || owner.hasFailed() || !thresholds.enabled() || next.isEmpty()) {
+      var next = closed ? Optional.<DueMerge>empty() : next(); // closed segments cannot be read
+      if (owner.hasFailed() || !thresholds.enabled() || next.isEmpty()) {
         scheduled = false;
         due = next.isPresent();
         return null;

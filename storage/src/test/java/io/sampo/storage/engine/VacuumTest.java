@@ -1,7 +1,9 @@
 package io.sampo.storage.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.UpdateOperation;
@@ -55,6 +57,21 @@ class VacuumTest {
         new UpdateOperation.CreateVectorName(
             "m", new NewVector.Dense(256, Distance.DOT, true, null)));
     rig.apply(upsert(0, 6, Map.of("m", new VectorValue.Multi(new float[MB / 4], 256)), 1));
+  }
+
+  @Test
+  void aMergeThatWasQueuedBeforeTheShardClosedReadsNoFile() {
+    var rig =
+        new EngineHarness(
+            folder, EngineHarness.plain(2, Distance.DOT), LocalDisk.INSTANCE, 256L * MB);
+    rig.apply(upsert(0, 20, Map.of(), MB));
+    rig.apply(delete(0, 10));
+    rig.apply(delete(10, 11)); // not counted yet, since a merge is already queued
+
+    rig.engine().unload();
+
+    assertThat(rig.background()).isNotEmpty();
+    assertThatCode(rig::runBackground).doesNotThrowAnyException();
   }
 
   @Test
