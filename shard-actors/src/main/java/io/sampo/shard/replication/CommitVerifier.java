@@ -10,6 +10,7 @@ import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -19,7 +20,8 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>If all have the source's operations, no later leader can discard them.
- *   <li>If none has later metadata, the source was in sync, and so had every acknowledged write.
+ *   <li>If none has later metadata of the collection, the source was in sync, and so had every
+ *       acknowledged write.
  * </ul>
  */
 public record CommitVerifier(
@@ -36,12 +38,15 @@ public record CommitVerifier(
    * Returns true if a read of {@code source} that has just ended is valid, and false if it must be
    * repeated.
    *
-   * @param index this peer's metadata index before the read
+   * @param unchanged the result of {@link ReplicaSetTracker#watch} before the read
    * @param barrier writes a no-op through the leader, which brings all replicas level or marks them
    *     Dead
    */
   public CompletionStage<Boolean> verify(
-      ReplicaId id, PeerId source, long index, Supplier<CompletionStage<?>> barrier) {
+      ReplicaId id,
+      PeerId source,
+      BooleanSupplier unchanged,
+      Supplier<CompletionStage<?>> barrier) {
     if (!sets.fences()) {
       return CompletableFuture.completedFuture(true);
     }
@@ -55,7 +60,7 @@ public record CommitVerifier(
                 isLevel(id, set, source, read, _ -> true)
                     .thenCompose(
                         level ->
-                            level || sets.index() != index
+                            level || !unchanged.getAsBoolean()
                                 ? CompletableFuture.completedFuture(level)
                                 // A replica that is being filled lacks old operations. The barrier
                                 // shows that it gets new ones.
@@ -63,7 +68,7 @@ public record CommitVerifier(
                                     .get()
                                     .thenCompose(
                                         _ -> isLevel(id, set, source, read, set::isInSync)))
-                    .thenApply(level -> level && sets.index() == index));
+                    .thenApply(level -> level && unchanged.getAsBoolean()));
   }
 
   /**

@@ -18,6 +18,15 @@ public interface ReplicaMetadataView {
   /** Returns the index of the last applied metadata change. */
   long index();
 
+  /**
+   * Returns a test of whether the metadata of the shard's collection has stayed as it is now. It
+   * may report a change that did not happen, but misses none, even one that was undone.
+   */
+  default BooleanSupplier watch(ReplicaId id) {
+    long start = index();
+    return () -> index() == start;
+  }
+
   /** Returns the shard's metadata, or empty if it does not exist. */
   Optional<CommittedShardMetadata> shard(ReplicaId id);
 

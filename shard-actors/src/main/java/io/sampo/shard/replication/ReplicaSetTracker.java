@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -83,6 +84,11 @@ public final class ReplicaSetTracker {
   /** Returns the index of the last metadata change that this peer has applied. */
   public long index() {
     return committed.index();
+  }
+
+  /** See {@link ReplicaMetadataView#watch}. */
+  public BooleanSupplier watch(ReplicaId id) {
+    return committed.watch(id);
   }
 
   /** Calls the listener after each metadata change. */

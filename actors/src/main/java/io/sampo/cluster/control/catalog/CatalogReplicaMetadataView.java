@@ -31,6 +31,14 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
   }
 
   @Override
+  @SuppressWarnings(
+      "ReferenceEquality") // each change makes a new entry, which may equal an old one
+  public BooleanSupplier watch(ReplicaId id) {
+    var start = catalog.state().collection(id.collection()).orElse(null);
+    return () -> catalog.state().collection(id.collection()).orElse(null) == start;
+  }
+
+  @Override
   public Optional<CommittedShardMetadata> shard(ReplicaId id) {
     return catalog
         .state()

@@ -30,7 +30,7 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
-  /** A verification fails whenever the catalog changes meanwhile. */
+  /** A verification fails whenever the collection's metadata changes meanwhile. */
   private static final int MAX_VERIFICATIONS = 8;
 
   @Override
@@ -76,7 +76,7 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
 
   private <A> CompletionStage<A> readOnce(
       ShardReadRequest<A> request, Deadline deadline, int number) {
-    long index = dependencies.sets().index();
+    var unchanged = dependencies.sets().watch(id);
     if (!dependencies.peers().hasQuorum() && dependencies.sets().fences()) {
       throw new RejectedException(ShardLeadership.noQuorum(id));
     }
@@ -95,7 +95,7 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
         .thenCompose(
             value ->
                 verifier
-                    .verify(id, source, index, this::barrier)
+                    .verify(id, source, unchanged, this::barrier)
                     .thenApply(
                         valid -> {
                           if (!valid) {
@@ -117,7 +117,7 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
     var sets = dependencies.sets();
     return dependencies
         .verifier()
-        .verify(id, sets.self(), sets.index(), this::barrier)
+        .verify(id, sets.self(), sets.watch(id), this::barrier)
         .thenCompose(
             valid -> valid ? CompletableFuture.completedFuture(null) : verifyLocal(attempts - 1));
   }
