@@ -76,10 +76,22 @@ class DeferredPointsClusterTest {
     assertEveryPeerSees(64);
 
     var waiting = CompletableFuture.supplyAsync(() -> upsert(100, 400, "wait=true"));
+    var partly =
+        CompletableFuture.supplyAsync(
+            () ->
+                send(
+                    0,
+                    "PUT",
+                    "/points/vectors?wait=true",
+                    "{'points':[{'id':1,'vector':[7,7,7,7]},{'id':999,'vector':[7,7,7,7]}]}"));
     assertThat(send(0, "POST", "/points/delete?wait=true", "{'points':[0]}")).contains("completed");
+    assertThat(upsert(99, 100, "wait=true&timeout=1")).contains("wait_timeout");
     assertThat(waiting).isNotDone();
+    assertThat(partly).as("an edit that also names an unknown point").isNotDone();
     send(1, "PATCH", "", "{'optimizers_config':{'max_optimization_threads':1}}");
     assertThat(waiting.join()).contains("completed");
+    assertThat(partly.join()).contains("No point with id 999");
+    assertThat(send(2, "GET", "/points/1", "")).contains("[7.0,7.0,7.0,7.0]");
     assertEveryPeerSees(399);
 
     assertThat(upsert(400, 600, "wait=true")).contains("completed");

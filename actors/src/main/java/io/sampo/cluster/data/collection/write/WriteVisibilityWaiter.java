@@ -6,11 +6,13 @@ import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,13 +47,33 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
     }
     var timeout = Objects.requireNonNullElse(options.timeout(), DEFAULT_TIMEOUT);
     long startNanos = scheduler.nanoTime();
+    Supplier<Duration> left = () -> timeout.minusNanos(scheduler.nanoTime() - startNanos);
     return write
         .get()
-        .thenCompose(
-            results -> {
-              var left = timeout.minusNanos(scheduler.nanoTime() - startNanos);
-              return await(entry, updates, results, left);
-            });
+        .exceptionallyCompose(
+            failure ->
+                awaitApplied(entry, updates, failure, left.get())
+                    .thenCompose(_ -> CompletableFuture.failedFuture(failure)))
+        .thenCompose(results -> await(entry, updates, results, left.get()));
+  }
+
+  /**
+   * Waits for what a failed request has applied: an edit with an unknown id changes the known ones,
+   * and a batch keeps the operations before a condition that was not met.
+   */
+  private CompletionStage<?> awaitApplied(
+      CollectionEntry entry, List<UpdateRequest> updates, Throwable failure, Duration timeout) {
+    if (!(FutureExceptionUnwrapper.cause(failure) instanceof RejectedException rejected)
+        || !(rejected.rejection() instanceof Rejection.NotFound
+            || (rejected.rejection() instanceof Rejection.ConditionNotMet && updates.size() > 1))) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return CompletableFuture.allOf(
+        updates.stream()
+            .flatMap(update -> shards(entry, update).stream())
+            .distinct()
+            .map(shard -> await(routes.router(shard), timeout).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
   }
 
   private CompletionStage<List<UpdateResult>> await(
