@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +44,12 @@ public record CollectionInfoCollector(
     RemoteShardClient others,
     ClusterMembershipView peers,
     Executor executor) {
+
+  private static final ReplicaStatusAndCounts UNOPENED =
+      new ReplicaStatusAndCounts(Status.YELLOW, null, 0, 0, 0, 0, Map.of(), 0, 0, 0);
+
+  private static final Set<ReplicaState> NEW =
+      Set.of(ReplicaState.INITIALIZING, ReplicaState.RESHARDING, ReplicaState.PARTIAL);
 
   CompletionStage<CollectionInfo> gather(CollectionEntry entry, List<ShardId> shardIds) {
     return all(entry, shardIds).thenApply(shards -> sum(entry, shards));
@@ -65,10 +72,17 @@ public record CollectionInfoCollector(
       CollectionEntry entry, List<ShardId> shardIds) {
     var shards = new ArrayList<CompletableFuture<ReplicaStatusAndCounts>>();
     for (var shard : shardIds) {
-      shards.add(stats(entry, shard).toCompletableFuture());
+      var stats = stats(entry, shard).toCompletableFuture();
+      shards.add(isNew(entry, shard) ? stats.exceptionally(_ -> UNOPENED) : stats);
     }
     return CompletableFuture.allOf(shards.toArray(CompletableFuture[]::new))
         .thenApply(_ -> shards.stream().map(CompletableFuture::join).toList());
+  }
+
+  /** Returns true if the shard has no points of its own yet, so its replicas may not be open. */
+  private static boolean isNew(CollectionEntry entry, ShardId shard) {
+    var states = entry.shards().getOrDefault(shard.value(), Map.of()).values();
+    return !states.isEmpty() && NEW.containsAll(states);
   }
 
   /** Returns the optimizer reports of local replicas only; each has its own optimizer. */

@@ -3,15 +3,20 @@ package io.sampo.cluster.data.collection.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogFixtures;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
+import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -48,6 +53,37 @@ class CollectionInfoCollectorTest {
     assertThat(CollectionInfoCollector.servingFirst(holders, entry, new ShardId(0)))
         .extracting(PeerId::value)
         .containsExactly(3L, 2L, 1L, 4L);
+  }
+
+  @Test
+  void aNewShardThatIsNotOpenYetCountsAsEmpty() {
+    var info = infoWithoutOpenReplica(ReplicaState.RESHARDING).join();
+
+    assertThat(info.status()).isEqualTo(Status.YELLOW);
+    assertThat(info.pointsCount()).isZero();
+    assertThat(infoWithoutOpenReplica(ReplicaState.ACTIVE)).isCompletedExceptionally();
+  }
+
+  private static CompletableFuture<CollectionInfo> infoWithoutOpenReplica(ReplicaState state) {
+    var self = new PeerId(1);
+    var entry = CatalogFixtures.entry(CatalogFixtures.with(List.of(Map.of(1L, state)), List.of()));
+    var replicas = new ReplicaRegistry();
+    var others = stub(RemoteShardClient.class);
+    var peers = ClusterMembershipView.alone(self);
+    return new CollectionInfoCollector(self, replicas, others, peers, Runnable::run)
+        .gather(entry, entry.shardIds())
+        .toCompletableFuture();
+  }
+
+  /** Returns an instance that nobody may call. */
+  private static <T> T stub(Class<T> type) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, _) -> {
+              throw new UnsupportedOperationException(method.getName());
+            }));
   }
 
   @Test
