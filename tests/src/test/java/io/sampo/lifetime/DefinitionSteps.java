@@ -61,7 +61,7 @@ final class DefinitionSteps {
 
   /** Deletes the collection, and creates another with its name. */
   static void recreate(Life life, Dice dice) {
-    life.copies.abandon();
+    life.abandon();
     life.writer.freeKeys();
     create(life, dice);
   }
@@ -164,12 +164,9 @@ final class DefinitionSteps {
 
   private static Request creation(Life life, String name, Shape shape) {
     var sparse = Json.object();
-    for (var path : List.of("modifier", "index/datatype")) {
-      var value = life.model.setting("sparse_vectors/" + name + "/" + path);
-      if (!value.isMissingNode()) {
-        sparse.set(path.replace("index/", ""), value);
-      }
-    }
+    life.model
+        .scoring(name)
+        .forEach((path, value) -> sparse.set(path.replaceAll(".*/", ""), value));
     return Route.CREATE_VECTOR
         .at(life.collection, name)
         .waiting()

@@ -23,11 +23,14 @@ final class Life {
   final Traits traits;
   final Writer writer = new Writer(this);
   final Shards shards = new Shards(this);
-  final Copies copies = new Copies(this);
+  final Saves saves = new Saves(this);
 
   Model model;
   String collection;
   @Nullable String alias;
+
+  /** Rises whenever the life goes on in another collection, even one of the same name. */
+  int generation;
 
   /** Whether the running step sends writes while its own request is in flight. */
   boolean overlaps;
@@ -200,6 +203,14 @@ final class Life {
 
   boolean exists(String name) {
     return client.read(Route.INFO.at(name)).require(200, 404).status() == 200;
+  }
+
+  /** Deletes the collection, whatever it is doing. */
+  void abandon() {
+    delete(collection);
+    generation++;
+    shards.reset(null);
+    alias = null;
   }
 
   void delete(String name) {

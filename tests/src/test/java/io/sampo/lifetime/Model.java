@@ -3,6 +3,7 @@ package io.sampo.lifetime;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -114,5 +115,19 @@ final class Model {
     expired.putAll(saved.expired);
     keys.addAll(saved.keys);
     indexes.putAll(saved.indexes);
+    saved.vectors.forEach(
+        (name, shape) -> {
+          if (vectors.putIfAbsent(name, shape) == null) {
+            settings.putAll(saved.scoring(name));
+          }
+        });
+  }
+
+  /** Returns the settings of a sparse vector that a request to create it can have. */
+  Map<String, JsonNode> scoring(String vector) {
+    var own = new TreeMap<>(settings);
+    own.keySet()
+        .removeIf(path -> !path.matches("sparse_vectors/" + vector + "/(modifier|index/datatype)"));
+    return own;
   }
 }

@@ -89,7 +89,9 @@ final class Runner implements AutoCloseable {
       life.shards.awaitQuiet();
       life.check();
       Probes.all(life, new Dice(plan.seed()));
-      life.copies.cleanUp();
+      life.saves.discard();
+      life.abandon();
+      life.saves.deleteArchives();
       return Optional.empty();
     } catch (RuntimeException e) {
       markOutage(done, epoch);

@@ -23,7 +23,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The peers that all lives share. One thread restarts them; any thread may send requests. */
 final class Servers implements AutoCloseable {
-  static final Duration IDLE = Duration.ofSeconds(2);
+  static final Duration IDLE = Duration.ofSeconds(3);
+
+  /** How long a peer may wait for a processor before it counts as down. */
+  static final Duration SILENCE = Duration.ofSeconds(5);
 
   private static final int HEAP_MEGABYTES = 1024;
   private static final Duration RESPONSE_LIMIT = Waits.LIMIT.plusSeconds(30);
@@ -45,8 +48,7 @@ final class Servers implements AutoCloseable {
       peer.set("service.jwt_rbac", "true");
       peer.set("storage.residency.idle_sec", Long.toString(IDLE.toSeconds()));
       peer.set("storage.snapshots_config.archive_interval_sec", "1");
-      // A peer that waits for a processor must not count as down.
-      peer.set("cluster.consensus.silence_limit_ms", "5000");
+      peer.set("cluster.consensus.silence_limit_ms", Long.toString(SILENCE.toMillis()));
     }
   }
 

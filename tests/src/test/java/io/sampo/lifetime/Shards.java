@@ -10,7 +10,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,10 @@ final class Shards {
     return moving ? tenant : null;
   }
 
+  @Nullable String waitingTenant() {
+    return tenant;
+  }
+
   Layout layout() {
     return Layout.of(life.client.read(Route.LAYOUT.at(life.collection)).result());
   }
@@ -82,26 +88,30 @@ final class Shards {
         layout);
   }
 
-  /** Forgets the background work of a collection that is deleted. */
-  void forget() {
+  /** Forgets all background work, for a collection in which that tenant's key is still empty. */
+  void reset(@Nullable String waiting) {
     reshardedTo.clear();
-    tenant = null;
+    tenant = waiting;
     moving = false;
   }
 
   /** Waits until background work has ended, and checks its result. */
   Layout awaitQuiet() {
+    var last = new AtomicReference<Layout>();
     Waits.until(
         "resharding and transfers have ended",
         () -> {
           life.recover();
-          var layout = layout();
+          // Each call asks the next peer, and one that lags may not know of the work yet.
+          var layouts =
+              Stream.generate(this::layout).limit(life.servers.count()).distinct().toList();
+          last.set(layouts.getFirst());
           if (life.model.setting(Setting.DEFERS).asBoolean() && (moving || mayBeResharding())) {
             life.checkPoints(); // points that reach a new shard must not hide there
           }
-          return Waits.unless(isQuiet(layout), layout);
+          return Waits.unless(layouts.size() == 1 && isQuiet(layouts.getFirst()), layouts);
         });
-    var layout = layout();
+    var layout = Objects.requireNonNull(last.get());
     reshardedTo.forEach(
         (key, allowed) -> {
           if (!allowed.contains(layout.shardCounts().getOrDefault(key, 0))) {
@@ -246,23 +256,30 @@ final class Shards {
     }
   }
 
-  /** Moves a replica to a peer that has none of its shard, or drops one that has a twin. */
+  /** Moves or copies a replica to another peer. If all have one, it drops one first. */
   void moveReplica(Dice dice) {
     var shard = dice.pick(settle().byShard().values());
     var source = dice.pick(shard);
     var others = new ArrayList<>(life.servers.ids());
-    shard.forEach(replica -> others.remove((Long) replica.peer()));
-    var body = Json.object("shard_id", source.shard());
-    Command command;
-    if (others.isEmpty()) {
-      command = Command.DROP_REPLICA;
-      body.put("peer_id", source.peer());
-    } else {
-      command = dice.oneIn(3) ? Command.REPLICATE_SHARD : Command.MOVE_SHARD;
-      body.put("from_peer_id", source.peer()).put("to_peer_id", dice.pick(others));
-      body.put("method", dice.pick(List.of("snapshot", "stream_records")));
+    others.remove((Long) source.peer());
+    var free = others.stream().filter(id -> shard.stream().noneMatch(r -> r.peer() == id)).toList();
+    long target = dice.pick(free.isEmpty() ? others : free);
+    if (free.isEmpty()) {
+      var drop = Json.object("shard_id", source.shard(), "peer_id", target);
+      life.ensure(command(Command.DROP_REPLICA, drop), () -> !hasReplica(source.shard(), target));
     }
-    life.ensure(command(command, body), () -> true); // either way, the points stay the same
+    var body = Json.object("shard_id", source.shard(), "from_peer_id", source.peer());
+    body.put("to_peer_id", target).put("method", dice.pick(List.of("snapshot", "stream_records")));
+    boolean copies = free.isEmpty() || dice.oneIn(3);
+    life.recover();
+    life.ensure(
+        command(copies ? Command.REPLICATE_SHARD : Command.MOVE_SHARD, body),
+        () -> hasReplica(source.shard(), target));
+  }
+
+  private boolean hasReplica(int shard, long peer) {
+    life.recover();
+    return layout().replicas().stream().anyMatch(one -> one.shard() == shard && one.peer() == peer);
   }
 
   private Request command(Command command, ObjectNode body) {

@@ -46,14 +46,14 @@ enum Step {
   MOVE_REPLICA(80, Scope.POINTS, (life, dice) -> life.shards.moveReplica(dice)),
   AWAIT_SHARDS(50, Scope.ALL, (life, _) -> life.shards.awaitQuiet()),
 
-  BACKUP(30, Scope.POINTS, (life, dice) -> life.copies.backUp(dice)),
-  SNAPSHOT(25, Scope.POINTS, (life, dice) -> life.copies.snapshot(dice)),
-  MOMENT(15, Scope.POINTS, (life, dice) -> life.copies.markMoment(dice)),
-  RESTORE(70, Scope.ALL, (life, dice) -> life.copies.restore(dice)),
-  ROLL_BACK_SHARDS(10, Scope.ALL, (life, dice) -> life.copies.rollBackShards(dice)),
-  FORK(30, Scope.ALL, (life, dice) -> life.copies.fork(dice)),
-  ABORT_FORK(8, Scope.ALL, (life, dice) -> life.copies.abortFork(dice)),
-  EXPORT_AND_LOAD(2, Scope.ALL, (life, dice) -> life.copies.exportAndLoad(dice));
+  BACKUP(30, Scope.POINTS, (life, dice) -> life.saves.backUp(dice)),
+  SNAPSHOT(25, Scope.POINTS, (life, dice) -> life.saves.snapshot(dice)),
+  MOMENT(15, Scope.POINTS, (life, dice) -> life.saves.markMoment(dice)),
+  RESTORE(70, Scope.ALL, (life, dice) -> life.saves.restore(dice)),
+  ROLL_BACK_SHARDS(10, Scope.ALL, (life, dice) -> life.saves.rollBackShards(dice)),
+  FORK(30, Scope.ALL, Copies::fork),
+  ABORT_FORK(8, Scope.ALL, Copies::abortFork),
+  EXPORT_AND_LOAD(2, Scope.ALL, Copies::exportAndLoad);
 
   /** What is compared with the model after a step. */
   enum Scope {

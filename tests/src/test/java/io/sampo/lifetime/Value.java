@@ -28,11 +28,6 @@ final class Value {
     return firstRead == null ? written : firstRead;
   }
 
-  /** Returns the value that a client gets by reading this one and writing it again. */
-  Value rewritten() {
-    return new Value(shape, stored());
-  }
-
   boolean accepts(JsonNode read) {
     return firstRead == null ? resembles(read) : firstRead.equals(read);
   }

@@ -115,6 +115,7 @@ final class Writer {
     var update = new Updates(dice.fork(), life.model, key, false).plainUpsert();
     var write = single(life.model, update, key, Map.of(KEY_HEADER, newKey()));
     send(write);
+    life.overlaps = false; // the limit would reject other writes
     DefinitionSteps.patch(life, dice, Map.of(Setting.STRICT, true, Setting.MAX_POINTS, 1));
     verify(write, life.insist(request(write).parameter("wait", true)));
     DefinitionSteps.patch(life, dice, Map.of(Setting.MAX_POINTS, 1_000_000));

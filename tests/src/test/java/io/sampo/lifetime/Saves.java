@@ -1,0 +1,200 @@
+package io.sampo.lifetime;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Steps that save a collection in a backup, in snapshots or in its archive, and restore it. */
+final class Saves {
+  /** Where a state is kept. */
+  private sealed interface Source {}
+
+  private record Backup(String name) implements Source {}
+
+  /** The names of snapshots that together have all shards, by the peers that have them. */
+  private record Snapshots(Map<Integer, String> names) implements Source {}
+
+  private record Moment(Instant time) implements Source {}
+
+  private record Saved(Source source, Original original, int generation) {}
+
+  private final Life life;
+  private final Set<String> archived = new TreeSet<>();
+  private @Nullable Saved saved;
+
+  Saves(Life life) {
+    this.life = life;
+  }
+
+  void backUp(Dice dice) {
+    if (life.shards.movingTenant() != null) {
+      life.shards.awaitQuiet();
+    }
+    var request = Route.CREATE_BACKUP.at().members("collections", List.of(life.collection));
+    var source = save(dice, () -> new Backup(nameOf(life.client.insist(request))));
+    if (dice.oneIn(4) && source instanceof Backup(var name)) {
+      life.insist(Route.VERIFY_BACKUP.at(name)).require(200);
+    }
+  }
+
+  void snapshot(Dice dice) {
+    // The snapshots of several peers fit together only while no shard moves.
+    boolean alone = life.servers.count() == 1 && life.shards.movingTenant() == null;
+    var peers = alone ? Set.of(0) : holders(life.shards.awaitQuiet());
+    var request = Route.CREATE_SNAPSHOT.at(life.collection);
+    save(
+        dice,
+        () -> {
+          var names = new TreeMap<Integer, String>();
+          peers.forEach(peer -> names.put(peer, nameOf(life.client.insist(request.on(peer)))));
+          return new Snapshots(names);
+        });
+  }
+
+  /** Returns peers that together have all shards that serve requests. */
+  private Set<Integer> holders(Layout layout) {
+    var peers = new TreeSet<Integer>();
+    for (var shard : layout.byShard().values()) {
+      var own = shard.stream().map(replica -> life.servers.numberOf(replica.peer())).toList();
+      if (shard.getFirst().isActive() && own.stream().noneMatch(peers::contains)) {
+        peers.add(own.getFirst());
+      }
+    }
+    return peers;
+  }
+
+  void markMoment(Dice dice) {
+    life.shards.awaitQuiet();
+    if (!life.model.setting(Setting.CHANGES).path("archive").asBoolean()) {
+      var changes = Json.object("retain_sec", 3_600, "archive", true);
+      DefinitionSteps.patch(life, dice, Map.of(Setting.CHANGES, changes));
+    }
+    archived.add(life.collection);
+    save(dice, () -> new Moment(Moments.mark(life)));
+  }
+
+  private Source save(Dice dice, Supplier<Source> action) {
+    discard();
+    var source = new AtomicReference<Source>();
+    var original = Original.of(life, dice, () -> Waits.start(action).thenAccept(source::set));
+    saved = new Saved(Objects.requireNonNull(source.get()), original, life.generation);
+    return saved.source();
+  }
+
+  /** Restores the last save: over the collection if that is possible, or else as a new one. */
+  void restore(Dice dice) {
+    if (saved == null) {
+      return;
+    }
+    var source = saved.source();
+    var original = saved.original();
+    life.shards.awaitQuiet();
+    boolean overwrites =
+        !dice.oneIn(4) && original.fits(life, saved.generation() == life.generation);
+    var target =
+        switch (source) {
+          case Backup _ -> original.collection();
+          case Snapshots _ -> overwrites ? life.collection : life.newName();
+          case Moment _ -> life.newName();
+        };
+    var requests = requests(source, original.collection(), target, dice.oneIn(2));
+    if (overwrites && target.equals(life.collection)) {
+      Restores.runAll(life, target, requests);
+      life.check(original.states().stream().map(s -> life.model.with(m -> m.restore(s))).toList());
+      life.writer.forgetKeys();
+      return;
+    }
+    if (target.equals(life.collection)) {
+      life.abandon();
+    }
+    var pending = Waits.start(() -> Restores.runAll(life, target, requests));
+    if (life.overlaps && requests.size() == 1) {
+      original =
+          original.with(Restores.writeMeanwhile(life, dice, target, original.states(), pending));
+    }
+    Waits.join(pending);
+    Copies.goOnIn(life, target, original);
+    if (source instanceof Backup) {
+      life.writer.forgetKeys();
+    }
+  }
+
+  private List<Request> requests(Source source, String from, String target, boolean uploads) {
+    return switch (source) {
+      case Backup(var name) -> List.of(Route.RESTORE_BACKUP.at(name));
+      case Moment(var time) ->
+          List.of(
+              Route.RESTORE_MOMENT.at().members("collection", from, "at", "" + time, "as", target));
+      case Snapshots(var names) -> {
+        var request = (uploads ? Route.UPLOAD_SNAPSHOT : Route.RECOVER_SNAPSHOT).at(target);
+        yield names.entrySet().stream()
+            .map(one -> from(request.on(one.getKey()), from + "/" + one.getValue(), uploads))
+            .toList();
+      }
+    };
+  }
+
+  /** Lets a request restore a snapshot at a path in its peer's directory of snapshots. */
+  private Request from(Request request, String path, boolean uploads) {
+    var file = life.servers.folder(request.peer()).resolve("snapshots").resolve(path);
+    return uploads
+        ? request.parameter("priority", "snapshot").uploading(file)
+        : request.members("location", file.toUri().toString(), "priority", "snapshot");
+  }
+
+  /** Takes a snapshot of each shard, writes, and undoes that by restoring them. */
+  void rollBackShards(Dice dice) {
+    var name = life.collection;
+    var restores = new ArrayList<Request>();
+    var deletions = new ArrayList<Request>();
+    for (var shard : life.shards.settle().byShard().values()) {
+      int id = shard.getFirst().shard();
+      int peer = life.servers.numberOf(dice.pick(shard).peer());
+      var snapshot = nameOf(life.insist(Route.CREATE_SHARD_SNAPSHOT.at(name, id).on(peer)));
+      boolean uploads = dice.oneIn(2);
+      var route = uploads ? Route.UPLOAD_SHARD_SNAPSHOT : Route.RECOVER_SHARD_SNAPSHOT;
+      restores.add(
+          from(route.at(name, id).on(peer), name + "/shards/" + id + "/" + snapshot, uploads));
+      deletions.add(Route.DELETE_SHARD_SNAPSHOT.at(name, id, snapshot).on(peer));
+    }
+    life.checkPoints();
+    var before = life.model;
+    life.writer.write(dice, Route.BATCH);
+    Restores.runAll(life, name, restores);
+    life.writer.forgetKeys();
+    life.check(List.of(before));
+    deletions.forEach(request -> life.ensure(request, () -> true));
+  }
+
+  private static String nameOf(Response created) {
+    return created.result().path("name").asText();
+  }
+
+  /** Deletes the last save, unless it is a moment. */
+  void discard() {
+    if (saved != null && saved.source() instanceof Backup(var name)) {
+      life.ensure(Route.DELETE_BACKUP.at(name), () -> true);
+    }
+    if (saved != null && saved.source() instanceof Snapshots(var names)) {
+      var collection = saved.original().collection();
+      // The API reaches a snapshot only while its collection exists.
+      names.forEach(
+          (peer, name) ->
+              life.insist(Route.DELETE_SNAPSHOT.at(collection, name).on(peer)).require(200, 404));
+    }
+    saved = null;
+  }
+
+  /** Deletes the archives of collections that are gone, which would slow the other lives down. */
+  void deleteArchives() {
+    archived.forEach(name -> life.client.insist(Route.DELETE_ARCHIVE.at(name)));
+  }
+}
