@@ -31,6 +31,7 @@ final class AccessSteps {
     life.ensure(request(action), () -> !aliases(life).contains(old));
     life.alias = renames ? name : null;
     life.client.read(Route.COUNT.at(old).members()).require(404);
+    Violation.requireEqual("a renamed alias is not listed", aliases(life).contains(name), renames);
   }
 
   /** Points the alias at the life's collection, wherever it pointed before. */

@@ -152,12 +152,15 @@ final class Life {
    * Returns the states whose definition it has.
    */
   List<Model> check(List<Model> outcomes) {
-    var info = read(Route.INFO.at(collection));
-    var matching =
-        Checker.withDefinition(outcomes, info, traits.keyed() ? shards.keys() : Set.of());
+    var matching = checkDefinition(outcomes);
     model = matching.getLast();
     checkPoints(matching, Request.ANY_PEER);
     return matching;
+  }
+
+  List<Model> checkDefinition(List<Model> outcomes) {
+    var info = read(Route.INFO.at(collection));
+    return Checker.withDefinition(outcomes, info, traits.keyed() ? shards.keys() : Set.of());
   }
 
   void checkPoints() {

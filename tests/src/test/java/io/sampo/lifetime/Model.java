@@ -68,6 +68,11 @@ final class Model {
     return setting(EXPIRY).path("after_sec").asLong(NEVER_SECONDS) < NEVER_SECONDS;
   }
 
+  /** Returns whether points that had expired may be back, because the limit is longer now. */
+  boolean mayShowExpired() {
+    return !expires() && !expired.isEmpty();
+  }
+
   JsonNode setting(String path) {
     return settings.getOrDefault(path, MissingNode.getInstance());
   }

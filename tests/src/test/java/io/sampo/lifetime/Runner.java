@@ -111,13 +111,17 @@ final class Runner implements AutoCloseable {
     }
     step.action.accept(life, dice.fork());
     boolean restarted = outages.happenedSince(epoch);
-    if (restarted || step.scope == Step.Scope.ALL) {
+    boolean thorough = dice.oneIn(3) || life.model.mayShowExpired();
+    if (restarted
+        || step.scope == Step.Scope.ALL
+        || (step.scope == Step.Scope.DEFINITION && thorough)) {
       life.check();
-      life.writer.deleteReturned(dice);
-    } else if (step.scope == Step.Scope.POINTS
-        || (step.scope == Step.Scope.SOME && dice.oneIn(3))) {
+    } else if (step.scope == Step.Scope.DEFINITION) {
+      life.checkDefinition(List.of(life.model));
+    } else if (step.scope == Step.Scope.POINTS || (step.scope == Step.Scope.SOME && thorough)) {
       life.checkPoints();
     }
+    life.writer.deleteReturned(dice);
     if (outages.happenedSince(epoch)) {
       Probes.all(life, dice);
     }

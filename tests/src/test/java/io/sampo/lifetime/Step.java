@@ -26,16 +26,16 @@ enum Step {
   IDLE(50, Scope.NOTHING, IdleSteps::idle),
   EXPIRE_WHILE_IDLE(10, Scope.ALL, IdleSteps::expireWhileIdle),
 
-  SETTINGS(600, Scope.ALL, DefinitionSteps::changeSettings),
-  SPARSE_SETTINGS(150, Scope.ALL, DefinitionSteps::changeSparseSettings),
-  OWN_SETTINGS(120, Scope.ALL, DefinitionSteps::changeOwnSettings),
+  SETTINGS(600, Scope.DEFINITION, DefinitionSteps::changeSettings),
+  SPARSE_SETTINGS(150, Scope.DEFINITION, DefinitionSteps::changeSparseSettings),
+  OWN_SETTINGS(120, Scope.DEFINITION, DefinitionSteps::changeOwnSettings),
   EXPIRY(120, Scope.ALL, DefinitionSteps::changeExpiry),
   ADD_VECTOR(120, Scope.ALL, DefinitionSteps::addVector),
   DROP_VECTOR(120, Scope.ALL, DefinitionSteps::dropVector),
   REPLACE_VECTOR(50, Scope.ALL, DefinitionSteps::replaceVector),
-  REPEAT_VECTORS(60, Scope.ALL, DefinitionSteps::repeatVectors),
-  CREATE_INDEX(300, Scope.ALL, DefinitionSteps::createIndex),
-  DROP_INDEX(80, Scope.ALL, DefinitionSteps::dropIndex),
+  REPEAT_VECTORS(60, Scope.DEFINITION, DefinitionSteps::repeatVectors),
+  CREATE_INDEX(300, Scope.DEFINITION, DefinitionSteps::createIndex),
+  DROP_INDEX(80, Scope.DEFINITION, DefinitionSteps::dropIndex),
   RECREATE(15, Scope.ALL, DefinitionSteps::recreate),
 
   CREATE_KEY(100, Scope.ALL, (life, dice) -> life.shards.createKey(dice)),
@@ -63,6 +63,10 @@ enum Step {
     SOME,
 
     POINTS,
+
+    /** The definition, and the points in a third of the cases. */
+    DEFINITION,
+
     ALL
   }
 

@@ -72,7 +72,7 @@ final class Writer {
   void deleteReturned(Dice dice) {
     for (var key : life.model.writableKeys()) {
       var places = life.model.expired.keySet().stream().filter(p -> p.key().equals(key)).toList();
-      if (!life.model.expires() && !places.isEmpty()) {
+      if (life.model.mayShowExpired() && !places.isEmpty()) {
         var update = new Updates(dice, life.model, key, false).deleteIds(places);
         send(single(life.model, update, key, Map.of()));
       }
