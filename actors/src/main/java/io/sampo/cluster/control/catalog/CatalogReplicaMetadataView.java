@@ -31,8 +31,7 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
   }
 
   @Override
-  @SuppressWarnings(
-      "ReferenceEquality") // each change makes a new entry, which may equal an old one
+  @SuppressWarnings("ReferenceEquality") // a later entry may equal an earlier one
   public BooleanSupplier watch(ReplicaId id) {
     var start = catalog.state().collection(id.collection()).orElse(null);
     return () -> catalog.state().collection(id.collection()).orElse(null) == start;
