@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Only an outage or a stalled peer excuses a server error. Thread-safe.
  */
 final class Client {
-  private static final int MOST_STALLS = 2;
+  private static final int MAX_STALLS = 2;
 
   private final Servers servers;
   private final Outages outages;
@@ -83,7 +83,7 @@ final class Client {
         && outcome instanceof RequestOutcome.Responded(int status, _)
         && status == 503
         && System.nanoTime() - beganNanos >= Servers.SILENCE.toNanos()
-        && stalls.incrementAndGet() <= MOST_STALLS;
+        && stalls.incrementAndGet() <= MAX_STALLS;
   }
 
   void note(String line) {

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 
 /** {@code ./dev lifetime}: runs all seeds, lists their failures by kind, and shrinks some. */
 public final class LifetimeMain {
-  private static final int MOST_SHRUNK = 3;
-  private static final int MOST_PRINTED_LINES = 40;
+  private static final int MAX_SHRUNK = 3;
+  private static final int MAX_PRINTED_LINES = 40;
   private static final int WIDTH = 400;
   private static final int SEEDS_PER_LINE = 50;
 
@@ -67,11 +67,11 @@ public final class LifetimeMain {
                   cut(kind + ": seeds " + same.stream().map(one -> one.plan().seed()).toList())));
       var errors = runner.loggedErrors();
       errors.stream()
-          .limit(MOST_PRINTED_LINES)
+          .limit(MAX_PRINTED_LINES)
           .forEach(line -> System.out.println("Logged: " + cut(line)));
       kinds.values().stream()
           .map(same -> Collections.min(same, Comparator.comparingInt(f -> f.requests().size())))
-          .limit(options.shrinkRounds() == 0 ? 0 : MOST_SHRUNK)
+          .limit(options.shrinkRounds() == 0 ? 0 : MAX_SHRUNK)
           .forEach(failure -> shrink(folder, options, runner, failure));
       return failures.isEmpty() && errors.isEmpty();
     }
@@ -83,7 +83,7 @@ public final class LifetimeMain {
         Shrinker.shrink(failure, options.shrinkRounds(), plans -> runner.run(plans, _ -> {}));
     var lines = shrunk.requests();
     lines.stream()
-        .skip(Math.max(0, lines.size() - MOST_PRINTED_LINES))
+        .skip(Math.max(0, lines.size() - MAX_PRINTED_LINES))
         .forEach(line -> System.out.println("  " + cut(line)));
     System.out.println(cut(shrunk.summary()) + "\nIn full: " + write(folder, "-shrunk", shrunk));
   }

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Outages implements AutoCloseable {
   private static final int NO_PEER = -1;
-  private static final int LATEST_KILL_MICROS = 12_000;
+  private static final int MAX_KILL_MICROS = 12_000;
 
   /** Long enough for the others to give up on a peer. */
-  private static final Duration LONGEST_ABSENCE = Duration.ofSeconds(7);
+  private static final Duration MAX_ABSENCE = Duration.ofSeconds(7);
 
-  private static final Duration LONGEST_RUN_UP = Duration.ofSeconds(2);
+  private static final Duration MAX_RUN_UP = Duration.ofSeconds(2);
 
   /**
    * The permission to send one request.
@@ -132,8 +132,8 @@ final class Outages implements AutoCloseable {
   private void interrupt(Gathering gathering) throws InterruptedException {
     var runUp = new CountDownLatch(gathering.early * dice.between(10, 60) / 100);
     gathering.beforeKill.complete(new Turn(epoch(), NO_PEER, runUp::countDown));
-    boolean _ = runUp.await(LONGEST_RUN_UP.toMillis(), TimeUnit.MILLISECONDS);
-    Waits.pause(Duration.ofNanos(1_000L * dice.below(LATEST_KILL_MICROS)));
+    boolean _ = runUp.await(MAX_RUN_UP.toMillis(), TimeUnit.MILLISECONDS);
+    Waits.pause(Duration.ofNanos(1_000L * dice.below(MAX_KILL_MICROS)));
     advance();
     int victim = dice.below(servers.count());
     switch (dice.below(8)) {
@@ -143,7 +143,7 @@ final class Outages implements AutoCloseable {
     }
     var absence = new CountDownLatch(gathering.late);
     gathering.afterKill.complete(new Turn(epoch(), victim, absence::countDown));
-    boolean _ = absence.await(LONGEST_ABSENCE.toMillis(), TimeUnit.MILLISECONDS);
+    boolean _ = absence.await(MAX_ABSENCE.toMillis(), TimeUnit.MILLISECONDS);
     servers.start();
     advance();
   }

@@ -11,7 +11,7 @@ import java.util.function.Function;
  * goes on with the shortest that fails in the same way.
  */
 final class Shrinker {
-  private static final int MOST_VARIANTS = 24;
+  private static final int MAX_VARIANTS = 24;
 
   private Shrinker() {}
 
@@ -45,13 +45,13 @@ final class Shrinker {
     for (int kept = 1; kept < all.size(); kept *= 3) {
       variants.add(all.subList(all.size() - kept, all.size()));
     }
-    for (int i = 0; all.size() <= MOST_VARIANTS / 2 && i < all.size(); i++) {
+    for (int i = 0; all.size() <= MAX_VARIANTS / 2 && i < all.size(); i++) {
       var without = new ArrayList<>(all);
       without.remove(i);
       variants.add(without);
     }
     // Faults need few kinds of step, so keep the last step and a random choice of kinds or steps.
-    while (variants.size() < MOST_VARIANTS && !all.isEmpty()) {
+    while (variants.size() < MAX_VARIANTS && !all.isEmpty()) {
       int share = dice.between(2, 8);
       var kinds = Arrays.stream(Step.values()).filter(_ -> dice.below(10) < share).toList();
       boolean byKind = dice.oneIn(2);

@@ -11,14 +11,14 @@ final class Waits {
   static final Duration LIMIT = Duration.ofSeconds(Integer.getInteger("lifetime.limit", 240));
 
   private static final int FIRST_PAUSE_MILLIS = 20;
-  private static final int LONGEST_PAUSE_MILLIS = 500;
+  private static final int MAX_PAUSE_MILLIS = 500;
 
   private Waits() {}
 
   /** Polls until there is no obstacle. */
   static void until(String what, Supplier<Optional<String>> obstacle) {
     long deadline = System.nanoTime() + LIMIT.toNanos();
-    for (int pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+    for (int pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
       boolean last = System.nanoTime() > deadline;
       var found = obstacle.get();
       if (found.isEmpty()) {

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 /** Sends a life's updates of points, and remembers those with an idempotency key. */
 final class Writer {
   private static final String KEY_HEADER = "Idempotency-Key";
-  private static final int MOST_WRITES_MEANWHILE = 3;
+  private static final int MAX_WRITES_MEANWHILE = 3;
 
   /**
    * A request that updates points.
@@ -87,7 +87,7 @@ final class Writer {
   List<Model> writeMeanwhile(Dice dice, CompletableFuture<?> other, Set<String> vectors) {
     var states = new ArrayList<>(List.of(life.model));
     var own = dice.fork();
-    for (int i = 0; i == 0 || (i < MOST_WRITES_MEANWHILE && !other.isDone()); i++) {
+    for (int i = 0; i == 0 || (i < MAX_WRITES_MEANWHILE && !other.isDone()); i++) {
       var usable = life.model.with(model -> model.vectors.keySet().retainAll(vectors));
       var key = own.pick(usable.writableKeys());
       var update = new Updates(own.fork(), usable, key, false).draw(own.pick(Update.ROUTES));
