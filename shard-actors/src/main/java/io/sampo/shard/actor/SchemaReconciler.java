@@ -6,9 +6,9 @@ import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.storage.engine.VectorWriteValidator;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.schema.ShardSchema;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

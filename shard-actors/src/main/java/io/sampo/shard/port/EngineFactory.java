@@ -1,8 +1,8 @@
 package io.sampo.shard.port;
 
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.schema.ShardSchema;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.sampo.shard.port;
 
-import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.model.ShardSchema;
 import java.util.Optional;
 import java.util.UUID;
 

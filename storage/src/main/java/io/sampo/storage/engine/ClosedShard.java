@@ -2,7 +2,7 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.PayloadIndexBuilder;

@@ -2,7 +2,6 @@ package io.sampo.storage.model;
 
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
-import io.sampo.storage.schema.ShardSchema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

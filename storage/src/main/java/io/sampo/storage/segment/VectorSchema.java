@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.schema.ShardSchema;
+import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.schema.VectorVersions;
 import java.util.ArrayList;

@@ -1,6 +1,8 @@
-package io.sampo.storage.schema;
+package io.sampo.storage.model;
 
-import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.schema.VectorVersions;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
