@@ -151,7 +151,7 @@ class ShardKeyClusterTest {
       assertThat(count(client, shardKeySelector(SEVEN))).isEqualTo(10);
       assertThat(count(client, shardKeySelector(RED, SEVEN))).isEqualTo(50);
       var seen = scroll(client, ScrollPoints.newBuilder());
-      assertThat(seen).hasSize(40);
+      assertThat(seen).hasSize(50);
       assertThat(scroll(client, ScrollPoints.newBuilder().setShardKeySelector(red())))
           .hasSize(40)
           .allSatisfy(point -> assertThat(point.getShardKey()).isEqualTo(RED));
