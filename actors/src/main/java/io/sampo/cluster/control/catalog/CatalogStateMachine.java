@@ -117,8 +117,7 @@ public final class CatalogStateMachine {
               name,
               entry -> ConfigChangeResult.addVector(entry.config(), vectorName, vector));
       case DropVector(var name, var vectorName) ->
-          reconfigure(
-              state, name, entry -> ConfigChangeResult.dropVector(entry.config(), vectorName));
+          reconfigure(state, name, entry -> RestoreRules.dropVector(entry, vectorName));
       case CreateShardKey create -> ShardKeyRules.create(state, create);
       case DropShardKey drop -> ShardKeyRules.drop(state, drop);
       case SetReplicaStates set -> ReplicaCommandRules.setStates(state, set);

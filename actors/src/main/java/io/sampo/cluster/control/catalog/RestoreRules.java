@@ -225,6 +225,14 @@ public final class RestoreRules {
         changed(state.index() + 1, entry, restore.step().at(stage, restore.step().done()), error));
   }
 
+  /** Deletes a named vector, unless a restore that may still write its values is running. */
+  static ConfigChangeResult dropVector(CollectionEntry entry, String name) {
+    // An archive's replay deletes vectors itself.
+    return entry.runningRestore().filter(restore -> !restore.replays()).isPresent()
+        ? new ConfigChangeResult.Rejected(busy(entry))
+        : ConfigChangeResult.dropVector(entry.config(), name);
+  }
+
   /** Rejects a decision that would change the shards, or copy a replica, under a restore. */
   static CatalogCommandDecision guard(CatalogState state, CatalogCommandDecision decision) {
     for (var event : decision.events()) {

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.NewVector;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +43,18 @@ class RestoreRulesTest {
     assertThat(error(restoring, CatalogFixtures.resize(2, 3))).contains("is being restored");
     assertThat(error(after(IDLE, CatalogFixtures.resize(2, 3)), start(COPYING)))
         .contains("changes just now");
+  }
+
+  @Test
+  void rejectsTheDeletionOfAVectorUntilTheRestoreEnds() {
+    var vector = new NewVector.Dense(1, Distance.DOT, false, null);
+    var name = entry(IDLE).name();
+    var restoring =
+        after(after(IDLE, start(COPYING)), new CatalogCommand.CreateVector(name, "v", vector));
+    var drop = new CatalogCommand.DropVector(name, "v");
+
+    assertThat(error(restoring, drop)).contains("is being restored");
+    assertThat(decide(advanced(restoring, FAILED), drop).events()).hasSize(1);
   }
 
   @Test
