@@ -179,6 +179,25 @@ class SafeUpdatesContractTest {
   }
 
   @Test
+  void repeatsAStoredUpdateAfterItsVectorWasDeleted() throws IOException {
+    var collection = Collection.create("reshaped");
+    collection.call(200, "PUT /vectors/v?wait=true", "{'dense': {'size': 1, 'distance': 'Dot'}}");
+    var points = "{'points': [{'id': 1, 'vector': {'v': [1]}}]}";
+    var operation = "{'upsert': %s}".formatted(points);
+    collection.upsert(200, points, KEY, "single");
+    collection.batch(200, "batch", operation, operation);
+    collection.call(200, "DELETE /vectors/v?wait=true", "");
+    collection.deleteAll();
+
+    collection.upsert(200, points, KEY, "single");
+    collection.batch(200, "batch", operation, operation);
+
+    collection.upsert(400, points, KEY, "new");
+    collection.batch(400, "newer", operation);
+    assertThat(collection.count()).isZero();
+  }
+
+  @Test
   void forksAndRestoredCollectionsKnowNoKeys() throws IOException {
     var source = Collection.create("template");
     source.upsert(200, point(1, "upsert"), KEY, "k");

@@ -162,9 +162,13 @@ public record CollectionAndPointApis(
                         dependencies.uuids(),
                         dependencies.isResharding())),
                 dependencies.clock()));
+    var repetitions =
+        new RepetitionFinder(
+            routes, dependencies.self(), dependencies.replicas(), dependencies.others());
     var points =
         new RoutingPointsApi(
             routes,
+            repetitions,
             dependencies.replicas().backlog(),
             dependencies.peers(),
             () -> dependencies.gateway().allPeersSupport(PeerProtocolVersions.RELEASE_0_3),
@@ -186,8 +190,7 @@ public record CollectionAndPointApis(
                 rates,
                 new CollectionSizeCache(infos::sizes),
                 new WriteVisibilityWaiter(routes, SystemClockScheduler.INSTANCE),
-                new RepetitionFinder(
-                    routes, dependencies.self(), dependencies.replicas(), dependencies.others()),
+                repetitions,
                 dependencies.upkeep(),
                 dependencies.inference(),
                 permits,

@@ -18,6 +18,7 @@ import io.sampo.cluster.data.collection.read.ScatterGather;
 import io.sampo.cluster.data.collection.read.StreamingReadResourceTracker;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.UpdateSelections;
+import io.sampo.cluster.data.collection.write.RepetitionFinder;
 import io.sampo.cluster.data.collection.write.ShardUpdateDispatcher;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.shard.actor.SystemClockScheduler;
@@ -62,6 +63,7 @@ final class RoutingPointsApi implements PointsApi {
   private static final int SCROLL_STEP = 500;
 
   private final RoutingTable routes;
+  private final RepetitionFinder repetitions;
   private final WriteBackpressure backlog;
   private final ShardUpdateDispatcher updates;
   private final ChangeRequirement requirement;
@@ -82,6 +84,7 @@ final class RoutingPointsApi implements PointsApi {
    */
   RoutingPointsApi(
       RoutingTable routes,
+      RepetitionFinder repetitions,
       WriteBackpressure backlog,
       ClusterMembershipView peers,
       BooleanSupplier peersCountChanges,
@@ -89,6 +92,7 @@ final class RoutingPointsApi implements PointsApi {
       Executor reads,
       Duration searchTimeout) {
     this.routes = routes;
+    this.repetitions = repetitions;
     this.backlog = backlog;
     this.updates = new ShardUpdateDispatcher(routes, SystemClockScheduler.INSTANCE);
     this.requirement = new ChangeRequirement(peersCountChanges);
@@ -131,14 +135,32 @@ final class RoutingPointsApi implements PointsApi {
         () -> {
           var target = routes.of(collection);
           var rings = target.writers(request.shardKey());
-          RequestVectorValidator.writable(target.entry().config().params(), request);
-          if (options.usage() != null) {
-            PointCountAndBytes.charge(request, options.usage());
-          }
-          var written = updates.write(target, rings, request, options);
+          var admission =
+              new UpdateAdmission(
+                  options.idempotencyKey(),
+                  key -> repetitions.isRepeated(collection, key, request));
+          var written =
+              checkVectors(admission, target.entry(), request)
+                  .thenCompose(
+                      _ -> {
+                        if (options.usage() != null) {
+                          PointCountAndBytes.charge(request, options.usage());
+                        }
+                        return updates.write(target, rings, request, options);
+                      });
           return UpdateSelections.editsSeveralKeys(request)
               ? written.thenCompose(result -> checkEdited(target.entry(), request, result))
               : written;
+        });
+  }
+
+  /** A repetition passes even if its vector has been deleted since the first attempt. */
+  private static CompletionStage<?> checkVectors(
+      UpdateAdmission admission, CollectionEntry entry, UpdateRequest request) {
+    return admission.check(
+        () -> {
+          RequestVectorValidator.writable(entry.config().params(), request);
+          return CompletableFuture.completedStage(null);
         });
   }
 
@@ -185,8 +207,10 @@ final class RoutingPointsApi implements PointsApi {
       return CompletableFuture.completedStage(null);
     }
     var target = routes.of(collection);
-    RequestVectorValidator.writable(target.entry().config().params(), batch.getFirst());
-    return updates.claimKey(target, key, batch, options);
+    var admission =
+        new UpdateAdmission(key, given -> repetitions.isRepeatedBatch(collection, given, batch));
+    return checkVectors(admission, target.entry(), batch.getFirst())
+        .thenCompose(_ -> updates.claimKey(target, key, batch, options));
   }
 
   @Override

@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the checks of one update against limits and quotas. They do not apply to the repetition of
- * an update that was admitted before, because its client would take their error to mean that
- * nothing was stored. The checks of an instance run one after another.
+ * Runs the checks of one update against limits, quotas and the schema. They do not apply to the
+ * repetition of an update that was admitted before, because its client would take their error to
+ * mean that nothing was stored. The checks of an instance run one after another.
  */
 final class UpdateAdmission {
   /** The wait that is reported for a request which no refill of its rate limit would admit. */

@@ -22,7 +22,7 @@ public record RepetitionFinder(
     RoutingTable routes, PeerId self, ReplicaRegistry replicas, RemoteShardClient others) {
   private static final Rejection UNKNOWN =
       new Rejection.ShardUnavailable(
-          "the update exceeds a limit, and a shard cannot tell whether an earlier attempt has run");
+          "the update fails a check, and a shard cannot tell whether an earlier attempt has run");
 
   /** Returns true if a shard has the update's receipt. Fails if one that might cannot be asked. */
   public CompletionStage<Boolean> isRepeated(String collection, String key, UpdateRequest update) {
