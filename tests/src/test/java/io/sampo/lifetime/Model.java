@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** What a collection should hold. A model that others can see is changed only by {@link #with}. */
@@ -103,6 +104,15 @@ final class Model {
   void removeIf(BiPredicate<Place, Point> removed) {
     points.entrySet().removeIf(entry -> removed.test(entry.getKey(), entry.getValue()));
     expired.entrySet().removeIf(entry -> removed.test(entry.getKey(), entry.getValue()));
+  }
+
+  /** Deletes parts of expired points, which keep their time. */
+  void editExpired(BiPredicate<Place, Point> selected, UnaryOperator<Point> edit) {
+    expired.replaceAll(
+        (place, point) ->
+            selected.test(place, point)
+                ? edit.apply(point).editPayload(all -> all.put(Payloads.TIME, Payloads.LONG_AGO))
+                : point);
   }
 
   void dropVector(String name) {

@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +21,17 @@ final class Updates {
   private final String key;
   private final boolean mayMiss;
 
+  /** The edits that also reach expired points, if they select by filter. */
+  private static final Set<Route> DELETIONS =
+      Set.of(Route.DELETE_VECTORS, Route.DELETE_PAYLOAD, Route.CLEAR_PAYLOAD);
+
   /** The points that an edit selects, and the members of its body that say so. */
-  private record Selection(ObjectNode body, List<Place> places, int changed, boolean misses) {}
+  private record Selection(
+      ObjectNode body,
+      List<Place> places,
+      BiPredicate<Place, Point> filter,
+      int changed,
+      boolean misses) {}
 
   /**
    * Creates a generator.
@@ -222,7 +233,12 @@ final class Updates {
     return new Update(
         route,
         select(body),
-        next -> selection.places().forEach(place -> next.put(place, edit.apply(next.point(place)))),
+        next -> {
+          selection.places().forEach(place -> next.put(place, edit.apply(next.point(place))));
+          if (DELETIONS.contains(route)) {
+            next.editExpired(selection.filter(), edit);
+          }
+        },
         selection.changed(),
         selection.misses());
   }
@@ -232,12 +248,18 @@ final class Updates {
     if (dice.oneIn(3)) {
       var places = model.matching(key, condition);
       var filter = Keys.confine(key, model.traits, condition.json());
-      return new Selection(Json.object("filter", filter), places, places.size(), false);
+      return new Selection(
+          Json.object("filter", filter),
+          places,
+          (place, point) -> place.key().equals(key) && condition.holds().test(place, point),
+          places.size(),
+          false);
     }
     var listed = listed(mayMiss);
     var found = listed.stream().filter(model.points::containsKey).toList();
     var body = Json.object("points", Place.json(listed));
-    return new Selection(body, found, Update.UNCONDITIONAL, found.size() < listed.size());
+    return new Selection(
+        body, found, (_, _) -> false, Update.UNCONDITIONAL, found.size() < listed.size());
   }
 
   private List<Place> listed(boolean alsoMissing) {
