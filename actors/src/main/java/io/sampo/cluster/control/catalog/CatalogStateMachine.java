@@ -287,8 +287,8 @@ public final class CatalogStateMachine {
     for (var event : change.events()) {
       now = evolve(now, event);
     }
-
-    return now.withOutcomes(now.outcomes().with(change.command(), change.outcome()));
+    var known = new RecentCommandOutcomes.Known(change.command(), change.outcome(), now.index());
+    return now.withOutcomes(now.outcomes().with(known));
   }
 
   /** Applies one event. An already applied event is skipped, and a gap in the indexes throws. */

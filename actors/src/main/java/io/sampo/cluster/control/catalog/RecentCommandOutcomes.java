@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,10 +12,7 @@ import java.util.UUID;
  * stored result instead of running again. Immutable.
  */
 public record RecentCommandOutcomes(List<Known> latest) {
-  /**
-   * The number of command results to retain. It exceeds the number of commands that can complete
-   * while one command is being retried.
-   */
+  /** Few, because they are stored with each change. The coordinator keeps more in memory. */
   private static final int MAX_RETAINED = 64;
 
   public static final RecentCommandOutcomes NONE = new RecentCommandOutcomes(List.of());
@@ -22,8 +21,18 @@ public record RecentCommandOutcomes(List<Known> latest) {
     latest = List.copyOf(latest);
   }
 
-  /** A command id and its result. */
-  public record Known(UUID command, CommandOutcome outcome) {}
+  /**
+   * A command id and its result.
+   *
+   * @param index the catalog index after the command, or 0 if 0.3.0 or older has stored it
+   */
+  public record Known(
+      UUID command, CommandOutcome outcome, @JsonInclude(Include.NON_DEFAULT) long index) {}
+
+  /** Returns a catalog index above which no command's result has been dropped. */
+  public long horizon() {
+    return latest.size() < MAX_RETAINED ? 0 : latest.getFirst().index();
+  }
 
   /** Returns the result of a command, if it is still retained. */
   public Optional<CommandOutcome> of(UUID command) {
@@ -33,10 +42,10 @@ public record RecentCommandOutcomes(List<Known> latest) {
         .findFirst();
   }
 
-  RecentCommandOutcomes with(UUID command, CommandOutcome outcome) {
+  RecentCommandOutcomes with(Known known) {
     var changed =
         new ArrayList<>(latest.size() < MAX_RETAINED ? latest : latest.subList(1, MAX_RETAINED));
-    changed.add(new Known(command, outcome));
+    changed.add(known);
     return new RecentCommandOutcomes(changed);
   }
 }

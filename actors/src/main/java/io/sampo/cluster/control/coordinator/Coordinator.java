@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
+import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
 import io.sampo.cluster.control.catalog.VectorVersionRules;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
@@ -88,6 +89,7 @@ public final class Coordinator
   private final Optional<TransferMetrics> metrics;
   private final ProtocolVersionCheck readers;
   private final long maxCollections;
+  private CommandHistory history = new CommandHistory(RecentCommandOutcomes.NONE);
 
   /**
    * Creates the coordinator actor. On startup it becomes the journal's only writer, which fences
@@ -200,11 +202,12 @@ public final class Coordinator
   }
 
   /**
-   * Starts the timers. This runs after every recovery from the journal, because the timers are
-   * cancelled when a persist failure restarts the actor.
+   * Loads the history and starts the timers. This runs after every recovery from the journal,
+   * because the timers are cancelled when a persist failure restarts the actor.
    */
   private void begin(CatalogState state) {
     context.getLog().info("Coordinator started on this peer at catalog index {}", state.index());
+    history = new CommandHistory(state.outcomes());
     if (supervisors.isPresent()) {
       timers.startTimerWithFixedDelay(
           Tend.TEND, transfers.isPresent() ? RECONCILE_INTERVAL : STANDALONE_RECONCILE_INTERVAL);
@@ -222,7 +225,7 @@ public final class Coordinator
 
   private Effect<CatalogChange, CatalogState> execute(CatalogState state, Command.Execute execute) {
     var request = execute.request();
-    var known = state.outcomes().of(request.id());
+    var known = history.outcomeOf(request);
     if (known.isPresent()) {
       return Effect()
           .none()
@@ -244,6 +247,7 @@ public final class Coordinator
                       "Committed {} events up to catalog index {}",
                       change.events().size(),
                       next.index());
+              history.add(next.outcomes().latest().getLast());
               execute.replyTo().tell(new Response(change.outcome(), next.index()));
               metrics.ifPresent(counts -> counts.count(state, change.events()));
               follow(next);

@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.coordinator;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
@@ -9,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The JSON codec for messages between peers and the coordinator. Fields may only be added. */
 final class CoordinatorCodec {
@@ -17,18 +20,24 @@ final class CoordinatorCodec {
   private CoordinatorCodec() {}
 
   /** The wire format of a {@link CoordinatorRequest}. */
-  record WireRequest(UUID id, CatalogCommand command, long origin, long deadlineMillis) {
+  record WireRequest(
+      UUID id,
+      CatalogCommand command,
+      long origin,
+      long deadlineMillis,
+      @JsonInclude(Include.NON_NULL) @Nullable Long firstSentAt) {
     static WireRequest of(CoordinatorRequest request) {
       return new WireRequest(
           request.id(),
           request.command(),
           request.origin().value(),
-          request.deadline().toEpochMilli());
+          request.deadline().toEpochMilli(),
+          request.firstSentAt());
     }
 
     CoordinatorRequest request() {
       return new CoordinatorRequest(
-          id, command, new PeerId(origin), Instant.ofEpochMilli(deadlineMillis));
+          id, command, new PeerId(origin), Instant.ofEpochMilli(deadlineMillis), firstSentAt);
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A catalog command addressed to the coordinator.
@@ -18,8 +19,16 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
  * @param id an idempotency key, equal in all retries
  * @param origin the peer whose clock defines the deadline
  * @param deadline the latest time at which execution may start
+ * @param firstSentAt in a retry, the origin's catalog index at the first attempt. Peers of 0.3.0 do
+ *     not send it.
  */
-public record CoordinatorRequest(UUID id, CatalogCommand command, PeerId origin, Instant deadline) {
+public record CoordinatorRequest(
+    UUID id, CatalogCommand command, PeerId origin, Instant deadline, @Nullable Long firstSentAt) {
+
+  /** Creates a first attempt. */
+  public CoordinatorRequest(UUID id, CatalogCommand command, PeerId origin, Instant deadline) {
+    this(id, command, origin, deadline, null);
+  }
 
   /**
    * Sends the request to the coordinator or its proxy. Fails after the timeout, even if the actor

@@ -142,7 +142,9 @@ public final class MetadataCommandClient {
     private final long deadlineNanos;
     private final Instant deadline;
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
-    private boolean sent;
+
+    /** The local catalog index at the first attempt, once there has been one. */
+    private @Nullable Long firstSentAt;
 
     Call(UUID id, CatalogCommand command, Duration allowed) {
       this.id = id;
@@ -162,10 +164,13 @@ public final class MetadataCommandClient {
         later(LEADER_POLL);
         return;
       }
-      sent = true;
+      var request = new CoordinatorRequest(id, command, self, deadline, firstSentAt);
+      if (firstSentAt == null) {
+        firstSentAt = catalog.state().index();
+      }
       var limit = left.compareTo(ATTEMPT_TIMEOUT) < 0 ? left : ATTEMPT_TIMEOUT;
       coordinator
-          .ask(new CoordinatorRequest(id, command, self, deadline), limit)
+          .ask(request, limit)
           .whenComplete(
               (response, failure) -> {
                 if (failure == null) {
@@ -200,7 +205,7 @@ public final class MetadataCommandClient {
     }
 
     private Rejection timedOut() {
-      return sent
+      return firstSentAt != null
           ? commitFailed("Whether it was done is unknown; it is not begun any more")
           : new Rejection.Internal(
               "Failed to propose operation: leader is not established within "

@@ -185,6 +185,42 @@ class CoordinatorTest {
         .isInstanceOf(Rejection.AlreadyExists.class);
   }
 
+  private Response retry(
+      ActorRef<Command> coordinator, long id, CatalogCommand command, long firstSentAt) {
+    var request = new CoordinatorRequest(new UUID(9, id), command, PEER, IN_TIME, firstSentAt);
+    coordinator.tell(new Command.Execute(request, probe.getRef()));
+    return probe.receiveMessage(PATIENCE);
+  }
+
+  /** Sets the key {@code k} to 1, 2 and so on, each in the command with that id. */
+  private void count(ActorRef<Command> coordinator, int last) {
+    for (int id = 1; id <= last; id++) {
+      ask(coordinator, id, new SetKey("k", Integer.toString(id)));
+    }
+  }
+
+  @Test
+  void runsARetryOnceAfterManyOtherCommands() {
+    var coordinator = coordinator(first);
+    count(coordinator, 200);
+
+    assertThat(retry(coordinator, 1, new SetKey("k", "1"), 0).outcome().result()).isTrue();
+    assertThat(metadata.catalog().state().keys()).containsEntry("k", "200");
+  }
+
+  @Test
+  void aSuccessorRunsOnlyRetriesThatCannotHaveRun() {
+    count(coordinator(first), 200);
+    var successor = coordinator(second);
+
+    assertThat(retry(successor, 1, new SetKey("k", "1"), 0).outcome().refusal())
+        .isInstanceOf(Rejection.Internal.class);
+    assertThat(metadata.catalog().state().keys()).containsEntry("k", "200");
+
+    assertThat(retry(successor, 201, new SetKey("k", "201"), 190).outcome().result()).isTrue();
+    assertThat(metadata.catalog().state().keys()).containsEntry("k", "201");
+  }
+
   @Test
   void aRejectionIsRememberedToo() {
     var coordinator = coordinator(first);
