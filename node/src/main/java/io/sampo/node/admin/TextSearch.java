@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.text.Normalizer;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -11,10 +13,12 @@ import java.util.TreeMap;
 /**
  * How to search a collection by text, as stored in its metadata.
  *
- * @param field the top-level payload key of the text
+ * @param field the top-level payload key of the text, or of its first part
  * @param vectors by vector name, the model and options of the document to send for it
+ * @param sources by vector name, what it embeds if that is not just {@code field}
  */
-public record TextSearch(String field, Map<String, JsonNode> vectors) {
+public record TextSearch(
+    String field, Map<String, JsonNode> vectors, Map<String, TextSource> sources) {
   public static final String METADATA_KEY = "text_search";
 
   /**
@@ -25,17 +29,33 @@ public record TextSearch(String field, Map<String, JsonNode> vectors) {
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
+  /** Returns the settings of a collection's first vector of a text. */
+  public static TextSearch of(String vector, JsonNode document, TextSource source) {
+    return new TextSearch(source.keys().getFirst().root(), Map.of(), Map.of())
+        .with(vector, document, source);
+  }
+
   /** Reads the settings from a collection's {@code config}. */
   public static Optional<TextSearch> of(JsonNode config) {
     var stored = config.path("metadata").path(METADATA_KEY);
     var vectors = new TreeMap<String, JsonNode>();
     stored.path("vectors").forEachEntry(vectors::put);
+    var sources = new TreeMap<String, TextSource>();
+    stored
+        .path("sources")
+        .forEachEntry(
+            (vector, paths) -> {
+              if (paths.isArray() && !paths.isEmpty()) {
+                sources.put(
+                    vector, TextSource.parse(paths.valueStream().map(JsonNode::asText).toList()));
+              }
+            });
     boolean valid =
         stored.path("field").isTextual()
             && !vectors.isEmpty()
             && vectors.values().stream().allMatch(document -> document.path("model").isTextual());
     return valid
-        ? Optional.of(new TextSearch(stored.path("field").asText(), vectors))
+        ? Optional.of(new TextSearch(stored.path("field").asText(), vectors, sources))
         : Optional.empty();
   }
 
@@ -44,9 +64,37 @@ public record TextSearch(String field, Map<String, JsonNode> vectors) {
     return document.path("model").asText().matches("(?i)(qdrant/)?bm25");
   }
 
+  /** Returns the payload keys that a vector embeds. */
+  public TextSource source(String vector) {
+    return sources.getOrDefault(vector, new TextSource(List.of(PayloadKey.of(field))));
+  }
+
+  /** Returns the key that hits show, and that a reranker reads. */
+  public PayloadKey mainKey() {
+    return vectors.keySet().stream()
+        .map(vector -> source(vector).keys().getFirst())
+        .min(Comparator.comparing(key -> !key.root().equals(field)))
+        .orElse(PayloadKey.of(field));
+  }
+
+  /** Adds a vector, or replaces the one of that name. */
+  public TextSearch with(String vector, JsonNode document, TextSource source) {
+    var documents = new TreeMap<>(vectors);
+    documents.put(vector, document);
+    var others = new TreeMap<>(sources);
+    others.put(vector, source);
+    others.remove(vector, new TextSource(List.of(PayloadKey.of(field))));
+    return new TextSearch(field, documents, others);
+  }
+
   public ObjectNode toMetadata() {
     var stored = JSON.objectNode().put("field", field);
     stored.putObject("vectors").setAll(vectors);
+    sources.forEach(
+        (vector, source) -> {
+          var paths = stored.withObjectProperty("sources").putArray(vector);
+          source.keys().forEach(key -> paths.add(key.path()));
+        });
     return stored;
   }
 
@@ -86,7 +134,7 @@ public record TextSearch(String field, Map<String, JsonNode> vectors) {
           .put("text", text)
           .put("model", reranker.get())
           .putObject("options")
-          .put("field", path(field));
+          .put("field", mainKey().path());
     }
     return query.put("limit", limit);
   }

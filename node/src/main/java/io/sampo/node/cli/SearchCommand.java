@@ -134,7 +134,8 @@ final class SearchCommand extends ClientCommand {
       var document = JsonNodeFactory.instance.objectNode().put("model", model);
       return new TextSearch(
           recorded.map(TextSearch::field).orElse(""),
-          Map.of(Objects.requireNonNullElse(using, ""), document));
+          Map.of(Objects.requireNonNullElse(using, ""), document),
+          recorded.map(TextSearch::sources).orElse(Map.of()));
     }
     var search =
         recorded.orElseThrow(
@@ -153,6 +154,6 @@ final class SearchCommand extends ClientCommand {
               + String.join(", ", search.vectors().keySet())
               + ".");
     }
-    return new TextSearch(search.field(), Map.of(using, document));
+    return new TextSearch(search.field(), Map.of(using, document), search.sources());
   }
 }

@@ -9,6 +9,7 @@ import io.sampo.node.rows.DataException;
 import io.sampo.storage.schema.TextIndexLanguages;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -102,7 +103,7 @@ record TextPlanner(Survey survey, LoadOptions options, LoadTarget target) {
               : target.shapeOf(model.get());
       add(config, new LoadPlan.Vector(MODEL_VECTOR, shape), exists);
     }
-    var search = new TextSearch(survey.key(column), documents);
+    var search = new TextSearch(survey.key(column), documents, Map.of());
     config.withObjectProperty("metadata").set(TextSearch.METADATA_KEY, search.toMetadata());
     return search;
   }
