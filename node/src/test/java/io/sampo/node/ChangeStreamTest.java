@@ -126,6 +126,71 @@ class ChangeStreamTest {
         .doesNotContain("archive");
   }
 
+  private static String cursorOf(String collection, String fields) throws Exception {
+    var page = send(200, "POST /collections/" + collection + "/changes", "{" + fields + "}");
+    return "'cursor': " + page.at("/result/cursor");
+  }
+
+  private static void alias(String alias, String collection) throws Exception {
+    send(
+        200,
+        "POST /collections/aliases",
+        "{'actions': [{'create_alias': {'collection_name': '%s', 'alias_name': '%s'}}]}"
+            .formatted(collection, alias));
+  }
+
+  @Test
+  void aNameThatPassesToAnotherCollectionIsAGap() throws Exception {
+    for (var name : List.of("towns", "first", "second")) {
+      send(200, "PUT /collections/" + name, CREATE.formatted(HOUR));
+    }
+    var read = "POST /collections/towns/changes";
+    var ofCollection = cursorOf("towns", "");
+    send(200, "DELETE /collections/towns", "");
+    alias("towns", "first");
+    send(410, read, "{" + ofCollection + "}");
+
+    var ofAlias = cursorOf("towns", "");
+    send(200, "POST /collections/first/changes", "{" + ofAlias + "}");
+    send(400, "POST /collections/second/changes", "{" + ofAlias + "}");
+    alias("towns", "second");
+    send(410, read, "{" + ofAlias + "}");
+
+    send(
+        200,
+        "POST /collections/aliases",
+        "{'actions': [{'delete_alias': {'alias_name': 'towns'}}]}");
+    send(200, "PUT /collections/towns", CREATE.formatted(HOUR));
+    send(410, read, "{" + ofAlias + "}");
+  }
+
+  @Test
+  void aReaderGetsAllPointsAgainWhenOneOfItsVectorsIsDeleted() throws Exception {
+    var vector = "{'size': 1, 'distance': 'Dot'}";
+    send(
+        200,
+        "PUT /collections/two",
+        "{'vectors': {'old': %s, 'new': %s}, 'metadata': {'sampo_changes': %s}}"
+            .formatted(vector, vector, HOUR));
+    send(
+        200,
+        "PUT /collections/two/points?wait=true",
+        "{'points': [{'id': 1, 'vector': {'old': [1], 'new': [2]}}]}");
+    var cursor = cursorOf("two", "");
+    send(200, "DELETE /collections/two/vectors/old?wait=true", "");
+
+    var read = "POST /collections/two/changes";
+    var both = send(200, read, "{'with_vector': ['old', 'new'], " + cursor + "}").path("result");
+    assertThat(both.at("/changes/0/vector")).hasToString("{\"new\":[2.0]}");
+    var next = "{'with_vector': ['old', 'new'], 'cursor': " + both.path("cursor") + "}";
+    assertThat(send(200, read, next).at("/result/changes")).isEmpty();
+    assertThat(send(200, read, "{'with_vector': ['old'], " + cursor + "}").at("/result/changes"))
+        .singleElement()
+        .satisfies(change -> assertThat(change.path("vector")).isEmpty());
+    assertThat(send(200, read, "{'with_vector': ['new'], " + cursor + "}").at("/result/changes"))
+        .isEmpty();
+  }
+
   @Test
   void theCommandResumesAfterARestartAndStopsAtARestore(@TempDir Path directory) throws Exception {
     var file = directory.resolve("cursor").toString();

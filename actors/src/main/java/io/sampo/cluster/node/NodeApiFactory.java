@@ -7,6 +7,7 @@ import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.feed.CatalogBarrier;
 import io.sampo.cluster.data.feed.ClusterFeed;
 import io.sampo.cluster.data.feed.FeedPeers;
 import io.sampo.cluster.data.feed.HistoryRetention;
@@ -148,6 +149,7 @@ final class NodeApiFactory {
     JournalExtension.get(system).hold(retention::sinceMillis);
     return new ClusterFeed(
         catalog,
+        new CatalogBarrier(catalog, plane.gateway()),
         new FeedPeers(self, plane.peers(), peer -> peer.equals(self) ? local : plane.feedOf(peer)),
         retention,
         () -> plane.peers().bounded(settings.clock().instant()),

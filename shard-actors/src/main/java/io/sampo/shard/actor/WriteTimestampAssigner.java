@@ -31,6 +31,9 @@ final class WriteTimestampAssigner {
    */
   private static final long CLOCK_STEP_MILLIS = 256;
 
+  /** The most that a start adds to an id which is ahead of the time. It allows 2^20 starts. */
+  private static final int CLOCK_ID_SPREAD = 1024;
+
   /** Each peer keeps its clock within ten seconds of the median. A later time is an error. */
   private static final long MAX_SKEW_MILLIS = 20_000;
 
@@ -62,7 +65,9 @@ final class WriteTimestampAssigner {
     long now = time.millis() - CLOCK_ID_EPOCH_MILLIS;
     int byTime = Math.clamp(now / CLOCK_STEP_MILLIS, 1, Integer.MAX_VALUE / 2);
     int used = state.versionVector().lastClock(self);
-    clock = new Clock(self, next.applyAsInt(Math.max(used + 1, byTime)));
+    // If the ids are ahead of the time, two starts from the same files must still differ.
+    int unused = byTime > used ? byTime : used + 1 + (byTime - 1) % CLOCK_ID_SPREAD;
+    clock = new Clock(self, next.applyAsInt(unused));
   }
 
   /**

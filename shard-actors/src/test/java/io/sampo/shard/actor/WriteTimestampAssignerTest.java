@@ -37,6 +37,21 @@ class WriteTimestampAssignerTest {
   }
 
   @Test
+  void twoStartsFromTheSameFilesDifferAlthoughTheirIdsAreAheadOfTheTime() {
+    var ahead = new Stamp(ReplicaFixture.SELF, 1 << 29, 1, 1);
+    var known = ReplicaFsmState.NEW.versionVector().with(ahead);
+    var state = ReplicaFsmState.NEW.after(1, known, 1, ReplicaFsmState.NEW.coverage());
+    var clock = clock(least -> least);
+    clock.begin(state);
+    int first = stamp(clock, state).clock();
+
+    now = now.plusSeconds(60);
+    clock.begin(state);
+
+    assertThat(stamp(clock, state).clock()).isGreaterThan(ahead.clock()).isNotEqualTo(first);
+  }
+
+  @Test
   void theProcessMayGiveALargerNumber() {
     now = Instant.EPOCH;
     var clock = clock(_ -> 77);

@@ -11,13 +11,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The change stream: it runs the rounds of a request until one has a page. Thread-safe. */
 public final class ChangeStream implements ChangesApi {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangeStream.class);
+
   /** Requests that may run or wait on this peer: a quarter of its REST connections. */
   private static final int MAX_READERS = 1024;
 
@@ -31,6 +37,10 @@ public final class ChangeStream implements ChangesApi {
   private final ClusterFeed feed;
   private final Executor executor;
   private final Semaphore readers = new Semaphore(MAX_READERS);
+
+  /** Hashes of the requests whose gaps are logged, since a reader may repeat one for ever. */
+  private final Set<Integer> loggedGaps = ConcurrentHashMap.newKeySet();
+
   private volatile boolean stopping;
 
   /** Creates the stream; {@code executor} runs tasks that block. */
@@ -50,7 +60,24 @@ public final class ChangeStream implements ChangesApi {
     }
     return CompletableFuture.supplyAsync(
             () -> respond(collection, request, rights, memory), executor)
-        .whenComplete((_, _) -> readers.release());
+        .whenComplete(
+            (_, failure) -> {
+              readers.release();
+              if (failure != null
+                  && failure.getCause() instanceof RejectedException rejected
+                  && rejected.rejection() instanceof Rejection.Gone(var reason)) {
+                logGap(collection, request, reason);
+              }
+            });
+  }
+
+  private void logGap(String collection, Request request, String reason) {
+    if (loggedGaps.size() >= MAX_READERS) {
+      loggedGaps.clear();
+    }
+    if (loggedGaps.add(Objects.hash(collection, request.cursor(), reason))) {
+      LOG.info("A reader of the changes of collection {} has a gap: {}", collection, reason);
+    }
   }
 
   /** Returns the stream's cursor at a position of the feed. */
@@ -76,7 +103,7 @@ public final class ChangeStream implements ChangesApi {
     var keys = admission.selectKeys(collection, given, rights);
     var request = admission.admit(entry, given);
     var scan = request.start() == Start.SCAN ? StreamCursor.Scan.START : null;
-    var cursor = StreamCursor.at(entry.name(), feed.head(entry.uuid(), keys), scan);
+    var cursor = StreamCursor.at(collection, feed.head(entry.uuid(), keys), scan);
     return scan == null
         ? new Page(List.of(), cursor.encode(), false, 0)
         : poll(cursor, request, Duration.ZERO, memory);

@@ -27,7 +27,7 @@ record ChangesAdmission(Catalog catalog, RateLimits rates) {
     checkKeys(cursor, request);
     checkRights(collection, cursor.feed().keys(), rights);
     checkCollection(collection, cursor);
-    return cursor;
+    return cursor.withName(collection);
   }
 
   /** Returns the shard keys that a new reader follows, or {@code null} for the whole collection. */
@@ -73,7 +73,10 @@ record ChangesAdmission(Catalog catalog, RateLimits rates) {
           "collection `%s` has no change stream; set `sampo_changes` in its metadata, as in {\"retain_sec\": 3600}"
               .formatted(entry.name()));
     }
-    RequestVectorValidator.selected(entry.config().params(), request.vectors());
+    // A reader goes on after one of its vectors is deleted.
+    if (request.cursor() == null) {
+      RequestVectorValidator.selected(entry.config().params(), request.vectors());
+    }
   }
 
   /** A token may name keys that are created later, but a request must not hide a typing error. */
@@ -114,6 +117,7 @@ record ChangesAdmission(Catalog catalog, RateLimits rates) {
     }
   }
 
+  /** A request that has worked gets a gap when its name passes to another collection. */
   private void checkCollection(String collection, StreamCursor cursor) {
     var uuid = cursor.feed().collection();
     if (!resolve(collection).uuid().equals(uuid)) {
@@ -122,7 +126,8 @@ record ChangesAdmission(Catalog catalog, RateLimits rates) {
     }
     var entry = resolve(collection);
     if (!entry.uuid().equals(uuid)) {
-      throw entry.name().equals(cursor.name())
+      boolean isAlias = !entry.name().equals(collection);
+      throw isAlias || collection.equals(cursor.name())
           ? ChangeStream.gone(
               "the cursor is of an earlier collection with this name, or of another cluster")
           : badRequest("the cursor belongs to another collection");

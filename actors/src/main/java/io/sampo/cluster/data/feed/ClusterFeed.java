@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The feed, on top of the catalog and the peers. Thread-safe. */
@@ -36,6 +38,7 @@ public final class ClusterFeed implements OperationFeed {
   private static final int MAX_FETCHES = 16;
 
   private final Catalog catalog;
+  private final CatalogBarrier barrier;
   private final FeedPeers peers;
   private final HistoryFetcher fetcher;
   private final FeedWaiter waiter;
@@ -45,11 +48,13 @@ public final class ClusterFeed implements OperationFeed {
   /** Creates the feed; {@code executor} runs tasks that block. */
   public ClusterFeed(
       Catalog catalog,
+      CatalogBarrier barrier,
       FeedPeers peers,
       HistoryRetention retention,
       InstantSource clock,
       Executor executor) {
     this.catalog = catalog;
+    this.barrier = barrier;
     this.peers = peers;
     this.fetcher = new HistoryFetcher(peers, clock);
     this.waiter = new FeedWaiter(peers);
@@ -75,7 +80,7 @@ public final class ClusterFeed implements OperationFeed {
 
   @Override
   public Optional<FeedCursor> end(FeedCursor cursor) {
-    var plan = plan(cursor, stateAt(cursor.index()));
+    var plan = plan(cursor);
     if (plan.gap() != null) {
       return Optional.empty();
     }
@@ -123,6 +128,7 @@ public final class ClusterFeed implements OperationFeed {
     var gap =
         Optional.ofNullable(round.plan().gap())
             .or(() -> from.migration().findLoss(round.plan(), from::known))
+            .map(found -> findLostWrites(found, from, round).orElse(found))
             .or(() -> findLoss(round, ahead, cursor::known));
     if (gap.isPresent()) {
       return gap.get();
@@ -179,6 +185,31 @@ public final class ClusterFeed implements OperationFeed {
         unavailable.stream().map(ShardLog::shard).toList());
   }
 
+  /** Returns the writes that a rollback has lost, which another gap must not hide. */
+  private Optional<Gap> findLostWrites(Gap found, FeedCursor from, FeedRound round) {
+    var plan = round.plan();
+    var heads = new HashMap<>(peers.union(plan));
+    heads.putAll(plan.ends());
+    var ahead =
+        from.positions().keySet().stream()
+            .filter(log -> !heads.getOrDefault(log, VersionVector.NONE).covers(from.known(log)))
+            .toList();
+    if (found.rollback() != Gap.Rollback.METADATA) {
+      return findLoss(round, ahead.stream().filter(heads::containsKey).toList(), from::known)
+          .filter(loss -> loss.rollback() == Gap.Rollback.WRITES);
+    }
+    for (var log : plan.live()) {
+      if (!heads.containsKey(log) && ahead.contains(log)) {
+        throw LocalFeed.unavailable(noReplica(log));
+      }
+    }
+    // A restore gives a new incarnation its points without any operation.
+    var restored =
+        from.positions().keySet().stream()
+            .filter(log -> log.incarnation() > 0 && !plan.cursor().positions().containsKey(log));
+    return Stream.concat(ahead.stream(), restored).findFirst().map(Gap::ofLostWrites);
+  }
+
   @Override
   public void useArchive(FeedArchive archive) {
     fetcher.use(archive);
@@ -201,9 +232,8 @@ public final class ClusterFeed implements OperationFeed {
   Optional<Gap> findLoss(
       FeedRound round, Collection<ShardLog> logs, Function<ShardLog, VersionVector> required) {
     return logs.stream()
-        .filter(log -> peers.areLost(round.plan(), log, required.apply(log)))
-        .findFirst()
-        .map(Gap::ofLoss);
+        .flatMap(log -> peers.findLoss(round.plan(), log, required.apply(log)).stream())
+        .max(Comparator.comparing(Gap::rollback));
   }
 
   LogResult fetch(FeedRound round, ShardLog log, long maxBytes, int maxPoints) {
@@ -218,7 +248,7 @@ public final class ClusterFeed implements OperationFeed {
     if (peers.membership().isRemoved()) {
       throw LocalFeed.unavailable("this peer was removed from its cluster");
     }
-    var plan = plan(cursor, stateAt(cursor.index()));
+    var plan = plan(cursor);
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       if (plan.gap() != null) {
         return new FeedRound(plan, new FeedPeers.Sources(Map.of(), Set.of(), cursor.index()));
@@ -232,6 +262,12 @@ public final class ClusterFeed implements OperationFeed {
       plan = latest;
     }
     throw LocalFeed.unavailable("the shards of the collection are changing");
+  }
+
+  /** The plan has a gap if the cursor's index is one that the cluster has lost. */
+  private FeedPlan plan(FeedCursor cursor) {
+    boolean _ = barrier.await(cursor.index());
+    return plan(cursor, catalog.state());
   }
 
   private static FeedPlan plan(FeedCursor cursor, CatalogState state) {

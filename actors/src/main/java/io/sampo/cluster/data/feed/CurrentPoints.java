@@ -9,6 +9,8 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointWriteTimestamps;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
@@ -63,15 +65,32 @@ final class CurrentPoints {
                   rings.change().stage().readsUseNewRing()
                       && rings.targetShards().contains(log.shard()))
           .ifPresent(rings -> checkMigrated(rings, log, owned.getValue()));
-      var read =
-          read(
-              log,
-              new FeedPeer.Selection(
-                  owned.getValue(), null, 0, request.payload(), request.vectors()));
+      var read = read(log, owned.getValue(), request);
       seen.merge(log, read.versions(), VersionVector::with);
       read.points().forEach(point -> found.put(point.id(), key == null ? point : point.of(key)));
     }
     return found;
+  }
+
+  /** Omits the selected vectors that have been deleted. */
+  private FeedPeer.Points read(ShardLog log, List<PointId> ids, ChangesApi.Request request) {
+    var vectors =
+        request.vectors() instanceof VectorSelector.Named(var names)
+            ? new VectorSelector.Named(names.stream().filter(this::hasVector).toList())
+            : request.vectors();
+    try {
+      return read(log, new FeedPeer.Selection(ids, null, 0, request.payload(), vectors));
+    } catch (RejectedException e) {
+      // The replica is ahead of the round's catalog, or behind it, and so lacks a vector.
+      throw e.rejection() instanceof Rejection.BadInput && vectors instanceof VectorSelector.Named
+          ? LocalFeed.unavailable("the vectors of the collection are changing")
+          : e;
+    }
+  }
+
+  boolean hasVector(String name) {
+    var params = entry.config().params();
+    return params.vectors().byName().containsKey(name) || params.sparseVectors().containsKey(name);
   }
 
   /** Returns the first ids that a shard stores, from {@code from} on. It may not own them all. */

@@ -41,6 +41,11 @@ final class CursorCodec {
   private static final byte NAME = 2;
   private static final byte UUID_ID = 3;
 
+  private static final int HAS_KEYS = 1;
+
+  /** Release 0.3.0 cannot read this field, but vectors have no version while a peer runs it. */
+  private static final int HAS_VECTOR_VERSION = 2;
+
   interface Writer {
     void write(DataOutputStream out) throws IOException;
   }
@@ -94,7 +99,11 @@ final class CursorCodec {
     out.writeLong(cursor.collection().getLeastSignificantBits());
     out.writeLong(cursor.index());
     var keys = cursor.keys();
-    out.writeBoolean(keys != null);
+    long vectorVersion = cursor.vectorVersion();
+    out.writeByte((keys == null ? 0 : HAS_KEYS) | (vectorVersion == 0 ? 0 : HAS_VECTOR_VERSION));
+    if (vectorVersion != 0) {
+      out.writeLong(vectorVersion);
+    }
     if (keys != null) {
       out.writeInt(keys.size());
       for (var key : keys) {
@@ -120,8 +129,10 @@ final class CursorCodec {
   static FeedCursor readCursor(DataInputStream in) throws IOException {
     var collection = new UUID(in.readLong(), in.readLong());
     long index = in.readLong();
+    int flags = in.readByte();
+    long vectorVersion = (flags & HAS_VECTOR_VERSION) == 0 ? 0 : in.readLong();
     Set<ShardKey> keys = null;
-    if (in.readBoolean()) {
+    if ((flags & HAS_KEYS) != 0) {
       keys = new LinkedHashSet<>();
       for (int left = in.readInt(); left > 0; left--) {
         keys.add(Optional.ofNullable(readKey(in)).orElseThrow(IllegalArgumentException::new));
@@ -141,7 +152,7 @@ final class CursorCodec {
       }
     }
     return new FeedCursor(
-        collection, index, keys, positions, new MigrationCheck(ring, unconfirmed));
+        collection, index, keys, positions, new MigrationCheck(ring, unconfirmed), vectorVersion);
   }
 
   static void writeVersions(VersionVector versions, DataOutputStream out) throws IOException {

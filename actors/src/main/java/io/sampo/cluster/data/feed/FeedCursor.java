@@ -18,18 +18,30 @@ import org.jspecify.annotations.Nullable;
  * @param index the catalog index at which {@code positions} had all logs with unread operations
  * @param keys the shard keys that it follows, or {@code null} for the whole collection
  * @param migration what the reshardings have yet to confirm
+ * @param vectorVersion the version of the collection's vectors at {@code index}
  */
 public record FeedCursor(
     UUID collection,
     long index,
     @Nullable Set<ShardKey> keys,
     SortedMap<ShardLog, VersionVector> positions,
-    MigrationCheck migration) {
+    MigrationCheck migration,
+    long vectorVersion) {
   private static final byte FORMAT = 2;
 
   public FeedCursor {
     keys = keys == null ? null : Collections.unmodifiableSet(new LinkedHashSet<>(keys));
     positions = Collections.unmodifiableSortedMap(new TreeMap<>(positions));
+  }
+
+  /** Creates a cursor of a collection whose vectors have never changed. */
+  public FeedCursor(
+      UUID collection,
+      long index,
+      @Nullable Set<ShardKey> keys,
+      SortedMap<ShardLog, VersionVector> positions,
+      MigrationCheck migration) {
+    this(collection, index, keys, positions, migration, 0);
   }
 
   public FeedCursor with(ShardLog log, VersionVector known) {
@@ -39,11 +51,11 @@ public record FeedCursor(
   FeedCursor with(Map<ShardLog, VersionVector> advanced) {
     var changed = new TreeMap<>(positions);
     changed.putAll(advanced);
-    return new FeedCursor(collection, index, keys, changed, migration);
+    return new FeedCursor(collection, index, keys, changed, migration, vectorVersion);
   }
 
   FeedCursor with(MigrationCheck advanced) {
-    return new FeedCursor(collection, index, keys, positions, advanced);
+    return new FeedCursor(collection, index, keys, positions, advanced, vectorVersion);
   }
 
   VersionVector known(ShardLog log) {

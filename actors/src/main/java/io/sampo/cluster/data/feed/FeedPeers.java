@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -105,36 +107,38 @@ public record FeedPeers(
   }
 
   /**
-   * Returns true if every peer responds, and their replicas together lack some of these operations.
-   * It asks twice, because a dropped replica may hand them over between two responses.
+   * Returns a gap if every peer responds, and their replicas together lack some of these
+   * operations. It asks twice, because a dropped replica may hand them over between two responses.
    */
-  boolean areLost(FeedPlan plan, ShardLog log, VersionVector operations) {
+  Optional<Gap> findLoss(FeedPlan plan, ShardLog log, VersionVector operations) {
+    Predicate<VersionVector> lacksSome = held -> !held.covers(operations);
+    return askAll(plan, log)
+        .filter(lacksSome)
+        .flatMap(_ -> askAll(plan, log))
+        .filter(lacksSome)
+        .map(held -> RollbackRules.ofLoss(plan.entry(), log, operations, held));
+  }
+
+  /** Returns the operations of a log on all peers, or empty if one of them cannot tell. */
+  private Optional<VersionVector> askAll(FeedPlan plan, ShardLog log) {
     var byPeer = new HashMap<PeerId, Map<ShardId, ShardLog>>();
     membership.known().forEach(peer -> byPeer.put(peer, Map.of(log.shard(), log)));
-    for (int round = 0; round < 2; round++) {
-      if (!byPeer.keySet().stream().allMatch(membership::isAlive)) {
-        return false;
-      }
-      var responses = ask(plan, byPeer);
-      var union = VersionVector.NONE;
-      for (var peer : byPeer.keySet()) {
-        var response = responses.get(peer);
-        if (response == null
-            || response.index() > plan.cursor().index()
-            || (response.heads().isEmpty()
-                && plan.entry().stateAt(peer, log.shard()).isPresent())) {
-          return false;
-        }
-        union =
-            response.heads().stream()
-                .map(FeedPeer.Head::versions)
-                .reduce(union, VersionVector::with);
-      }
-      if (union.covers(operations)) {
-        return false;
-      }
+    if (!byPeer.keySet().stream().allMatch(membership::isAlive)) {
+      return Optional.empty();
     }
-    return true;
+    var responses = ask(plan, byPeer);
+    var union = VersionVector.NONE;
+    for (var peer : byPeer.keySet()) {
+      var response = responses.get(peer);
+      if (response == null
+          || response.index() > plan.cursor().index()
+          || (response.heads().isEmpty() && plan.entry().stateAt(peer, log.shard()).isPresent())) {
+        return Optional.empty();
+      }
+      union =
+          response.heads().stream().map(FeedPeer.Head::versions).reduce(union, VersionVector::with);
+    }
+    return Optional.of(union);
   }
 
   /**

@@ -42,6 +42,9 @@ record FeedPlan(
     var ends = new HashMap<ShardLog, VersionVector>();
     var unmatched = new TreeMap<>(cursor.positions());
     var gaps = new ArrayList<Gap>();
+    if (RollbackRules.hasLostMetadata(cursor, entry, index)) {
+      gaps.add(Gap.ofLostMetadata(cursor));
+    }
     for (var log : current(entry, cursor.keys())) {
       var known = unmatched.remove(log);
       if (known == null && entry.epochsOf(log.shard()).replaced()) {
@@ -92,7 +95,13 @@ record FeedPlan(
     }
     return new FeedPlan(
         entry,
-        new FeedCursor(cursor.collection(), index, cursor.keys(), positions, cursor.migration()),
+        new FeedCursor(
+            cursor.collection(),
+            index,
+            cursor.keys(),
+            positions,
+            cursor.migration(),
+            entry.config().versions().version()),
         ends,
         List.copyOf(deleted),
         gaps.isEmpty() ? null : gaps.getFirst());
@@ -103,7 +112,13 @@ record FeedPlan(
     var positions = new TreeMap<ShardLog, VersionVector>();
     current(entry, keys).forEach(log -> positions.put(log, VersionVector.NONE));
     var cursor =
-        new FeedCursor(entry.uuid(), index, keys, positions, MigrationCheck.after(readRing(entry)));
+        new FeedCursor(
+            entry.uuid(),
+            index,
+            keys,
+            positions,
+            MigrationCheck.after(readRing(entry)),
+            entry.config().versions().version());
     return new FeedPlan(entry, cursor, Map.of(), List.of(), null);
   }
 

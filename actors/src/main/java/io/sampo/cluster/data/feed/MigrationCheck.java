@@ -53,8 +53,9 @@ public record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed
             source.resharding() > ring
                 ? seen.apply(log)
                 : unconfirmed.getOrDefault(log, VersionVector.NONE);
-        if (!FeedPlan.decodeVersions(source.versions()).covers(before)) {
-          return Optional.of(Gap.ofLoss(log));
+        var migrated = FeedPlan.decodeVersions(source.versions());
+        if (!migrated.covers(before)) {
+          return Optional.of(RollbackRules.ofUnmigrated(plan.entry(), log, before, migrated));
         }
       }
     }

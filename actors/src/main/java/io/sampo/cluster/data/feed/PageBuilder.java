@@ -203,9 +203,15 @@ final class PageBuilder {
   /** Returns true if a selected vector may have been deleted after a catalog index. */
   private boolean hasLostVector(long index) {
     var versions = round.plan().entry().config().versions();
-    return request.vectors() instanceof VectorSelector.All
-        ? versions.lastDrop() > index
-        : versions.recreatedAfter(index).stream().anyMatch(this::selects);
+    return switch (request.vectors()) {
+      case VectorSelector.All _ -> versions.lastDrop() > index;
+      case VectorSelector.None _ -> false;
+      case VectorSelector.Named(var names) ->
+          versions.lastDrop() > index
+              && names.stream()
+                  .anyMatch(
+                      vector -> !points.hasVector(vector) || versions.createdAt(vector) > index);
+    };
   }
 
   private boolean selects(String vector) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The position of a reader of the change stream.
  *
- * @param name the collection's name, which tells a re-created collection from another one
+ * @param name the name in the last request, which tells a re-created collection from another one
  * @param seen by log, the operations that the delivered points may reflect
  * @param cuts by log, the operations of whose points only some are delivered. Replicas log
  *     concurrent writes in different orders, so each may begin another.
@@ -55,6 +55,10 @@ record StreamCursor(
    */
   VersionVector required(ShardLog log) {
     return feed.known(log).with(seen.getOrDefault(log, VersionVector.NONE));
+  }
+
+  StreamCursor withName(String requested) {
+    return new StreamCursor(requested, feed, seen, cuts, scan);
   }
 
   String encode() {

@@ -1,8 +1,11 @@
 package io.sampo.cluster.operations.standby;
 
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.data.feed.Gap;
 import io.sampo.cluster.operations.standby.core.FollowerAction;
 import io.sampo.cluster.operations.standby.core.FollowerEvent;
 import io.sampo.cluster.operations.standby.core.FollowerState;
@@ -55,6 +58,9 @@ final class Follower implements Runnable {
   private int pageLimit = StoredPoints.FIRST_PAGE_POINTS;
   private long lastReadNanos;
   private boolean hasWarnedOfSize;
+
+  /** The gap that no new cursor has closed yet. Each retry finds it again. */
+  private @Nullable String loggedGap;
 
   /**
    * True while a failed merge, or one of an earlier follower, may have reached only one replica.
@@ -191,7 +197,10 @@ final class Follower implements Runnable {
           "The position of collection {} in its source is too large to store. It is followed, but a restart or a new leader will compare all its points",
           name);
     }
-    var command = StandbyKey.checkpoint(collection).set(stored);
+    commit(StandbyKey.checkpoint(collection).set(stored));
+  }
+
+  private void commit(CatalogCommand command) {
     Site.await(site.metadata().execute(site.inTerm(collection, term, List.of(command)), null));
   }
 
@@ -205,6 +214,7 @@ final class Follower implements Runnable {
       absent.checkExcluded(renewed);
       mergeInDoubt = false;
     }
+    loggedGap = null;
     return new FollowerEvent.Opened(
         head.cursor(), Math.max(localHlt, head.latestHlt()), index, head.index());
   }
@@ -222,7 +232,7 @@ final class Follower implements Runnable {
     var switchover = source.fence();
     long sentMillis = site.clock().millis();
     lastReadNanos = site.nanoTime().getAsLong();
-    var next = source.call(new SourceRequest.Read(known(read.cursor()), wait.toMillis()));
+    var next = source.call(new SourceRequest.Read(known(read.cursor()), wait.toMillis(), true));
     if (next.definition() != null) {
       fingerprint = "";
       mirror.apply(next.definition());
@@ -232,7 +242,15 @@ final class Follower implements Runnable {
     }
     var page = next.operations();
     if (page == null) {
-      return gap(String.valueOf(next.gap()));
+      var reason = String.valueOf(next.gap());
+      return switch (Objects.requireNonNullElse(next.rollback(), Gap.Rollback.NONE)) {
+        case NONE -> gap(reason);
+        case METADATA -> {
+          logGap(reason);
+          yield new FollowerEvent.RolledBack();
+        }
+        case WRITES -> diverge(reason);
+      };
     }
     if (!page.complete()) {
       source.avoidPeer();
@@ -282,10 +300,32 @@ final class Follower implements Runnable {
   }
 
   private FollowerEvent gap(String reason) {
-    if (state.failures() == 0) {
+    logGap(reason);
+    return new FollowerEvent.Gap();
+  }
+
+  private void logGap(String reason) {
+    if (!reason.equals(loggedGap)) {
+      loggedGap = reason;
       LOG.info("Comparing all points of collection {} with its source: {}", name, reason);
     }
-    return new FollowerEvent.Gap();
+  }
+
+  /** Ends this follower, and leaves the points as they are until an operator decides. */
+  private FollowerEvent diverge(String reason) {
+    var role =
+        site.newRole(
+            site.link().orElseThrow(() -> Site.unavailable("this cluster has been promoted")),
+            sourceId,
+            StandbyRole.State.DIVERGED);
+    commit(StandbyKey.role(collection).set(role));
+    LOG.warn(
+        "Collection {} keeps its points and stops following, because its source was rolled back: {}."
+            + " Run `sampo promote` to keep them, or `sampo follow --export DIR` to save and replace them",
+        name,
+        reason);
+    stop();
+    return new FollowerEvent.Failed();
   }
 
   private FollowerEvent compare(String cursor, String position) {

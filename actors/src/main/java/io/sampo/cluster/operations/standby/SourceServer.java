@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
+import io.sampo.cluster.data.feed.CatalogBarrier;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.FeedResult;
 import io.sampo.cluster.data.feed.Gap;
@@ -29,13 +30,13 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Responds to standbys. It keeps no state about them. Methods block. Thread-safe. */
-record SourceServer(Site site, PrimaryFence fence) {
+record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);
-  private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(2);
 
   /** The heap for each byte of a page: its objects, their encoding, and the JSON. */
   private static final int HEAP_PER_BYTE = 5;
@@ -43,6 +44,10 @@ record SourceServer(Site site, PrimaryFence fence) {
   /** What a standby asks to be retained, unless the collection has a setting of its own. */
   private static final Map<String, Object> DEFAULT_CHANGES =
       Map.of("retain_sec", Duration.ofDays(1).toSeconds());
+
+  SourceServer(Site site, PrimaryFence fence) {
+    this(site, fence, new CatalogBarrier(site.catalog(), site.metadata()));
+  }
 
   Object respond(SourceRequest<?> request, Reservation memory) {
     if (!site.metadata().allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
@@ -92,30 +97,33 @@ record SourceServer(Site site, PrimaryFence fence) {
         head.encode(), Math.max(latestHlt, Floor.hlt(site.clock().millis())), site.state().index());
   }
 
-  private FeedCursor decode(SourceRequest.Known known) {
-    var cursor = FeedCursor.decode(known.cursor());
-    Site.await(
-        site.catalog()
-            .await(known.index(), CATALOG_TIMEOUT)
-            .exceptionally(
-                _ -> {
-                  throw Site.unavailable(
-                      "this peer's metadata is older than what the standby has seen");
-                }));
-    return cursor;
+  private SourceResponse.Next read(SourceRequest.Read read, Reservation memory) {
+    var next = readNext(read, memory);
+    if (next.rollback() != null && next.rollback() != Gap.Rollback.NONE && !read.knowsRollbacks()) {
+      throw Site.unavailable(
+          next.gap()
+              + ". The standby keeps its points: promote it, upgrade it, or overwrite the collection");
+    }
+    return next;
   }
 
-  private SourceResponse.Next read(SourceRequest.Read read, Reservation memory) {
+  private SourceResponse.Next readNext(SourceRequest.Read read, Reservation memory) {
     long startNanos = site.nanoTime().getAsLong();
-    var cursor = decode(read.known());
+    var cursor = FeedCursor.decode(read.known().cursor());
+    if (!barrier.await(read.known().index())) {
+      return unlessRolledBack(
+          cursor, SourceResponse.Next.ofGap(Gap.LOST_METADATA, Gap.Rollback.METADATA));
+    }
     var collection = cursor.collection();
     var definition = definition(collection);
     if (!definition.fingerprint().equals(read.known().definition())) {
-      return SourceResponse.Next.of(definition);
+      return unlessRolledBack(cursor, SourceResponse.Next.of(definition));
     }
     if (!definition.config().versions().recreatedAfter(cursor.index()).isEmpty()) {
-      return new SourceResponse.Next(
-          null, null, "a vector name was deleted and created again", null);
+      return unlessRolledBack(
+          cursor,
+          SourceResponse.Next.ofGap(
+              "a vector name was deleted and created again", Gap.Rollback.NONE));
     }
     var switchover = fence.of(collection);
     var wait = Duration.ofMillis(Math.clamp(read.waitMillis(), 0, MAX_WAIT.toMillis()));
@@ -124,15 +132,12 @@ record SourceServer(Site site, PrimaryFence fence) {
     var after = definition(collection);
     if (after.index() != definition.index()
         && !after.fingerprint().equals(read.known().definition())) {
-      return SourceResponse.Next.of(after);
+      return findRollback(result).orElseGet(() -> SourceResponse.Next.of(after));
     }
     return switch (result) {
-      case Gap gap -> new SourceResponse.Next(null, null, gap.reason(), null);
+      case Gap gap -> SourceResponse.Next.ofGap(gap.reason(), gap.rollback());
       case FeedResult.Page page ->
-          new SourceResponse.Next(
-              null,
-              null,
-              null,
+          SourceResponse.Next.of(
               new SourceResponse.Operations(
                   page.deletedKeys(),
                   encode(page, after.config().versions(), memory),
@@ -143,6 +148,17 @@ record SourceServer(Site site, PrimaryFence fence) {
                   site.clock().millis(),
                   waitedMillis));
     };
+  }
+
+  /** An older definition, or a comparison, would delete what only the standby still has. */
+  private SourceResponse.Next unlessRolledBack(FeedCursor cursor, SourceResponse.Next response) {
+    return findRollback(site.feed().read(cursor, 1, Duration.ZERO)).orElse(response);
+  }
+
+  private static Optional<SourceResponse.Next> findRollback(FeedResult result) {
+    return result instanceof Gap gap && gap.rollback() != Gap.Rollback.NONE
+        ? Optional.of(SourceResponse.Next.ofGap(gap.reason(), gap.rollback()))
+        : Optional.empty();
   }
 
   /** A standby of a standby must not count as complete before its source is. */
@@ -176,7 +192,10 @@ record SourceServer(Site site, PrimaryFence fence) {
   }
 
   private StoredPoints points(SourceRequest.Known known, Reservation memory) {
-    var cursor = decode(known);
+    var cursor = FeedCursor.decode(known.cursor());
+    if (!barrier.await(known.index())) {
+      throw Site.unavailable(Gap.LOST_METADATA);
+    }
     checkDefinition(cursor.collection(), known);
     memory.grow(HEAP_PER_BYTE * StoredPoints.PAGE_BYTES);
     return new StoredPoints(site, cursor.collection(), cursor, memory);

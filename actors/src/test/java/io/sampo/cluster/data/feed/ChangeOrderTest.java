@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,7 @@ class ChangeOrderTest {
   private final ClusterFeed feed =
       new ClusterFeed(
           catalog,
+          new CatalogBarrier(catalog, CompletableFuture::new),
           new FeedPeers(SELF, ClusterMembershipView.alone(SELF), _ -> peer),
           new HistoryRetention(catalog::state, InstantSource.system()),
           InstantSource.system(),
@@ -278,7 +280,7 @@ class ChangeOrderTest {
     peer = new ScriptedPeer();
 
     assertThat(feed.read(head, 1, Duration.ZERO))
-        .isEqualTo(Gap.ofLoss(head.positions().firstKey()));
+        .isEqualTo(Gap.ofLostWrites(head.positions().firstKey()));
   }
 
   private static List<ReplicatedPoint> written(PointId id, Stamp stamp) {

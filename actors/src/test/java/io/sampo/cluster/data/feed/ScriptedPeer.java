@@ -41,6 +41,13 @@ final class ScriptedPeer implements FeedPeer {
             log.size() + 1L, stamp, new UpdateOperation.DeletePoints(List.of(id))));
   }
 
+  ScriptedPeer copy() {
+    var copy = new ScriptedPeer();
+    logs.forEach((shard, log) -> copy.logs.put(shard, new ArrayList<>(log)));
+    stored.forEach((shard, points) -> copy.stored.put(shard, new HashMap<>(points)));
+    return copy;
+  }
+
   VersionVector versions(ShardId shard) {
     var versions = VersionVector.NONE;
     for (var logged : logs.getOrDefault(shard, List.of())) {

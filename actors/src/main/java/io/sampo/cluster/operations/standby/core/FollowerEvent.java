@@ -23,6 +23,9 @@ public sealed interface FollowerEvent {
   /** The operations after the cursor are gone, or would not make the collections equal. */
   record Gap() implements FollowerEvent {}
 
+  /** The source has all writes in the cursor, but has returned to an older catalog. */
+  record RolledBack() implements FollowerEvent {}
+
   /** The collection has got the definition that the source had at this catalog index. */
   record Redefined(long sourceIndex) implements FollowerEvent {}
 

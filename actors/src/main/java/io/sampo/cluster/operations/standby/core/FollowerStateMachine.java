@@ -36,12 +36,13 @@ import java.util.Set;
  * <tr><th>action</th><th>outcome</th><th>next</th></tr>
  * <tr><td>Open</td><td>Opened</td><td>Save a higher floor and a new comparison; Read</td></tr>
  * <tr><td>Read</td><td>Gap</td><td>Open</td></tr>
+ * <tr><td>Read</td><td>RolledBack</td><td>Forget the cursor and the source's index; Open</td></tr>
  * <tr><td>Read</td><td>Redefined</td><td>Save; Read</td></tr>
  * <tr><td>Read</td><td>Changes</td><td>Merge those that are not late</td></tr>
  * <tr><td>Merge</td><td>late points remain</td><td>Save a higher floor, once; Fetch</td></tr>
  * <tr><td>Merge</td><td>none remain</td><td>Save if due; Compare if caught up, or Read</td></tr>
  * <tr><td>Fetch, Compare</td><td>States</td><td>Merge their copies</td></tr>
- * <tr><td>any</td><td>Failed</td><td>Pause; Read from the last applied cursor</td></tr>
+ * <tr><td>any</td><td>Failed</td><td>Pause; Save what was merged; Read from there</td></tr>
  * </table>
  */
 public final class FollowerStateMachine {
@@ -79,7 +80,7 @@ public final class FollowerStateMachine {
       return state.withOutcome(state.failures() + 1, false).then(new Pause(pause));
     }
     return switch (state.action()) {
-      case Pause _ -> state.then(resume(state.current()));
+      case Pause _ -> afterPause(state, nowMillis);
       case Open _ -> afterOpen(state, (Opened) event, nowMillis);
       case Read _ -> afterRead(state, event, nowMillis);
       case Save save -> afterSave(state, save, nowMillis);
@@ -94,6 +95,12 @@ public final class FollowerStateMachine {
     return checkpoint.cursor() == null
         ? new Open()
         : new Read(checkpoint.cursor(), Backlog.PENDING);
+  }
+
+  /** Only the saved cursor tells a later follower that a source has returned without a write. */
+  private static FollowerState afterPause(FollowerState state, long nowMillis) {
+    var next = resume(state.current());
+    return state.saved().outdated() ? save(state, next, nowMillis) : state.then(next);
   }
 
   private static FollowerState afterOpen(FollowerState state, Opened opened, long nowMillis) {
@@ -112,6 +119,8 @@ public final class FollowerStateMachine {
     return switch (event) {
       case Changes changes -> split(state, changes, nowMillis);
       case FollowerEvent.Gap _ -> undrained.then(new Open());
+      case FollowerEvent.RolledBack _ ->
+          undrained.with(now.withCursor(null).withIndexes(now.localIndex(), 0)).then(new Open());
       case FollowerEvent.Redefined(var index) ->
           save(undrained.with(now.withIndexes(now.localIndex(), index)), resume(now), nowMillis);
       case FollowerEvent.Done _, FollowerEvent.Failed _, Opened _, States _ ->

@@ -86,8 +86,13 @@ public sealed interface SourceRequest<R> {
     }
   }
 
-  /** Reads the next operations, and waits up to {@code waitMillis} while there are none. */
-  record Read(Known known, long waitMillis) implements SourceRequest<SourceResponse.Next> {
+  /**
+   * Reads the next operations, and waits up to {@code waitMillis} while there are none.
+   *
+   * @param knowsRollbacks false in release 0.3.0, which would discard what the source has lost
+   */
+  record Read(Known known, long waitMillis, boolean knowsRollbacks)
+      implements SourceRequest<SourceResponse.Next> {
     public Read {
       Objects.requireNonNull(known);
     }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.standby.remote;
 
 import io.sampo.cluster.control.catalog.model.SwitchoverPoint;
+import io.sampo.cluster.data.feed.Gap;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardKey;
@@ -26,14 +27,24 @@ public final class SourceResponse {
    * @param definition the current one, if the standby has another
    * @param fingerprint of that definition, which another release may compute differently
    * @param gap why the operations after the cursor are not available
+   * @param rollback what the source has lost, if there is a gap; absent in release 0.3.0
    */
   public record Next(
       @Nullable Definition definition,
       @Nullable String fingerprint,
       @Nullable String gap,
+      Gap.@Nullable Rollback rollback,
       @Nullable Operations operations) {
     public static Next of(Definition changed) {
-      return new Next(changed, changed.fingerprint(), null, null);
+      return new Next(changed, changed.fingerprint(), null, null, null);
+    }
+
+    public static Next of(Operations read) {
+      return new Next(null, null, null, null, read);
+    }
+
+    public static Next ofGap(String reason, Gap.Rollback rollback) {
+      return new Next(null, null, reason, rollback, null);
     }
   }
 

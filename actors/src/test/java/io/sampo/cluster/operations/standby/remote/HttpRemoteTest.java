@@ -33,7 +33,7 @@ class HttpRemoteTest {
     for (var request :
         List.<SourceRequest<?>>of(
             new SourceRequest.ListCollections(-1),
-            new SourceRequest.Read(new SourceRequest.Known("", 0, ""), 0))) {
+            new SourceRequest.Read(new SourceRequest.Known("", 0, ""), 0, true))) {
       assertThatThrownBy(() -> remote.call(request)).hasMessageContaining("refused");
     }
 
