@@ -160,7 +160,7 @@ class CopyFidelityTest {
     dropB.run();
     add.accept("b", "{'size': 3, 'distance': 'Dot'}");
     assertThat(site.expect(400, "POST /backups/" + backup + "/restore", ""))
-        .contains("its vectors differ");
+        .contains("its vectors differ: `b`");
   }
 
   @Test

@@ -8,17 +8,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Sends the requests of one life to the peers in turn, and records those that change something.
- * Only an outage or a stalled peer excuses a server error. Thread-safe.
+ * Only an outage excuses a server error. Thread-safe.
  */
 final class Client {
-  private static final int MAX_STALLS = 2;
-
   private final Servers servers;
   private final Outages outages;
   private final List<String> log = Collections.synchronizedList(new ArrayList<>());
   private final AtomicInteger turns = new AtomicInteger();
   private final AtomicInteger changesBeforeKill = new AtomicInteger(-1);
-  private final AtomicInteger stalls = new AtomicInteger();
   private volatile boolean late;
 
   Client(Servers servers, Outages outages) {
@@ -68,22 +65,12 @@ final class Client {
       peer = turns.getAndIncrement() % servers.count();
       peer = peer == turn.absent() ? (peer + 1) % servers.count() : peer;
     }
-    long began = System.nanoTime();
     var outcome = servers.send(peer, request);
     turn.done().run();
-    boolean excused = outages.happenedSince(turn.epoch()) || isStall(outcome, began);
+    boolean excused = outages.happenedSince(turn.epoch());
     return outcome instanceof RequestOutcome.Responded(int status, var text)
         ? new Response(request, status, text, excused && (status >= 500 || status == 408))
         : new Response(request, 0, outcome.toString(), excused);
-  }
-
-  /** Returns whether a peer gave up waiting for another, which on a busy machine is no fault. */
-  private boolean isStall(RequestOutcome outcome, long beganNanos) {
-    return servers.count() > 1
-        && outcome instanceof RequestOutcome.Responded(int status, _)
-        && status == 503
-        && System.nanoTime() - beganNanos >= Servers.SILENCE.toNanos()
-        && stalls.incrementAndGet() <= MAX_STALLS;
   }
 
   void note(String line) {

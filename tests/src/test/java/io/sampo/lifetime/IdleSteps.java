@@ -1,7 +1,5 @@
 package io.sampo.lifetime;
 
-import java.util.Map;
-
 /** Steps in which a life sends no request for points, so that its replicas close. */
 final class IdleSteps {
   private IdleSteps() {}
@@ -13,14 +11,17 @@ final class IdleSteps {
 
   /**
    * Lets points expire while their replicas are closed, and waits until they are deleted. An outage
-   * that is planned for this step falls just after the change, or into it.
+   * that is planned for this step falls just after the change, or into it. No point is read
+   * meanwhile, because that would open the replicas.
    */
   static void expireWhileIdle(Life life, Dice dice) {
     life.shards.settle();
     idle(life, dice);
-    life.overlaps = false;
     var expiry = Json.object("field", Payloads.TIME, "after_sec", 60);
-    DefinitionSteps.patch(life, dice, Map.of(Model.EXPIRY, expiry));
+    var body = Json.object();
+    Json.put(body, Model.EXPIRY, expiry);
+    life.insist(Route.PATCH_COLLECTION.at(life.collection).patient().body(body)).require(200);
+    life.model = life.model.with(model -> Setting.apply(model, Model.EXPIRY, expiry));
     Waits.until(
         "expired points are deleted",
         () -> {

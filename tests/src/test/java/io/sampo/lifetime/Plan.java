@@ -43,7 +43,8 @@ record Plan(long seed, Traits traits, List<Entry> entries) {
           story("DROP_VECTOR|ADD_VECTOR|REPLACE_VECTOR"),
           story("ADD_VECTOR", "UPSERT", "DROP_VECTOR"),
           story("CREATE_INDEX", "CREATE_INDEX", "CREATE_INDEX"),
-          story("EXPIRE_WHILE_IDLE|SETTINGS|DROP_INDEX|CREATE_KEY|DROP_KEY"),
+          story("UPSERT", "EXPIRE_WHILE_IDLE"),
+          story("SETTINGS|DROP_INDEX|CREATE_KEY|DROP_KEY"),
           story("RESHARD|MOVE_TENANT|FORK|BACKUP|MOVE_REPLICA"),
           story("BACKUP|SNAPSHOT|MOMENT", "UPSERT", "RESTORE"));
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Describes how one collection in a snapshot is restored: into which collection, and which shards.
@@ -142,8 +143,9 @@ public record RestorePlan(String collection, Content content, int place, List<In
   /** Rejects a snapshot whose vectors or sharding do not fit the collection. */
   static void compare(CollectionEntry entry, Content content) {
     SnapshotCollectionResolver.requireNotResharding(entry);
-    if (!vectorsFit(entry, content)) {
-      throw incompatible("its vectors differ");
+    var unfit = unfitVectors(entry, content);
+    if (!unfit.isEmpty()) {
+      throw incompatible("its vectors differ: " + String.join(", ", unfit));
     }
     if (entry.config().params().shardingMethod() != content.config().params().shardingMethod()
         || (!entry.isKeyed() && entry.shards().size() != content.shardCount())) {
@@ -163,19 +165,23 @@ public record RestorePlan(String collection, Content content, int place, List<In
    * Vectors of the same name must have the same shape. Only the collection's own snapshots may have
    * other names, since vectors are added and deleted. Any other is probably the wrong file.
    */
-  private static boolean vectorsFit(CollectionEntry entry, Content content) {
+  private static List<String> unfitVectors(CollectionEntry entry, Content content) {
     var own = VectorShape.of(entry.config().params());
     var restored = VectorShape.of(content.config().params());
     var created = entry.config().params().createdMicros();
     boolean isOwn =
         Objects.equals(created, content.config().params().createdMicros())
             && (created != null || entry.name().equals(content.name()));
-    return (isOwn || own.keySet().equals(restored.keySet()))
-        && restored.entrySet().stream()
-            .allMatch(
-                vector ->
-                    isSame(
-                        vector.getValue(), own.getOrDefault(vector.getKey(), vector.getValue())));
+    return Stream.concat(own.keySet().stream(), restored.keySet().stream())
+        .distinct()
+        .filter(
+            name -> {
+              var one = own.get(name);
+              var other = restored.get(name);
+              return (one == null || other == null) ? !isOwn : !isSame(one, other);
+            })
+        .map(name -> name.isEmpty() ? "the unnamed one" : "`" + name + "`")
+        .toList();
   }
 
   private static boolean isSame(VectorShape one, VectorShape other) {
