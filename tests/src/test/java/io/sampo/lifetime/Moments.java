@@ -33,8 +33,9 @@ final class Moments {
     Waits.until(
         "the archive has a moment",
         () -> {
+          var all = life.servers.archives.get(() -> life.client.read(Route.ARCHIVES.at()).result());
           var own =
-              Json.elements(life.client.read(Route.ARCHIVES.at()).result()).stream()
+              Json.elements(all).stream()
                   .filter(archive -> archive.path("collection").asText().equals(life.collection))
                   .filter(archive -> archive.path("active").asBoolean())
                   .toList();

@@ -32,6 +32,9 @@ final class Servers implements AutoCloseable {
   private static final Duration RESPONSE_LIMIT = Waits.LIMIT.plusSeconds(30);
   private static final String BOUNDARY = "lifetime-7f3a9c1e5b";
 
+  /** The archives of all lives. */
+  final SharedRead archives = new SharedRead();
+
   private final LocalCluster cluster;
   private final List<Peer> peers;
   private final boolean standalone;

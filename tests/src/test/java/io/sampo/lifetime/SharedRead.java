@@ -1,0 +1,22 @@
+package io.sampo.lifetime;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A costly read that many lives poll. They share its latest result. Thread-safe. */
+final class SharedRead {
+  private static final Duration MAX_AGE = Duration.ofSeconds(1);
+
+  private @Nullable JsonNode latest;
+  private long readNanos;
+
+  synchronized JsonNode get(Supplier<JsonNode> read) {
+    if (latest == null || System.nanoTime() - readNanos > MAX_AGE.toNanos()) {
+      latest = read.get();
+      readNanos = System.nanoTime();
+    }
+    return latest;
+  }
+}
