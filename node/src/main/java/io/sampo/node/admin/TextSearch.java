@@ -3,6 +3,7 @@ package io.sampo.node.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.node.rows.ColumnShape;
 import java.text.Normalizer;
 import java.util.Comparator;
 import java.util.List;
@@ -35,7 +36,7 @@ public record TextSearch(
         .with(vector, document, source);
   }
 
-  /** Reads the settings from a collection's {@code config}. */
+  /** Reads the settings from a collection's {@code config}, without vectors that were deleted. */
   public static Optional<TextSearch> of(JsonNode config) {
     var stored = config.path("metadata").path(METADATA_KEY);
     var vectors = new TreeMap<String, JsonNode>();
@@ -50,6 +51,10 @@ public record TextSearch(
                     vector, TextSource.parse(paths.valueStream().map(JsonNode::asText).toList()));
               }
             });
+    if (config.has("params")) {
+      vectors.keySet().retainAll(ColumnShape.ofCollection(config).keySet());
+      sources.keySet().retainAll(vectors.keySet());
+    }
     boolean valid =
         stored.path("field").isTextual()
             && !vectors.isEmpty()
