@@ -12,7 +12,8 @@ enum CommandExitCode {
   DEGRADED(7, "status: all data is served, but a peer or a replica is missing."),
   UNAVAILABLE(8, "status: a shard is not served, or the cluster has no leader."),
   DIFFERENT(9, "import: the target differs from the source."),
-  GONE(10, "changes: the changes after the cursor can no longer be read.");
+  GONE(10, "changes: the changes after the cursor can no longer be read."),
+  INCOMPLETE(11, "embed: some points are left without the vector of their text.");
 
   private final int code;
   private final String meaning;

@@ -30,6 +30,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       PromoteCommand.class,
       ImportCommand.class,
       LoadCommand.class,
+      EmbedCommand.class,
       SearchCommand.class,
       ExportCommand.class,
       ChangesCommand.class,

@@ -1,0 +1,23 @@
+package io.sampo.node.embed;
+
+import io.sampo.node.admin.TextSource;
+import io.sampo.node.rows.BadValueException;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A point as it was read, with only the payload keys of its text.
+ *
+ * @param hash of the text from which a run has made its vector
+ */
+record StoredPoint(Object id, Map<String, @Nullable Object> payload, Optional<TextHash> hash) {
+  /** Returns the text, or empty if it is missing or its value is not a text. */
+  Optional<String> usableText(TextSource source) {
+    try {
+      return source.text(payload);
+    } catch (BadValueException _) {
+      return Optional.empty();
+    }
+  }
+}
