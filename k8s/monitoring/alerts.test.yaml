@@ -355,11 +355,16 @@ tests:
         values: 3x40
       - series: sampo_standby_collections{job="sampo", instance="a", state="stopped"}
         values: 0x9 1x30
+      - series: sampo_standby_differences{job="sampo", instance="a", kind="collection"}
+        values: 0x9 1x30
+      - series: sampo_standby_differences{job="sampo", instance="a", kind="alias"}
+        values: 0x9 1x30
     alert_rule_test:
       - {alertname: SampoArchiveOverdue, eval_time: 14m}
       - {alertname: SampoStandbyLagging, eval_time: 14m}
       - {alertname: SampoStandbyDisconnected, eval_time: 11m}
       - {alertname: SampoStandbyNotFollowing, eval_time: 24m}
+      - {alertname: SampoStandbyDiffers, eval_time: 24m}
       - alertname: SampoArchiveOverdue
         eval_time: 16m
         exp_alerts:
@@ -384,3 +389,9 @@ tests:
           - exp_labels: {severity: warning, state: stopped}
             exp_annotations:
               summary: A collection of a standby stays in the state stopped.
+      - alertname: SampoStandbyDiffers
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: alias}
+            exp_annotations:
+              summary: "A standby has a difference from its source: alias."

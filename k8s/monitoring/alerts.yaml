@@ -223,3 +223,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A collection of a standby stays in the state {{ $labels.state }}."
+
+      - alert: SampoStandbyDiffers
+        expr: |
+          max by (namespace, kind)
+            (sampo_standby_differences{job="sampo", kind!="collection"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A standby has a difference from its source: {{ $labels.kind }}."

@@ -228,6 +228,14 @@ declare namespace Api {
     switching: boolean;
     error?: string;
     collections: StandbyCollection[];
+    differences?: StandbyDifference[];
+  }
+
+  interface StandbyDifference {
+    kind: string;
+    name: string;
+    description: string;
+    remedy?: string;
   }
 
   interface StandbyCollection {

@@ -36,27 +36,35 @@ function toneOf({ state, lag_sec, error }) {
 export function standbyProblems(standby) {
   if (standby?.error)
     return [{ tone: "warn", title: `${standby.remote} cannot be followed`, advice: standby.error }];
+  /** @type {Problem[]} */
+  const problems = [];
   const behind = standby?.collections.filter((each) => toneOf(each) === "warn") ?? [];
-  if (behind.length === 0) return [];
-  const listed = names(
-    behind.map((each) => each.name),
-    5,
-  );
-  return [
-    {
+  if (behind.length > 0)
+    problems.push({
       tone: "warn",
-      title: `The standby does not keep up with ${listed}`,
+      title: `The standby does not keep up with ${listed(behind)}`,
       advice: "The Cluster view shows each collection's state, and sampo status what to do.",
-    },
-  ];
+    });
+  const differing = standby?.differences?.filter((each) => each.remedy) ?? [];
+  if (differing.length > 0)
+    problems.push({
+      tone: "warn",
+      title: `The standby differs from ${standby?.remote} in ${listed(differing)}`,
+      advice: "The Cluster view shows each difference, and what to do.",
+    });
+  return problems;
 }
 
+/** @param {{name: string}[]} items */
+const listed = (items) => names([...new Set(items.map((each) => each.name))], 5);
+
 /**
- * Shows how far each collection of a standby is behind its source.
+ * Shows how far each collection of a standby is behind its source, and how the sites differ.
  * @param {{standby: Api.Standby}} props
  */
 export function Standby({ standby }) {
   const [rows, pages] = usePages(standby.collections, 10);
+  const [differences, differencePages] = usePages(standby.differences ?? [], 10);
   return card(
     `${standby.switching ? "Switching roles with" : "Standby of"} ${standby.remote}`,
     pages,
@@ -68,5 +76,11 @@ export function Standby({ standby }) {
       ["Copied points", (each) => count(each.copied_points), "number"],
       ["Error", (each) => each.error ?? "–", "wide"],
     ]),
+    differences.length > 0 &&
+      table(differences, (each) => `${each.kind} ${each.name}`, [
+        ["Difference", (each) => each.description, "wide"],
+        ["What to do", (each) => each.remedy ?? "–", "wide"],
+      ]),
+    differencePages,
   );
 }

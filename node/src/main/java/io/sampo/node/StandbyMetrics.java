@@ -1,5 +1,6 @@
 package io.sampo.node;
 
+import io.sampo.cluster.operations.standby.Difference;
 import io.sampo.cluster.operations.standby.StandbyStatus;
 import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import java.util.Locale;
@@ -23,6 +24,14 @@ final class StandbyMetrics {
           .withTag("state", state.name().toLowerCase(Locale.ROOT))
           .update(
               (double) status.collections().stream().filter(copy -> copy.state() == state).count());
+    }
+    var kinds =
+        kamon.gauge(
+            "sampo_standby_differences", "Differences between a standby and its source, by kind.");
+    for (var kind : Difference.Kind.values()) {
+      kinds
+          .withTag("kind", kind.name().toLowerCase(Locale.ROOT))
+          .update((double) status.differences().stream().filter(one -> one.kind() == kind).count());
     }
     for (var copy : status.collections()) {
       if (copy.lagMillis() != null) {

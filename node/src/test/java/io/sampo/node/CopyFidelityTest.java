@@ -3,6 +3,7 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
@@ -227,6 +228,10 @@ class CopyFidelityTest {
 
       east.call("POST /restores", "{'collection': 'c', 'at': 'latest', 'as': 'moment'}");
       east.call("PUT /collections/fork", "{'metadata': {'sampo_fork_of': 'c'}}");
+      east.call("PUT /collections/c/shards", "{'shard_key': 'late', 'replication_factor': 2}");
+      var later = "{'collection': 'c', 'at': '" + Instant.now().plusMillis(1) + "', 'as': 'later'}";
+      TestSite.await(() -> east.send("POST /restores", later, TestSite.KEY).statusCode() == 200);
+      assertThat(replicas(east, "later")).filteredOn("late Active"::equals).hasSize(2);
       east.call("DELETE /collections/c", "");
       east.call("POST /backups/" + backup + "/restore", "");
 

@@ -81,7 +81,9 @@ final class FullScrape {
                     null,
                     List.of(
                         new StandbyStatus.Copy(
-                            "c", StandbyStatus.State.FOLLOWING, 1L, 0, null, null)))),
+                            "c", StandbyStatus.State.FOLLOWING, 1L, 0, null, null)),
+                    List.of(),
+                    List.of())),
             names);
   }
 

@@ -25,10 +25,14 @@ class DashboardStandbyTest {
                 Files.createDirectory(folder.resolve("standby")),
                 Map.of("QDRANT__REMOTES__EAST__URLS", source.url().toString()))) {
       put(source, "/collections/items", "{\"vectors\": {}}");
+      put(source, "/collections/both", "{\"vectors\": {}}");
+      put(standby, "/collections/both", "{\"vectors\": {}}");
       put(standby, "/standby", "{\"remote\": \"east\"}");
 
       browser.open(standby.url(), "cluster");
-      browser.page().shows("Standby of east", "following");
+      browser.page().shows("Standby of east", "following", "--export DIR --overwrite");
+      browser.open(standby.url(), "health");
+      browser.page().shows("The standby differs from east in both");
       browser.open(standby.url(), "backups");
       browser.page().shows("Archived changes", "current");
       source.kill();

@@ -3,17 +3,25 @@ package io.sampo.node.admin;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A standby's link to its source. The component names are keys of {@code sampo status --json}.
  *
  * @param error why the remote cannot be followed now
+ * @param ownCollections the writable collections that the remote lacks
  */
 public record StandbyReport(
-    String remote, boolean switching, @Nullable String error, List<Copy> collections) {
+    String remote,
+    boolean switching,
+    @Nullable String error,
+    List<Copy> collections,
+    List<Difference> differences,
+    List<String> ownCollections) {
   /** The threshold of the SampoStandbyLagging alert. */
   private static final double MAX_LAG_SECONDS = 60;
 
@@ -34,6 +42,9 @@ public record StandbyReport(
     }
   }
 
+  /** A difference of {@code GET /standby}. It needs an operator if it has a remedy. */
+  public record Difference(String kind, String name, String description, @Nullable String remedy) {}
+
   /** Reads the report; empty for a primary, or a server without standbys. */
   public static Optional<StandbyReport> read(RestClient client)
       throws AdminException, InterruptedException {
@@ -53,7 +64,9 @@ public record StandbyReport(
                 json.path("remote").asText(),
                 json.path("switching").asBoolean(),
                 json.path("error").textValue(),
-                json.path("collections").valueStream().map(StandbyReport::copy).toList()))
+                json.path("collections").valueStream().map(StandbyReport::copy).toList(),
+                json.path("differences").valueStream().map(StandbyReport::difference).toList(),
+                json.path("own_collections").valueStream().map(JsonNode::asText).toList()))
         : Optional.empty();
   }
 
@@ -67,19 +80,36 @@ public record StandbyReport(
         json.path("unsent"));
   }
 
+  private static Difference difference(JsonNode json) {
+    return new Difference(
+        json.path("kind").asText(),
+        json.path("name").asText(),
+        json.path("description").asText(),
+        json.path("remedy").textValue());
+  }
+
+  /** Describes the differences that the collections' states do not show. */
+  public List<String> otherDifferences() {
+    return differences.stream()
+        .filter(difference -> !difference.kind().equals("collection"))
+        .map(difference -> difference.description() + ".")
+        .toList();
+  }
+
   public List<Copy> in(String... states) {
     return collections.stream().filter(copy -> List.of(states).contains(copy.state())).toList();
   }
 
   /** Returns the report on these collections, or on all if there is none. */
   StandbyReport about(List<String> names) {
+    Predicate<String> named = name -> names.isEmpty() || names.contains(name);
     return new StandbyReport(
         remote,
         switching,
         error,
-        collections.stream()
-            .filter(copy -> names.isEmpty() || names.contains(copy.name()))
-            .toList());
+        collections.stream().filter(copy -> named.test(copy.name())).toList(),
+        differences.stream().filter(difference -> named.test(difference.name())).toList(),
+        ownCollections.stream().filter(named).toList());
   }
 
   List<ClusterReport.Problem> problems() {
@@ -92,10 +122,23 @@ public record StandbyReport(
               "Check the link to '%s'. If that cluster is lost, run 'sampo promote'"
                   .formatted(remote)));
     }
-    collections.forEach(copy -> problem(copy).ifPresent(problems::add));
+    var explained = new HashSet<String>();
+    for (var difference : differences) {
+      var remedy = difference.remedy();
+      if (remedy != null) {
+        problems.add(new ClusterReport.Problem(Health.DEGRADED, difference.description(), remedy));
+        if (difference.kind().equals("collection")) {
+          explained.add(difference.name());
+        }
+      }
+    }
+    collections.stream()
+        .filter(copy -> !explained.contains(copy.name()))
+        .forEach(copy -> problem(copy).ifPresent(problems::add));
     return problems;
   }
 
+  /** There are no differences before the remote has responded, and in a server of 0.3.0. */
   private Optional<ClusterReport.Problem> problem(Copy copy) {
     if (copy.is("diverged")) {
       return degraded(
@@ -107,7 +150,7 @@ public record StandbyReport(
       return degraded(
           copy,
           "is not the one that '%s' has".formatted(remote),
-          "Delete it, or run 'sampo follow %s --overwrite'".formatted(remote));
+          "Delete it, or run 'sampo follow %s --export DIR --overwrite'".formatted(remote));
     }
     if (copy.is("stopped")) {
       return degraded(

@@ -108,6 +108,10 @@ record ClusterStatusFormatter(ClusterReport report) {
         (standby.switching() ? "Switching roles with '%s'" : "Standby of '%s'")
             .formatted(standby.remote()));
     lines.addAll(standbyTable(standby));
+    // Those with a remedy are among the problems.
+    standby.differences().stream()
+        .filter(difference -> difference.remedy() == null)
+        .forEach(difference -> lines.add(difference.description() + "."));
     return lines;
   }
 

@@ -7,6 +7,7 @@ import io.sampo.node.export.UnsentWrites;
 import io.sampo.node.rows.DataException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +31,7 @@ final class FollowCommand extends ClientCommand {
       index = "1..*",
       paramLabel = "COLLECTION",
       converter = NonEmptyNameConverter.class,
-      description = "Collections to follow. Default: all, also future ones")
+      description = "Collections or aliases to follow. Default: all, also future ones")
   private List<String> collections = new ArrayList<>();
 
   @Option(
@@ -38,7 +39,7 @@ final class FollowCommand extends ClientCommand {
       paramLabel = "DIR",
       converter = NonEmptyNameConverter.class,
       description =
-          "After a promotion of the remote, save the writes that only this cluster has, and then discard them.")
+          "Save the points that only this cluster has. Diverged collections then follow the remote.")
   private @Nullable String export;
 
   @Option(
@@ -50,11 +51,16 @@ final class FollowCommand extends ClientCommand {
   @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   private record Result(
-      String remote, List<StandbyReport.Copy> collections, List<UnsentWrites.Export> exports) {}
+      String remote,
+      List<StandbyReport.Copy> collections,
+      List<UnsentWrites.Export> exports,
+      List<StandbyReport.Difference> differences,
+      List<String> ownCollections) {}
 
   @Override
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     var client = new StandbyClient(session.client());
+    boolean wasPrimary = StandbyReport.read(session.client()).isEmpty();
     client.follow(remote, collections);
     session
         .terminal()
@@ -75,13 +81,14 @@ final class FollowCommand extends ClientCommand {
                             || (copy.is("diverged") && copy.unsent().isMissingNode())));
     var exports = new ArrayList<UnsentWrites.Export>();
     if (export != null) {
-      for (var copy : found.in("diverged")) {
-        exports.add(save(session, copy, export));
-        client.overwrite(copy.name());
+      for (var copy : found.in("diverged", "conflict", "stopped")) {
+        exports.add(save(session, copy.name(), copy.unsent().path("cursor").textValue(), export));
+      }
+      for (var own : wasPrimary ? found.ownCollections() : List.<String>of()) {
+        exports.add(save(session, own, null, export));
       }
     }
-    overwrite(
-        session, client, export == null ? found.in("diverged", "conflict") : found.in("conflict"));
+    replace(session, client, found);
     var report =
         operation.await(
             session,
@@ -95,24 +102,43 @@ final class FollowCommand extends ClientCommand {
             IF_UNFINISHED);
       }
     }
+    noteRemaining(session, report);
     return session.succeed(
-        new Result(remote, report.collections(), exports),
+        new Result(
+            remote, report.collections(), exports, report.differences(), report.ownCollections()),
         "This cluster is a standby of '%s', and follows %s."
             .formatted(
                 remote, TerminalTextFormatter.count(report.in("following").size(), "collection")));
   }
 
-  private UnsentWrites.Export save(Session session, StandbyReport.Copy copy, String directory)
+  private void noteRemaining(Session session, StandbyReport report) {
+    for (var difference : report.differences()) {
+      if (difference.remedy() != null) {
+        session.terminal().note(difference.description() + ". " + difference.remedy() + ".");
+      }
+    }
+    if (!report.ownCollections().isEmpty()) {
+      session
+          .terminal()
+          .note(
+              "These collections are not on '%s', and stay writable: %s."
+                  .formatted(remote, quoted(report.ownCollections())));
+    }
+  }
+
+  /** Saves the changes after the cursor, or all points if there is none. */
+  private UnsentWrites.Export save(
+      Session session, String collection, @Nullable String cursor, String directory)
       throws CommandFailure, InterruptedException {
     var saved =
         operation.await(
             session,
-            "Exporting '" + copy.name() + "'",
+            "Exporting '" + collection + "'",
             "Nothing was discarded. Run the command again.",
             poller -> {
               try {
-                return new UnsentWrites(session.client(), poller, copy.name())
-                    .export(copy.unsent().path("cursor").textValue(), directory);
+                return new UnsentWrites(session.client(), poller, collection)
+                    .export(cursor, directory);
               } catch (DataException e) {
                 throw CommandFailure.failed(e.getMessage(), e.hint());
               }
@@ -120,30 +146,39 @@ final class FollowCommand extends ClientCommand {
     session
         .terminal()
         .note(
-            (saved.whole()
-                    ? "The writes that only this cluster has are no longer known. Exported all %s of '%s' to %s."
-                    : "Exported %s of '%s' to %s.")
+            "Exported %s of '%s' to %s."
                 .formatted(
-                    TerminalTextFormatter.count(saved.points(), saved.whole() ? "point" : "change"),
-                    copy.name(),
+                    saved.whole()
+                        ? "all " + TerminalTextFormatter.count(saved.points(), "point")
+                        : TerminalTextFormatter.count(saved.points(), "change"),
+                    collection,
                     saved.file()));
     return saved;
   }
 
-  private void overwrite(Session session, StandbyClient client, List<StandbyReport.Copy> copies)
+  /** Lets the diverged and conflicting collections follow, as far as the options allow. */
+  private void replace(Session session, StandbyClient client, StandbyReport found)
       throws CommandFailure, AdminException, InterruptedException {
+    if (!found.in("diverged", "conflict").isEmpty()) {
+      found.otherDifferences().forEach(session.terminal()::note);
+    }
+    if (export != null) {
+      for (var copy : found.in("diverged")) {
+        client.overwrite(copy.name());
+      }
+    }
+    var copies = export == null ? found.in("diverged", "conflict") : found.in("conflict");
     if (copies.isEmpty()) {
       return;
     }
-    var names =
-        TerminalTextFormatter.list(copies.stream().map(copy -> "'" + copy.name() + "'").toList());
+    var names = quoted(copies.stream().map(StandbyReport.Copy::name).toList());
     if (!overwrite) {
       throw CommandFailure.failed(
           "These collections may have points that '%s' lacks, and do not follow it: %s"
               .formatted(remote, names),
           copies.stream().allMatch(copy -> copy.is("diverged"))
               ? "They are read-only now. Pass --export DIR to save their last writes, or --overwrite to discard them."
-              : "Delete them, name only other collections, or pass --overwrite to replace their points.");
+              : "Delete them, name only other collections, or pass --overwrite to replace their points. --export DIR saves them first.");
     }
     confirmation.require(
         session,
@@ -151,5 +186,10 @@ final class FollowCommand extends ClientCommand {
     for (var copy : copies) {
       client.overwrite(copy.name());
     }
+  }
+
+  /** Names all, however many: none may lose its points unnamed. */
+  private static String quoted(List<String> names) {
+    return names.stream().collect(Collectors.joining("', '", "'", "'"));
   }
 }

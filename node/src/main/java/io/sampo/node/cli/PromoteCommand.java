@@ -5,6 +5,7 @@ import io.sampo.node.admin.StandbyClient;
 import io.sampo.node.admin.StandbyReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -13,7 +14,10 @@ import picocli.CommandLine.Mixin;
 final class PromoteCommand extends ClientCommand {
   @Mixin private Confirmation confirmation = new Confirmation();
 
-  private record Result(String formerSource, List<StandbyReport.Copy> collections) {}
+  private record Result(
+      String formerSource,
+      List<StandbyReport.Copy> collections,
+      List<StandbyReport.Difference> differences) {}
 
   static StandbyReport requireStandby(Session session)
       throws CommandFailure, AdminException, InterruptedException {
@@ -30,25 +34,53 @@ final class PromoteCommand extends ClientCommand {
     confirmation.require(session, consequences(report));
     new StandbyClient(session.client()).promote();
     return session.succeed(
-        new Result(report.remote(), report.collections()),
+        new Result(report.remote(), report.collections(), report.differences()),
         "This cluster is a primary now, and no longer follows '%s'.".formatted(report.remote()));
   }
 
-  private static List<String> consequences(StandbyReport report) {
+  static List<String> consequences(StandbyReport report) {
+    var remote = "'" + report.remote() + "'";
     var lines = new ArrayList<>(ClusterStatusFormatter.standbyTable(report));
     lines.add("This cluster will lack the writes within each collection's lag.");
-    var incomplete =
-        report.in("copying", "missing").stream().map(copy -> "'" + copy.name() + "'").toList();
-    if (!incomplete.isEmpty()) {
+    names(report, "copying")
+        .ifPresent(names -> lines.add("It also lacks older points of " + names + "."));
+    names(report, "missing")
+        .ifPresent(names -> lines.add("Lost, because it has no copy: " + names + "."));
+    names(report, "conflict", "diverged")
+        .ifPresent(
+            names ->
+                lines.add(
+                    "Served with other points than on %s, whose points are lost: %s."
+                        .formatted(remote, names)));
+    names(report, "stopped")
+        .ifPresent(
+            names ->
+                lines.add(
+                    "Revived, although deleted on %s or no longer followed: %s."
+                        .formatted(remote, names)));
+    lines.addAll(report.otherDifferences());
+    if (report.error() != null || report.switching()) {
       lines.add(
-          "It also lacks older points of %s.".formatted(TerminalTextFormatter.list(incomplete)));
+          "What %s has created or deleted since its last response is not known.".formatted(remote));
+      lines.add(
+          "Keep clients away from %s: it may accept writes until it follows this cluster."
+              .formatted(remote));
+    } else {
+      boolean same =
+          report.in("following").size() == report.collections().size()
+              && report.differences().stream().allMatch(one -> one.kind().equals("replicas"));
+      lines.add(
+          remote
+              + " still responds, and will go on accepting writes. "
+              + (same
+                  ? "'sampo switchover' would lose nothing."
+                  : "'sampo status' shows what to resolve before a switchover."));
     }
-    lines.add(
-        report.error() == null && !report.switching()
-            ? "'%s' still responds, and will go on accepting writes. 'sampo switchover' would lose nothing."
-                .formatted(report.remote())
-            : "Keep clients away from '%s': it may accept writes until it follows this cluster."
-                .formatted(report.remote()));
     return lines;
+  }
+
+  private static Optional<String> names(StandbyReport report, String... states) {
+    var names = report.in(states).stream().map(copy -> "'" + copy.name() + "'").toList();
+    return names.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", names));
   }
 }

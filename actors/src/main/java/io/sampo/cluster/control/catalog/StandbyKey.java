@@ -2,6 +2,7 @@ package io.sampo.cluster.control.catalog;
 
 import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.control.catalog.model.Promotion;
+import io.sampo.cluster.control.catalog.model.Selection;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.catalog.model.SwitchoverPoint;
@@ -16,6 +17,8 @@ public record StandbyKey<T>(String name, Class<T> type) {
 
   public static final StandbyKey<StandbyLink> LINK =
       new StandbyKey<>(PREFIX + "link", StandbyLink.class);
+  public static final StandbyKey<Selection> SELECTION =
+      new StandbyKey<>(PREFIX + "selection", Selection.class);
   public static final StandbyKey<Promotion> PROMOTION =
       new StandbyKey<>(PREFIX + "promotion", Promotion.class);
 

@@ -13,6 +13,8 @@ import io.sampo.cluster.operations.standby.remote.Remote;
 import io.sampo.cluster.operations.standby.remote.SourceRequest;
 import io.sampo.storage.model.RejectedException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -33,13 +35,23 @@ final class LinkDriver implements Runnable {
   /** Why one of the remote's collections is not followed. */
   record Obstacle(boolean conflict, String error) {}
 
+  /**
+   * A diverged collection, once its replicas are level.
+   *
+   * @param role tells when this is outdated
+   * @param definition what following will change besides the points
+   */
+  private record Divergence(
+      StandbyRole role, StandbyStatus.Unsent unsent, Optional<Difference> definition) {}
+
   private final Site site;
   private final Remote remote;
   private final SourceChannel channel;
   private final long term;
   private final Map<UUID, Follower> followers = new ConcurrentHashMap<>();
   private final Map<String, Obstacle> obstacles = new ConcurrentHashMap<>();
-  private final Map<UUID, StandbyStatus.Unsent> unsent = new ConcurrentHashMap<>();
+  private final Map<UUID, Divergence> diverged = new ConcurrentHashMap<>();
+  private final ContentMonitor monitor;
 
   private volatile boolean stopped;
   private volatile @Nullable String error;
@@ -54,6 +66,7 @@ final class LinkDriver implements Runnable {
     this.remote = remote;
     this.term = term;
     channel = new SourceChannel(remote);
+    monitor = new ContentMonitor(site, remote, followers);
   }
 
   long term() {
@@ -68,6 +81,7 @@ final class LinkDriver implements Runnable {
   @Override
   public void run() {
     try {
+      site.threads().execute(() -> monitor.run(() -> Optional.ofNullable(listing), () -> stopped));
       for (var link = ownLink(); link.isPresent(); link = ownLink()) {
         step(link.get());
         awaitChange(link.get());
@@ -141,7 +155,13 @@ final class LinkDriver implements Runnable {
       roles.resolve(link.fence());
       return;
     }
+    var followed = FollowedNames.of(site.state(), link).resolve(now);
+    if (!followed.link().equals(link)) {
+      site.commitAll(link, followed.store());
+      return;
+    }
     roles.stopOrphans();
+    diverged.entrySet().removeIf(one -> !isCurrent(one.getKey(), one.getValue()));
     var sources = now.byName();
     sources.keySet().removeIf(name -> !link.covers(name));
     obstacles.keySet().retainAll(sources.keySet());
@@ -196,24 +216,31 @@ final class LinkDriver implements Runnable {
     }
   }
 
+  private boolean isCurrent(UUID collection, Divergence divergence) {
+    return StandbyRules.role(site.state(), collection).equals(Optional.of(divergence.role()));
+  }
+
   private void findUnsent(CollectionEntry entry, Listing.Item source) {
-    if (StandbyRules.role(site.state(), entry.uuid())
-        .filter(role -> role.state() == StandbyRole.State.DIVERGED)
-        .isEmpty()) {
-      unsent.remove(entry.uuid());
-    } else if (!unsent.containsKey(entry.uuid())) {
-      new ReplicaVersions(site).awaitQuiet(entry.uuid());
-      var received =
-          entry.uuid().equals(source.promotedFrom())
-              ? remote.call(new SourceRequest.GetHistory(source.id())).received()
-              : null;
-      unsent.put(
-          entry.uuid(),
-          new StandbyStatus.Unsent(
-              received == null
-                  ? null
-                  : ChangeStream.cursorOf(entry.name(), FeedCursor.decode(received))));
+    var role = StandbyRules.role(site.state(), entry.uuid()).orElse(null);
+    if (role == null
+        || role.state() != StandbyRole.State.DIVERGED
+        || diverged.containsKey(entry.uuid())) {
+      return;
     }
+    new ReplicaVersions(site).awaitQuiet(entry.uuid());
+    var received =
+        entry.uuid().equals(source.promotedFrom())
+            ? remote.call(new SourceRequest.GetHistory(source.id())).received()
+            : null;
+    var unsent =
+        new StandbyStatus.Unsent(
+            received == null
+                ? null
+                : ChangeStream.cursorOf(entry.name(), FeedCursor.decode(received)));
+    var definition = remote.call(new SourceRequest.Describe(source.id()));
+    diverged.put(
+        entry.uuid(),
+        new Divergence(role, unsent, DefinitionComparison.compare(entry, definition)));
   }
 
   private void updateFollowers() {
@@ -253,13 +280,23 @@ final class LinkDriver implements Runnable {
   /** Returns what this driver knows beyond the catalog. */
   StatusReporter.Observed observed() {
     var known = listing;
+    var unsent = new HashMap<UUID, StandbyStatus.Unsent>();
+    var differences = new ArrayList<>(monitor.differences());
+    diverged.forEach(
+        (collection, divergence) -> {
+          if (isCurrent(collection, divergence)) {
+            unsent.put(collection, divergence.unsent());
+            divergence.definition().ifPresent(differences::add);
+          }
+        });
     return new StatusReporter.Observed(
         site.self().value(),
         known == null && error == null ? "The remote has not responded yet" : error,
         switchoverError,
-        known == null ? Map.of() : known.byName(),
+        known,
         followers,
         obstacles,
-        unsent);
+        unsent,
+        differences);
   }
 }

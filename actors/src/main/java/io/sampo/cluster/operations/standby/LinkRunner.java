@@ -58,7 +58,8 @@ final class LinkRunner {
                     .isPresent()
             ? running.observed()
             : StatusReporter.Observed.nothing(site.self().value(), error);
-    return new StatusReporter(state, observed, site.clock().millis()).report();
+    return new StatusReporter(state, observed, site.peers().known().size(), site.clock().millis())
+        .report();
   }
 
   private void watchIfStandby(CatalogState state) {

@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.standby;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
@@ -11,6 +12,7 @@ import io.sampo.cluster.operations.standby.remote.SourceRequest;
 import io.sampo.storage.model.RejectedException;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -39,7 +41,8 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
     if (site.link().isEmpty()) {
       request.copies().keySet().forEach(id -> versions.checkSettled(site.entry(id)));
       var link = reverseLink(request);
-      site.commit(null, StandbyKey.LINK.set(link));
+      var names = Objects.requireNonNullElse(request.names(), request.collections());
+      site.commitAll(null, new FollowedNames(link, names).store());
       LOG.info("Rejecting writes for a switchover to remote {}", link.remote());
     }
     var link = site.link().orElseThrow(() -> Site.unavailable("the switchover has just ended"));
@@ -69,23 +72,56 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
   private StandbyLink reverseLink(SourceRequest.Fence request) {
     var errors = new StringBuilder();
     for (var remote : remotes.entrySet()) {
+      Listing listing;
       try {
-        var listing = remote.getValue().call(new SourceRequest.ListCollections(-1));
-        if (request.switchover().equals(listing.takeover())) {
-          return new StandbyLink(
-              site.ids().get(),
-              remote.getKey(),
-              request.collections(),
-              site.newTerm(),
-              null,
-              new StandbyLink.Fence(request.switchover(), request.link(), listing.index()));
-        }
+        listing = remote.getValue().call(new SourceRequest.ListCollections(-1));
       } catch (RejectedException e) {
         errors.append(". ").append(Site.describe(e));
+        continue;
+      }
+      if (request.switchover().equals(listing.takeover())) {
+        checkNames(site.state(), request, listing);
+        return new StandbyLink(
+            site.ids().get(),
+            remote.getKey(),
+            request.collections(),
+            site.newTerm(),
+            null,
+            new StandbyLink.Fence(request.switchover(), request.link(), listing.index()));
       }
     }
     throw Site.rejected(
         "the primary cannot follow the standby, because none of the `remotes` in its configuration reaches it"
             + errors);
+  }
+
+  /** A standby of 0.3.0 does not look for these differences itself. */
+  static void checkNames(CatalogState catalog, SourceRequest.Fence request, Listing standby) {
+    for (var copy : standby.collections()) {
+      if (copy.follows() != null && !request.copies().containsKey(copy.follows())) {
+        throw Site.rejected(
+            "the standby's collection `%s` follows nothing, and would become writable. Delete it there"
+                .formatted(copy.name()));
+      }
+    }
+    var copies = standby.byName();
+    catalog
+        .aliases()
+        .forEach(
+            (alias, target) -> {
+              var holder = copies.get(standby.aliases().getOrDefault(alias, alias));
+              boolean followed =
+                  catalog
+                      .resolve(target)
+                      .filter(one -> request.copies().containsKey(one.uuid()))
+                      .isPresent();
+              if (followed
+                  && holder != null
+                  && (holder.follows() == null || holder.name().equals(alias))) {
+                throw Site.rejected(
+                    "alias `%s` points at `%s`, but the standby uses this name for `%s`. Delete the name there"
+                        .formatted(alias, target, holder.name()));
+              }
+            });
   }
 }

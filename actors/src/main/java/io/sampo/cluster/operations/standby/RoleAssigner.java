@@ -1,19 +1,18 @@
 package io.sampo.cluster.operations.standby;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.catalog.model.StandbyRole.State;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.operations.standby.remote.Listing;
 import io.sampo.cluster.operations.standby.remote.Remote;
 import io.sampo.cluster.operations.standby.remote.SourceRequest;
-import io.sampo.storage.model.AliasAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -67,22 +66,29 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
         setRole(entry, source, State.FOLLOWING));
   }
 
-  /** Stops the followers whose sources are gone, or no longer selected. */
+  /** Changes the roles of the collections whose sources are gone, or no longer selected. */
   void stopOrphans() {
     var sources = listing.collections().stream().map(Listing.Item::id).collect(Collectors.toSet());
+    var followed = FollowedNames.of(site.state(), link);
     for (var entry : site.state().collections().values()) {
       StandbyRules.role(site.state(), entry.uuid())
-          .filter(
-              role ->
-                  role.state() == State.FOLLOWING
-                      && !(sources.contains(role.source()) && link.covers(entry.name())))
-          .ifPresent(
-              role -> {
-                site.commit(link, setRole(entry, role.source(), State.STOPPED));
-                LOG.warn(
-                    "Collection {} keeps its points, but its source is gone or no longer followed",
-                    entry.name());
-              });
+          .filter(role -> !(sources.contains(role.source()) && link.covers(entry.name())))
+          .ifPresent(role -> stop(entry, role, followed.includes(entry.name())));
+    }
+  }
+
+  private void stop(CollectionEntry entry, StandbyRole role, boolean selected) {
+    if (role.state() == State.FOLLOWING) {
+      site.commit(link, setRole(entry, role.source(), State.STOPPED));
+      LOG.warn(
+          "Collection {} keeps its points, but its source is gone or no longer followed",
+          entry.name());
+    } else if (role.state() == State.DIVERGED) {
+      // Without its source in the role, it never resumes following, which would discard its writes.
+      site.commit(link, setRole(entry, entry.uuid(), State.STOPPED));
+    } else if (role.isLeftover(entry.uuid()) && !selected) {
+      site.commit(link, StandbyKey.role(entry.uuid()).remove());
+      LOG.info("Collection {} is not followed, and accepts writes again", entry.name());
     }
   }
 
@@ -100,7 +106,9 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
       }
       return true;
     }
-    if (role == null && entry.uuid().equals(source.promotedFrom()) && source.follows() == null) {
+    if (role == null
+        ? entry.uuid().equals(source.promotedFrom()) && source.follows() == null
+        : role.isLeftover(entry.uuid())) {
       site.commit(
           link,
           StandbyKey.checkpoint(entry.uuid()).remove(),
@@ -137,7 +145,12 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
   /** Makes a collection follow the remote's of the same name, which replaces its points. */
   void overwrite(CollectionEntry entry) {
     var source = listing.byName().get(entry.name());
-    if (source == null || !link.covers(entry.name()) || entry.uuid().equals(source.follows())) {
+    if (source != null && entry.uuid().equals(source.follows())) {
+      throw Site.unavailable(
+          "remote `%s` has not ended a switchover yet, or follows this cluster"
+              .formatted(link.remote()));
+    }
+    if (source == null || !link.covers(entry.name())) {
       throw Site.rejected(
           "Remote `%s` has no collection `%s` that this cluster follows"
               .formatted(link.remote(), entry.name()));
@@ -150,7 +163,8 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
       versions.checkSettled(entry);
       site.commit(link, setRole(entry, source.id(), State.DIVERGED));
     }
-    if (role.stream().allMatch(now -> now.state() == State.DIVERGED)) {
+    if (role.stream()
+        .allMatch(now -> now.state() == State.DIVERGED || now.isLeftover(entry.uuid()))) {
       versions.awaitQuiet(entry.uuid());
     }
     site.commit(
@@ -159,55 +173,8 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
         setRole(entry, source.id(), State.FOLLOWING));
   }
 
-  /**
-   * Copies the aliases of the followed collections, and leaves those of other collections alone.
-   */
   void mirrorAliases() {
-    var state = site.state();
-    var commands = new ArrayList<CatalogCommand>();
-    state
-        .aliases()
-        .forEach(
-            (alias, target) -> {
-              var wanted = listing.aliases().get(alias);
-              if (isFollowed(state, target) && (wanted == null || !link.covers(wanted))) {
-                commands.add(
-                    new CatalogCommand.ChangeAliases(List.of(new AliasAction.Delete(alias))));
-              }
-            });
-    listing
-        .aliases()
-        .forEach(
-            (alias, target) -> {
-              if (isFollowed(state, target) && mayPoint(state, alias, target)) {
-                commands.add(
-                    new CatalogCommand.ChangeAliases(
-                        List.of(new AliasAction.Create(target, alias))));
-              }
-            });
-    site.commitAll(link, commands);
-  }
-
-  /** An alias in use moves only to a collection that has all its points. */
-  private static boolean mayPoint(CatalogState state, String alias, String target) {
-    return state
-        .resolve(alias)
-        .map(
-            now ->
-                !now.name().equals(alias)
-                    && !now.name().equals(target)
-                    && StandbyRules.role(state, now.uuid()).isPresent()
-                    && state
-                        .resolve(target)
-                        .flatMap(entry -> StandbyKey.checkpoint(entry.uuid()).get(state))
-                        .filter(checkpoint -> checkpoint.comparison() == null)
-                        .isPresent())
-        .orElse(true);
-  }
-
-  private static boolean isFollowed(CatalogState state, String collection) {
-    var entry = state.collections().get(collection);
-    return entry != null && StandbyRules.writerTerm(state, entry.uuid()) != 0;
+    site.commitAll(link, new AliasMirror(site.state(), link, listing).commands());
   }
 
   private CatalogCommand setRole(CollectionEntry entry, UUID source, State state) {

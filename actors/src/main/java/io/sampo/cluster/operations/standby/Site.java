@@ -16,6 +16,7 @@ import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
+import io.sampo.cluster.operations.standby.remote.Listing;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.CommitVerifier;
 import io.sampo.storage.model.PeerId;
@@ -78,6 +79,10 @@ public record Site(
             () -> new RejectedException(new Rejection.NotFound("The collection was deleted")));
   }
 
+  SiteComparison compare(StandbyLink link, Listing listing) {
+    return new SiteComparison(state(), link, listing, peers.known().size());
+  }
+
   /** Returns a positive number for a link's term. */
   long newTerm() {
     return (ids.get().getLeastSignificantBits() >>> 1) | 1;
@@ -96,7 +101,7 @@ public record Site(
   }
 
   /** Commits the commands in as few changes as their size allows. */
-  void commitAll(StandbyLink expected, List<CatalogCommand> commands) {
+  void commitAll(@Nullable StandbyLink expected, List<CatalogCommand> commands) {
     split(commands).forEach(part -> commit(expected, part.toArray(CatalogCommand[]::new)));
   }
 

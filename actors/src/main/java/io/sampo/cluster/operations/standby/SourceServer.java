@@ -66,6 +66,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
       case SourceRequest.Compare compare -> compare(compare, memory);
       case SourceRequest.GetDigest(var collection) ->
           new StoredPoints(site, collection, null, memory).digest();
+      case SourceRequest.Count(var collection) -> PointCounts.count(site, collection);
       case SourceRequest.GetHistory(var collection) -> history(collection);
       case SourceRequest.Retain(var collection) -> retain(site.entry(collection));
       case SourceRequest.Fence wanted -> fence.raise(wanted);

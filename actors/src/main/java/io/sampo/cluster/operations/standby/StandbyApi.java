@@ -16,7 +16,10 @@ public interface StandbyApi {
 
   CompletionStage<StandbyStatus> status();
 
-  /** Starts following a remote's collections, all if none is named, or changes what is followed. */
+  /**
+   * Starts following a remote's collections or aliases, all if none is named, or changes what is
+   * followed.
+   */
   CompletionStage<Boolean> follow(String remote, List<String> collections);
 
   /** Makes a local collection a copy of the remote's of that name, whatever points it has. */

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Promotion;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.data.access.ErrorTextTruncator;
 import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
 import io.sampo.cluster.operations.standby.remote.Listing;
@@ -17,6 +18,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -102,7 +104,9 @@ public final class StandbyService implements StandbyApi {
     var observed =
         StatusReporter.Observed.nothing(
             null, "The cluster has no leader that responds, so no peer follows the remote");
-    return new StatusReporter(site.state(), observed, site.clock().millis()).report();
+    return new StatusReporter(
+            site.state(), observed, site.peers().known().size(), site.clock().millis())
+        .report();
   }
 
   @Override
@@ -115,24 +119,40 @@ public final class StandbyService implements StandbyApi {
                     .formatted(MAX_SELECTED));
           }
           var listing = remote(name).call(new SourceRequest.ListCollections(-1));
-          var selected =
-              collections.stream()
-                  .map(one -> listing.aliases().getOrDefault(one, one))
-                  .distinct()
-                  .sorted()
-                  .toList();
-          checkSource(name, listing, selected);
-          return change(
-              now -> {
-                now.ifPresent(StandbyService::checkNotSwitching);
-                // Even an unchanged link gets a new term, so that its status comes from a later
-                // listing.
-                var id = now.map(StandbyLink::id).orElseGet(site.ids());
-                return List.of(
-                    StandbyKey.LINK.set(
-                        new StandbyLink(id, name, selected, site.newTerm(), null, null)));
-              });
+          var names = collections.stream().distinct().sorted().toList();
+          checkSource(name, listing, names);
+          return change(now -> relink(now, name, names, listing));
         });
+  }
+
+  private List<CatalogCommand> relink(
+      Optional<StandbyLink> now, String remote, List<String> names, Listing listing) {
+    now.ifPresent(StandbyService::checkNotSwitching);
+    var state = site.state();
+    var kept =
+        now.filter(link -> FollowedNames.of(state, link).names().equals(names))
+            .map(StandbyLink::collections)
+            .orElse(List.of());
+    // Even an unchanged link gets a new term, so that its status comes from a later listing.
+    var link =
+        new StandbyLink(
+            now.map(StandbyLink::id).orElseGet(site.ids()),
+            remote,
+            kept,
+            site.newTerm(),
+            null,
+            null);
+    var followed = new FollowedNames(link, names).resolve(listing);
+    var commands = new ArrayList<CatalogCommand>();
+    if (now.isEmpty()) {
+      for (var entry : new Failback(state, listing).leftovers(followed)) {
+        commands.add(
+            StandbyKey.role(entry.uuid())
+                .set(site.newRole(link, entry.uuid(), StandbyRole.State.STOPPED)));
+      }
+    }
+    commands.addAll(followed.store());
+    return commands;
   }
 
   private void checkSource(String name, Listing listing, List<String> selected) {
@@ -149,7 +169,7 @@ public final class StandbyService implements StandbyApi {
     }
     var sources = listing.byName();
     for (var collection : selected) {
-      if (!sources.containsKey(collection)) {
+      if (!sources.containsKey(collection) && !listing.aliases().containsKey(collection)) {
         throw new RejectedException(
             new Rejection.NotFound(
                 "Remote `%s` has no collection `%s`".formatted(name, collection)));
@@ -175,8 +195,7 @@ public final class StandbyService implements StandbyApi {
   public CompletionStage<Boolean> switchOver() {
     return run(
         () -> {
-          checkNotSwitching(requireLink(site.link()));
-          checkReady(currentStatus());
+          checkReady(checkNotSwitching(requireLink(site.link())), currentStatus());
           var id = site.ids().get();
           change(
               now ->
@@ -210,21 +229,31 @@ public final class StandbyService implements StandbyApi {
         });
   }
 
-  private static void checkReady(StandbyStatus status) {
+  /** Rejects what is known before the fence; the {@link Takeover} compares again behind it. */
+  private void checkReady(StandbyLink link, StandbyStatus status) {
     if (status.error() != null) {
       throw Site.rejected("A switchover needs both clusters. " + status.error());
     }
+    var listing = remote(link.remote()).call(new SourceRequest.ListCollections(-1));
+    Difference.checkSwitchover(
+        site.compare(link, listing).differences().stream()
+            .filter(difference -> difference.remedy() != null)
+            .toList());
+    Difference.checkSwitchover(
+        status.differences().stream()
+            .filter(difference -> difference.kind() == Difference.Kind.DEFINITION)
+            .toList());
     for (var copy : status.collections()) {
-      if (copy.state() != StandbyStatus.State.FOLLOWING
-          && copy.state() != StandbyStatus.State.STOPPED) {
+      var cause = copy.error() == null ? "" : ": " + copy.error();
+      if (copy.state() != StandbyStatus.State.FOLLOWING) {
         throw Site.rejected(
-            "Collection `%s` does not follow its source yet; its state is `%s`"
-                .formatted(copy.name(), copy.state().name().toLowerCase(Locale.ROOT)));
+            "Collection `%s` does not follow its source yet; its state is `%s`%s"
+                .formatted(copy.name(), copy.state().name().toLowerCase(Locale.ROOT), cause));
       }
       if (copy.lagMillis() != null && copy.lagMillis() > MAX_SWITCHOVER_LAG.toMillis()) {
         throw Site.rejected(
-            "Collection `%s` is more than %d s behind its source"
-                .formatted(copy.name(), MAX_SWITCHOVER_LAG.toSeconds()));
+            "Collection `%s` is more than %d s behind its source%s"
+                .formatted(copy.name(), MAX_SWITCHOVER_LAG.toSeconds(), cause));
       }
     }
   }
@@ -237,6 +266,7 @@ public final class StandbyService implements StandbyApi {
               now ->
                   List.of(
                       StandbyKey.PROMOTION.set(new Promotion(requireLink(now).id(), null)),
+                      StandbyKey.SELECTION.remove(),
                       StandbyKey.LINK.remove()));
           LOG.warn("This cluster was promoted without its source, and accepts writes");
           return true;
@@ -290,7 +320,7 @@ public final class StandbyService implements StandbyApi {
       var link = site.link();
       var wanted = commands.apply(link);
       try {
-        site.commit(link.orElse(null), wanted.toArray(CatalogCommand[]::new));
+        site.commitAll(link.orElse(null), wanted);
         site.awaitPropagation();
         return true;
       } catch (RejectedException e) {

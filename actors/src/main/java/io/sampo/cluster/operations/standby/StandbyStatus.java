@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.standby;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param peer the peer that runs the followers, or {@code null} if none has responded
  * @param error why the remote cannot be followed now
  * @param switchoverError why the last switchover was aborted
+ * @param differences as of the last contact with the remote
+ * @param ownCollections the writable collections that would be followed if the remote had them
  */
 public record StandbyStatus(
     @Nullable String remote,
@@ -19,9 +22,17 @@ public record StandbyStatus(
     @Nullable Long peer,
     @Nullable String error,
     @Nullable String switchoverError,
-    List<Copy> collections) {
+    List<Copy> collections,
+    List<Difference> differences,
+    List<String> ownCollections) {
   public static final StandbyStatus PRIMARY =
-      new StandbyStatus(null, List.of(), false, null, null, null, List.of());
+      new StandbyStatus(null, List.of(), false, null, null, null, List.of(), List.of(), List.of());
+
+  /** A leader of 0.3.0 leaves out the last two lists. */
+  public StandbyStatus {
+    differences = Objects.requireNonNullElse(differences, List.of());
+    ownCollections = Objects.requireNonNullElse(ownCollections, List.of());
+  }
 
   public enum State {
     /** Its points are being compared with the source's, and copied. */

@@ -4,10 +4,11 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
-import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.operations.standby.StandbyStatus.State;
 import io.sampo.cluster.operations.standby.remote.Listing;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,22 +17,24 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link StandbyStatus} from the catalog and from what the link's driver has observed. */
-record StatusReporter(CatalogState catalog, Observed observed, long nowMillis) {
+record StatusReporter(CatalogState catalog, Observed observed, int peers, long nowMillis) {
   /**
    * What only the peer that runs the link knows.
    *
-   * @param listed the remote's collections by name
+   * @param listing the remote's last one
+   * @param differences those that the listing does not show
    */
   record Observed(
       @Nullable Long peer,
       @Nullable String error,
       @Nullable String switchoverError,
-      Map<String, Listing.Item> listed,
+      @Nullable Listing listing,
       Map<UUID, Follower> followers,
       Map<String, LinkDriver.Obstacle> obstacles,
-      Map<UUID, StandbyStatus.Unsent> unsent) {
+      Map<UUID, StandbyStatus.Unsent> unsent,
+      List<Difference> differences) {
     static Observed nothing(@Nullable Long peer, String error) {
-      return new Observed(peer, error, null, Map.of(), Map.of(), Map.of(), Map.of());
+      return new Observed(peer, error, null, null, Map.of(), Map.of(), Map.of(), List.of());
     }
   }
 
@@ -40,12 +43,15 @@ record StatusReporter(CatalogState catalog, Observed observed, long nowMillis) {
     if (link == null) {
       return StandbyStatus.PRIMARY;
     }
+    var listing = observed.listing();
+    Map<String, Listing.Item> listed = listing == null ? Map.of() : listing.byName();
+    var stored = FollowedNames.of(catalog, link);
+    var selected = (listing == null ? stored : stored.resolve(listing)).link().collections();
     var copies = new TreeMap<String, StandbyStatus.Copy>();
-    for (var name :
-        link.collections().isEmpty() ? observed.listed().keySet() : link.collections()) {
+    for (var name : selected.isEmpty() ? listed.keySet() : selected) {
       var obstacle = observed.obstacles().get(name);
       var error =
-          observed.listed().containsKey(name) || observed.error() != null
+          listed.containsKey(name) || observed.error() != null
               ? null
               : "The remote has no collection of this name";
       copies.put(
@@ -60,26 +66,43 @@ record StatusReporter(CatalogState catalog, Observed observed, long nowMillis) {
     }
     for (var entry : catalog.collections().values()) {
       StandbyRules.role(catalog, entry.uuid())
-          .ifPresent(role -> copies.put(entry.name(), report(link, entry, role)));
+          .ifPresent(
+              role ->
+                  copies.put(
+                      entry.name(),
+                      report(
+                          entry,
+                          role,
+                          link.covers(entry.name()) ? listed.get(entry.name()) : null)));
     }
+    // A fenced primary's listing may be older than the last changes that the remote has received.
+    var comparison =
+        Optional.ofNullable(listing)
+            .filter(_ -> link.fence() == null)
+            .map(known -> new SiteComparison(catalog, link, known, peers));
+    var differences = new ArrayList<>(observed.differences());
+    comparison.ifPresent(sites -> differences.addAll(sites.differences()));
+    differences.sort(Comparator.comparing(Difference::kind).thenComparing(Difference::name));
     return new StandbyStatus(
         link.remote(),
-        link.collections(),
+        stored.names(),
         link.isSwitching(),
         observed.peer(),
         observed.error(),
         observed.switchoverError(),
-        List.copyOf(copies.values()));
+        List.copyOf(copies.values()),
+        differences,
+        comparison.map(SiteComparison::ownCollections).orElse(List.of()));
   }
 
-  private StandbyStatus.Copy report(StandbyLink link, CollectionEntry entry, StandbyRole role) {
+  private StandbyStatus.Copy report(
+      CollectionEntry entry, StandbyRole role, Listing.@Nullable Item source) {
     var follower =
         Optional.ofNullable(observed.followers().get(entry.uuid()))
             .filter(found -> found.term() == StandbyRules.writerTerm(catalog, entry.uuid()));
     var obstacle = Optional.ofNullable(observed.obstacles().get(entry.name()));
     var progress =
         follower.map(Follower::progress).or(() -> StandbyKey.checkpoint(entry.uuid()).get(catalog));
-    var source = link.covers(entry.name()) ? observed.listed().get(entry.name()) : null;
     boolean replaced = source != null && !source.id().equals(role.source());
     var state =
         switch (role.state()) {
@@ -93,7 +116,12 @@ record StatusReporter(CatalogState catalog, Observed observed, long nowMillis) {
                       : State.COPYING;
           case FENCED -> State.FENCED;
           case DIVERGED -> State.DIVERGED;
-          case STOPPED -> replaced ? State.CONFLICT : State.STOPPED;
+          case STOPPED -> {
+            if (!replaced) {
+              yield State.STOPPED;
+            }
+            yield role.isLeftover(entry.uuid()) ? State.DIVERGED : State.CONFLICT;
+          }
         };
     return new StandbyStatus.Copy(
         entry.name(),

@@ -10,13 +10,18 @@ import io.sampo.cluster.operations.standby.remote.Listing;
 import io.sampo.cluster.operations.standby.remote.Remote;
 import io.sampo.cluster.operations.standby.remote.SourceRequest;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 
 /**
  * The standby's part in a switchover. It can start over at any point, on any peer, and one commit
@@ -35,6 +40,11 @@ record Takeover(
   /** Bounds how long the primary rejects writes for a switchover that cannot finish. */
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+  private static final int MAX_CONCURRENT_COUNTS = 16;
+
+  /** How long the replicas get to apply the last writes. */
+  private static final Duration COUNT_WAIT = Duration.ofSeconds(2);
+
   private static final Duration POLL = Duration.ofMillis(10);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
@@ -45,6 +55,10 @@ record Takeover(
     try {
       site.awaitPropagation();
       var listing = fence(startNanos);
+      Difference.checkSwitchover(
+          site.compare(link, listing).differences().stream()
+              .filter(one -> one.kind() == Difference.Kind.COLLECTION || one.remedy() != null)
+              .toList());
       checkFollowed(listing);
       channel.setSwitchover(true, id);
       while (!followers.values().stream().allMatch(follower -> follower.isDrainedFor(id))) {
@@ -54,6 +68,11 @@ record Takeover(
         Site.pause(POLL);
       }
       new RoleAssigner(site, remote, link, listing).mirrorAliases();
+      Difference.checkSwitchover(site.compare(link, listing).differences());
+      if (listing.countsPoints()) {
+        Difference.checkSwitchover(
+            inTime(this::comparePoints, "the points have not been compared in time", startNanos));
+      }
       promote();
     } finally {
       channel.setSwitchover(false, null);
@@ -68,10 +87,16 @@ record Takeover(
             own ->
                 StandbyRules.role(site.state(), own)
                     .ifPresent(role -> copies.put(role.source(), own)));
-    var request = new SourceRequest.Fence(id, link.id(), link.collections(), copies);
+    var request =
+        new SourceRequest.Fence(
+            id,
+            link.id(),
+            link.collections(),
+            copies,
+            FollowedNames.of(site.state(), link).names());
     while (true) {
       try {
-        return callInTime(request, startNanos);
+        return inTime(() -> remote.call(request), "its response is still pending", startNanos);
       } catch (RejectedException e) {
         if (!e.rejection().isTransient()) {
           throw e;
@@ -87,11 +112,11 @@ record Takeover(
   }
 
   /** A request waits for each of the remote's URLs in turn, which would outlast the timeout. */
-  private Listing callInTime(SourceRequest.Fence request, long startNanos) {
-    var response = CompletableFuture.supplyAsync(() -> remote.call(request), site.threads());
+  private <T> T inTime(Supplier<T> requests, String otherwise, long startNanos) {
+    var response = CompletableFuture.supplyAsync(requests, site.threads());
     while (!response.isDone()) {
       if (isOver(startNanos)) {
-        throw Site.unavailable("its response is still pending");
+        throw Site.unavailable(otherwise);
       }
       Site.pause(POLL);
     }
@@ -108,6 +133,38 @@ record Takeover(
     }
   }
 
+  private List<Difference> comparePoints() {
+    return followers.keySet().stream()
+        .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_COUNTS, this::comparePoints))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  /** Counts can trail the writes, so the digests decide. Both sites are read-only. */
+  private Optional<Difference> comparePoints(UUID collection) {
+    long startNanos = site.nanoTime().getAsLong();
+    var counts = unequalCounts(collection);
+    while (counts.isPresent() && site.elapsedSince(startNanos).compareTo(COUNT_WAIT) < 0) {
+      Site.pause(RETRY_DELAY);
+      counts = unequalCounts(collection);
+    }
+    return counts.filter(_ -> !hasEqualDigests(collection)).map(PointCounts::difference);
+  }
+
+  private Optional<PointCounts> unequalCounts(UUID collection) {
+    try {
+      return PointCounts.ifUnequal(site, remote, collection);
+    } catch (RejectedException _) {
+      return Optional.empty(); // a peer of 0.3.0 cannot count, and the feed has delivered all
+    }
+  }
+
+  private boolean hasEqualDigests(UUID collection) {
+    var source = StandbyRules.role(site.state(), collection).orElseThrow().source();
+    var own = new StoredPoints(site, collection, null, Reservation.UNLIMITED).digest();
+    return own.summary().equals(remote.call(new SourceRequest.GetDigest(source)).summary());
+  }
+
   /** The cursors are taken while no client can write, so the old primary misses nothing. */
   private void promote() {
     var commands = new ArrayList<CatalogCommand>();
@@ -121,7 +178,10 @@ record Takeover(
     }
     site.commitAll(link, commands);
     site.commit(
-        link, StandbyKey.PROMOTION.set(new Promotion(link.id(), id)), StandbyKey.LINK.remove());
+        link,
+        StandbyKey.PROMOTION.set(new Promotion(link.id(), id)),
+        StandbyKey.SELECTION.remove(),
+        StandbyKey.LINK.remove());
   }
 
   private boolean isOver(long startNanos) {

@@ -1,9 +1,11 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.operations.standby.Difference;
 import io.sampo.cluster.operations.standby.StandbyApi;
 import io.sampo.cluster.operations.standby.StandbyStatus;
 import java.io.IOException;
+import java.util.List;
 
 /** Writes the state of a standby. */
 public final class StandbyWriter {
@@ -22,11 +24,29 @@ public final class StandbyWriter {
               .optional("peer_id", status.peer())
               .optional("error", status.error())
               .objects("collections", status.collections(), StandbyWriter::copy);
-          if (!status.selected().isEmpty()) {
-            out.writeFieldName("selected");
-            out.writeArray(status.selected().toArray(String[]::new), 0, status.selected().size());
+          if (status.remote() != null) {
+            fields.objects("differences", status.differences(), StandbyWriter::difference);
           }
+          names("selected", status.selected(), out);
+          names("own_collections", status.ownCollections(), out);
         });
+  }
+
+  private static void names(String field, List<String> names, JsonGenerator out)
+      throws IOException {
+    if (!names.isEmpty()) {
+      out.writeFieldName(field);
+      out.writeArray(names.toArray(String[]::new), 0, names.size());
+    }
+  }
+
+  private static void difference(Difference difference, JsonObjectWriter fields)
+      throws IOException {
+    fields
+        .field("kind", difference.kind())
+        .field("name", difference.name())
+        .field("description", difference.description())
+        .optional("remedy", difference.remedy());
   }
 
   private static void copy(StandbyStatus.Copy copy, JsonObjectWriter fields) throws IOException {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id ties the collections' roles to this link, so that removing it promotes them all at once
  * @param remote the name under which the nodes' configuration has the other cluster
- * @param collections the names to follow; empty for all, including future ones
+ * @param collections the collections to follow; empty for all, including future ones
  * @param term fences the writes of peers that ran the followers earlier; never 0
  * @param takeover the id of a running switchover that makes this cluster the primary
  * @param fence a running switchover that makes this cluster the standby
@@ -50,5 +50,9 @@ public record StandbyLink(
 
   public StandbyLink withTakeover(@Nullable UUID switchover) {
     return new StandbyLink(id, remote, collections, term, switchover, null);
+  }
+
+  public StandbyLink withCollections(List<String> followed) {
+    return new StandbyLink(id, remote, followed, term, takeover, fence);
   }
 }

@@ -6,7 +6,8 @@ import java.util.UUID;
 /**
  * Makes a collection read-only for as long as its link exists.
  *
- * @param source the id of the other cluster's collection
+ * @param source the id of the other cluster's collection, or the collection's own if it is no copy
+ *     of any
  * @param since the catalog index at which the role was given; it fences earlier followers
  */
 public record StandbyRole(UUID link, UUID source, State state, long since) {
@@ -25,5 +26,10 @@ public record StandbyRole(UUID link, UUID source, State state, long since) {
     Objects.requireNonNull(link);
     Objects.requireNonNull(source);
     Objects.requireNonNull(state);
+  }
+
+  /** Returns true if this role only holds a former primary's collection that has no source. */
+  public boolean isLeftover(UUID collection) {
+    return source.equals(collection);
   }
 }

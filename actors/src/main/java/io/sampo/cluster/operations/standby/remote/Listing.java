@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.standby.remote;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.Promotion;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
@@ -34,9 +35,16 @@ public record Listing(
    * @param retains true if it has {@code sampo_changes}
    * @param follows the collection of which it is a read-only copy
    * @param promotedFrom the collection of which it was one
+   * @param keys the shard keys with more replicas than the replication factor; {@code null} from
+   *     0.3.0
    */
   public record Item(
-      String name, UUID id, boolean retains, @Nullable UUID follows, @Nullable UUID promotedFrom) {}
+      String name,
+      UUID id,
+      boolean retains,
+      @Nullable UUID follows,
+      @Nullable UUID promotedFrom,
+      @Nullable List<ShardKeyProperties> keys) {}
 
   /** Lists a catalog; without its collections and aliases if the reader knows that index. */
   public static Listing of(CatalogState state, long knownIndex) {
@@ -52,7 +60,8 @@ public record Listing(
               entry.uuid(),
               entry.config().settings().changeRetention().isPresent(),
               sourceIn(role, link.map(StandbyLink::id)),
-              sourceIn(role, promotion.map(Promotion::link))));
+              sourceIn(role, promotion.map(Promotion::link)),
+              keysAboveFactor(entry)));
     }
     return new Listing(
         state.index(),
@@ -67,6 +76,19 @@ public record Listing(
     return role.filter(found -> link.equals(Optional.of(found.link())))
         .map(StandbyRole::source)
         .orElse(null);
+  }
+
+  private static List<ShardKeyProperties> keysAboveFactor(CollectionEntry entry) {
+    int factor = entry.config().params().replicationFactor();
+    return entry.keys().stream()
+        .map(key -> ShardKeyProperties.of(entry, key))
+        .filter(key -> key.replicas() != null && key.replicas() > factor)
+        .toList();
+  }
+
+  /** Returns false for a cluster of 0.3.0, which rejects {@link SourceRequest.Count}. */
+  public boolean countsPoints() {
+    return collections.stream().anyMatch(item -> item.keys() != null);
   }
 
   public Map<String, Item> byName() {

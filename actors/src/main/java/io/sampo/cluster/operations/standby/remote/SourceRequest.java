@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = SourceRequest.Fetch.class, name = "fetch"),
   @JsonSubTypes.Type(value = SourceRequest.Compare.class, name = "compare"),
   @JsonSubTypes.Type(value = SourceRequest.GetDigest.class, name = "digest"),
+  @JsonSubTypes.Type(value = SourceRequest.Count.class, name = "count"),
   @JsonSubTypes.Type(value = SourceRequest.GetHistory.class, name = "history"),
   @JsonSubTypes.Type(value = SourceRequest.Retain.class, name = "retain"),
   @JsonSubTypes.Type(value = SourceRequest.Fence.class, name = "fence")
@@ -167,6 +168,18 @@ public sealed interface SourceRequest<R> {
     }
   }
 
+  /** Asks for the number of stored points, which is negative while it is not known. */
+  record Count(UUID collection) implements SourceRequest<Long> {
+    public Count {
+      Objects.requireNonNull(collection);
+    }
+
+    @Override
+    public Class<Long> responseType() {
+      return Long.class;
+    }
+  }
+
   /** Asks where a collection was when it was promoted. */
   record GetHistory(UUID collection) implements SourceRequest<SourceResponse.History> {
     public GetHistory {
@@ -197,14 +210,21 @@ public sealed interface SourceRequest<R> {
    *
    * @param link the standby's link
    * @param copies the ids of the standby's collections, by those of the source's
+   * @param names what the standby was told to follow; {@code null} from 0.3.0
    */
-  record Fence(UUID switchover, UUID link, List<String> collections, Map<UUID, UUID> copies)
+  record Fence(
+      UUID switchover,
+      UUID link,
+      List<String> collections,
+      Map<UUID, UUID> copies,
+      @Nullable List<String> names)
       implements Control<Listing> {
     public Fence {
       Objects.requireNonNull(switchover);
       Objects.requireNonNull(link);
       collections = List.copyOf(collections);
       copies = Map.copyOf(copies);
+      names = names == null ? null : List.copyOf(names);
     }
 
     @Override
