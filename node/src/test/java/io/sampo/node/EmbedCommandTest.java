@@ -419,6 +419,7 @@ class EmbedCommandTest {
 
     call("PATCH /c", "{'strict_mode_config': {'enabled': false}}");
     assertVectors("mine", "");
+    assertThat(config().at("/params/sparse_vectors").has("sampo_hash_new")).isTrue();
   }
 
   @Test

@@ -74,7 +74,8 @@ public final class Backfill implements AutoCloseable {
     var lacking = filter("must_not", options.vector());
     expected = target.count(lacking).orElse(collection.points());
     long embedded = 0;
-    boolean keepHashes = options.keepHashes();
+    // A run with a filter does not see the edits of the other points.
+    boolean keepHashes = options.keepHashes() || options.filter().isPresent();
     for (int number = 1; ; number++) {
       var pass = new Pass();
       poller.report(
