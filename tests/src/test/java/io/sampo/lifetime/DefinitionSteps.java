@@ -119,6 +119,24 @@ final class DefinitionSteps {
         model -> sorted.forEach((path, value) -> Setting.apply(model, path, Json.of(value))));
   }
 
+  /**
+   * Reshards or moves a tenant while no optimizer runs. The copied points then stay without an
+   * index, and must be visible all the same. Otherwise they are indexed too soon to notice.
+   */
+  static void copyUnindexed(Life life, Dice dice) {
+    life.shards.settle();
+    life.overlaps = false; // a write would wait for its index
+    patch(life, dice, Map.of(Setting.OPTIMIZERS, 0));
+    if (life.traits.keyed()) {
+      life.shards.move(dice);
+    } else {
+      life.shards.reshard(dice);
+    }
+    life.shards.awaitQuiet();
+    life.checkPoints();
+    patch(life, dice, Map.of(Setting.OPTIMIZERS, 1));
+  }
+
   /** Adds a vector under a free name, which an earlier one of another shape may have had. */
   static void addVector(Life life, Dice dice) {
     var free = VECTOR_NAMES.stream().filter(name -> !life.model.vectors.containsKey(name)).toList();

@@ -43,6 +43,7 @@ enum Step {
   PREPARE_MOVE(40, Scope.ALL, (life, dice) -> life.shards.prepareMove(dice)),
   MOVE_TENANT(60, Scope.POINTS, (life, dice) -> life.shards.move(dice)),
   RESHARD(50, Scope.POINTS, (life, dice) -> life.shards.reshard(dice)),
+  COPY_UNINDEXED(60, Scope.ALL, DefinitionSteps::copyUnindexed),
   MOVE_REPLICA(80, Scope.POINTS, (life, dice) -> life.shards.moveReplica(dice)),
   AWAIT_SHARDS(50, Scope.ALL, (life, _) -> life.shards.awaitQuiet()),
 
@@ -91,6 +92,7 @@ enum Step {
       case CREATE_KEY, DROP_KEY, PREPARE_MOVE, MOVE_TENANT -> traits.keyed();
       case MOVE_REPLICA -> traits.peers() > 1;
       case RESHARD -> !traits.standalone();
+      case COPY_UNINDEXED -> traits.defers() && !traits.standalone();
       default -> true;
     };
   }
