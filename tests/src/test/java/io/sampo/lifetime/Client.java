@@ -50,6 +50,13 @@ final class Client {
     return response;
   }
 
+  /** Like {@link #insist}, but leaves a planned outage to a later change. */
+  Response prepare(Request request) {
+    var response = read(request);
+    note(request + " -> " + response.status());
+    return response;
+  }
+
   /** Sends a read, and again after an outage. */
   Response read(Request request) {
     var response = send(request, outages.awaitCalm());

@@ -43,7 +43,7 @@ record Plan(long seed, Traits traits, List<Entry> entries) {
           story("DROP_VECTOR|ADD_VECTOR|REPLACE_VECTOR"),
           story("ADD_VECTOR", "UPSERT", "DROP_VECTOR"),
           story("CREATE_INDEX", "CREATE_INDEX", "CREATE_INDEX"),
-          story("UPSERT", "EXPIRE_WHILE_IDLE"),
+          story("EXPIRE_WHILE_IDLE|EXPIRE_MANY_IDLE_SHARDS"),
           story("SETTINGS|DROP_INDEX|CREATE_KEY|DROP_KEY"),
           story("RESHARD|MOVE_TENANT|FORK|BACKUP|MOVE_REPLICA"),
           story("BACKUP|SNAPSHOT|MOMENT", "UPSERT", "RESTORE"));

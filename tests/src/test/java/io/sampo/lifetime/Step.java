@@ -25,6 +25,7 @@ enum Step {
   ALIAS(100, Scope.POINTS, AccessSteps::changeAlias),
   IDLE(50, Scope.NOTHING, IdleSteps::idle),
   EXPIRE_WHILE_IDLE(10, Scope.ALL, IdleSteps::expireWhileIdle),
+  EXPIRE_MANY_IDLE_SHARDS(0, Scope.NOTHING, IdleSteps::expireManyIdleShards),
 
   SETTINGS(600, Scope.DEFINITION, DefinitionSteps::changeSettings),
   SPARSE_SETTINGS(150, Scope.DEFINITION, DefinitionSteps::changeSparseSettings),
@@ -71,7 +72,9 @@ enum Step {
     ALL
   }
 
-  /** How often it is drawn, relative to the others. Expensive steps are rare. */
+  /**
+   * How often it is drawn, relative to the others. Expensive steps are rare, or only in stories.
+   */
   final int weight;
 
   final Scope scope;
