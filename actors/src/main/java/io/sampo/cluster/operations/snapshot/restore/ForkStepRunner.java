@@ -137,7 +137,8 @@ record ForkStepRunner(
         || (restored != null && restored.started() > restore.started())) {
       throw failure("its source was resharded or restored meanwhile");
     }
-    if (!VectorShape.of(source.config().params()).equals(VectorShape.of(entry.config().params()))) {
+    if (!VectorShape.of(source.config().params()).equals(VectorShape.of(entry.config().params()))
+        || !source.config().versions().recreatedAfter(restore.started()).isEmpty()) {
       throw failure("the named vectors changed meanwhile");
     }
     for (var key : source.keys()) {
