@@ -1,30 +1,25 @@
 package io.sampo.cluster.node;
 
+import static io.sampo.cluster.node.IdlePeers.EAGER;
+import static io.sampo.cluster.node.IdlePeers.expireAfter;
+import static io.sampo.cluster.node.IdlePeers.index;
+import static io.sampo.cluster.node.IdlePeers.replicas;
+import static io.sampo.cluster.node.IdlePeers.upsert;
 import static io.sampo.cluster.node.TestNode.PATIENCE;
 import static io.sampo.cluster.node.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.operations.telemetry.TestInstruments;
-import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Filter;
-import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.Point;
-import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
-import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
-import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.payload.Payloads;
-import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.ShardHeapOverhead;
 import io.sampo.storage.shard.Deadline;
@@ -35,17 +30,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.OS;
@@ -54,81 +46,26 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests peers whose replicas close almost at once. */
 @Timeout(240)
 class IdleReplicaTest {
-  private static final ResidencySettings EAGER = new ResidencySettings(Duration.ofMillis(100), 100);
-
-  @TempDir Path folder = Path.of(".");
-  private final List<TestNode> peers = new ArrayList<>();
+  private IdlePeers peers;
   private volatile Duration clockAhead = Duration.ZERO;
+
+  @BeforeEach
+  void prepare(@TempDir Path folder) {
+    peers = new IdlePeers(folder, () -> Instant.now().plus(clockAhead));
+  }
 
   @AfterEach
   void stop() {
-    peers.reversed().forEach(TestNode::close);
-  }
-
-  private TestNode start(long id, int port, ResidencySettings residency) {
-    var bootstrap = peers.stream().findFirst().map(TestNode::uri);
-    InstantSource clock = () -> Instant.now().plus(clockAhead);
-    var peer =
-        TestNode.start(
-            folder,
-            id,
-            port,
-            bootstrap,
-            0,
-            Optional.empty(),
-            clock,
-            new TestInstruments(),
-            residency);
-    peers.add(peer);
-    get(peer.node().loaded());
-    return peer;
+    peers.close();
   }
 
   private TestNode startFilled() {
-    var peer = start(1, FreePortAllocator.next(), EAGER);
+    var peer = peers.start(EAGER);
     peer.create(2, 1, null);
-    get(
-        peer.node()
-            .collections()
-            .createFieldIndex(
-                "c",
-                JsonPath.of("at"),
-                FieldSchema.of(FieldSchema.FieldType.DATETIME),
-                WriteOptions.WAIT));
+    index(peer, FieldSchema.FieldType.DATETIME);
     upsert(peer, 0, 100);
-    awaitClosed();
+    peers.awaitClosed();
     return peer;
-  }
-
-  /** Restarts a peer whose replicas then stay open once they have opened. */
-  private TestNode restart(TestNode peer) {
-    peers.remove(peer);
-    peer.close();
-    return start(peer.id().value(), peer.port(), ResidencySettings.UNLIMITED);
-  }
-
-  private static ReplicaRegistry replicas(TestNode peer) {
-    return peer.node().dataPlane().registry();
-  }
-
-  private void awaitClosed() {
-    Polling.await(() -> peers.stream().allMatch(peer -> replicas(peer).counts().open() == 0));
-  }
-
-  private static void upsert(TestNode peer, long from, long to) {
-    Map<String, VectorValue> vectors = Map.of("", new VectorValue.Dense(new float[] {1, 1}));
-    var payload = Payloads.encode(Map.of("at", Instant.now().toString()));
-    var points =
-        LongStream.range(from, to)
-            .mapToObj(id -> new Point(PointId.num(id), vectors, payload))
-            .toList();
-    get(
-        peer.node()
-            .points()
-            .update(
-                "c",
-                new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null),
-                WriteOptions.WAIT));
   }
 
   private static int count(TestNode peer) {
@@ -138,15 +75,11 @@ class IdleReplicaTest {
     return get(peer.node().points().scroll("c", scroll, ReadOptions.DEFAULT)).points().size();
   }
 
-  private Path shardFolder(int shard) {
-    return folder.resolve("peer-1/collections/c/" + shard);
-  }
-
   @Test
   void aClosedReplicaHoldsNoFilesAndOpensForReadsAndWrites() throws IOException {
     var peer = startFilled();
     if (OS.LINUX.isCurrentOs()) {
-      var shards = shardFolder(0).resolveSibling("").toString();
+      var shards = peers.shardFolder(0).resolveSibling("").toString();
       assertThat(Files.readString(Path.of("/proc/self/maps"))).doesNotContain(shards);
       assertThat(openFiles()).noneMatch(file -> file.startsWith(shards));
     }
@@ -155,9 +88,9 @@ class IdleReplicaTest {
         .isEqualTo(2 * ShardHeapOverhead.REPLICA_BYTES);
 
     assertThat(count(peer)).isEqualTo(100);
-    awaitClosed();
+    peers.awaitClosed();
     upsert(peer, 100, 150);
-    awaitClosed();
+    peers.awaitClosed();
 
     assertThat(count(peer)).isEqualTo(150);
     assertThat(replicas(peer).all().values())
@@ -193,7 +126,8 @@ class IdleReplicaTest {
 
   @Test
   void startupReportsAndBackupsOpenNoReplica() {
-    var peer = restart(startFilled());
+    startFilled();
+    var peer = peers.restart(peers.stopLast());
 
     var info = get(peer.node().collections().info("c"));
     var telemetry = get(peer.node().telemetry().collections());
@@ -214,14 +148,15 @@ class IdleReplicaTest {
   @Test
   void aStaleOrTornSummaryIsIgnored() throws IOException {
     var peer = startFilled();
-    var summaries = List.of(shardFolder(0).resolve("summary"), shardFolder(1).resolve("summary"));
+    var summaries =
+        List.of(peers.shardFolder(0).resolve("summary"), peers.shardFolder(1).resolve("summary"));
     var stale = Files.readAllBytes(summaries.getFirst());
     upsert(peer, 100, 150);
-    awaitClosed();
+    peers.awaitClosed();
     Files.write(summaries.getFirst(), stale);
     Files.write(summaries.getLast(), Arrays.copyOf(Files.readAllBytes(summaries.getLast()), 60));
 
-    var restarted = restart(peer);
+    var restarted = peers.restart(peers.stopLast());
 
     assertThat(get(restarted.node().collections().info("c")).pointsCount()).isEqualTo(150);
   }
@@ -229,7 +164,7 @@ class IdleReplicaTest {
   @Test
   void aClosedReplicaWhoseFilesHaveVanishedNeverServesAsEmpty() {
     var peer = startFilled();
-    LocalDisk.INSTANCE.delete(shardFolder(0));
+    LocalDisk.INSTANCE.delete(peers.shardFolder(0));
 
     assertThatThrownBy(() -> count(peer)).hasMessageContaining("vanished");
   }
@@ -241,7 +176,7 @@ class IdleReplicaTest {
     var replica = replicas(peer).all().values().iterator().next();
     long before = replica.data().readSync(count, Deadline.in("Count", PATIENCE));
     var forgotten = get(replica.whileOpen(() -> CompletableFuture.completedFuture(replica.data())));
-    awaitClosed();
+    peers.awaitClosed();
 
     var points =
         forgotten.readSync(
@@ -252,7 +187,7 @@ class IdleReplicaTest {
 
   @Test
   void requestsSucceedWhileReplicasCompeteForOnePlace() {
-    var peer = start(1, FreePortAllocator.next(), new ResidencySettings(Duration.ZERO, 1));
+    var peer = peers.start(new ResidencySettings(Duration.ZERO, 1));
     peer.create(6, 1, null);
 
     try (var clients = Executors.newFixedThreadPool(3)) {
@@ -276,18 +211,10 @@ class IdleReplicaTest {
   @Test
   void aClosedReplicaOpensToDeleteItsExpiredPoints() {
     var peer = startFilled();
-    var expiry =
-        Map.<String, @Nullable Object>of("sampo_expiry", Map.of("field", "at", "after_sec", 3600));
     long closings = replicas(peer).counts().closings();
-    get(
-        peer.node()
-            .collections()
-            .update(
-                "c",
-                new CollectionDiff(null, null, null, null, null, null, null, expiry),
-                PATIENCE));
+    expireAfter(peer, Duration.ofHours(1));
     Polling.await(() -> replicas(peer).counts().closings() >= closings + 2);
-    var restarted = restart(peer);
+    var restarted = peers.restart(peers.stopLast());
     var deleter = restarted.node().dataPlane().expiredPoints();
 
     clockAhead = Duration.ofMinutes(30);
@@ -304,17 +231,13 @@ class IdleReplicaTest {
 
   @Test
   void aReturningPeerOpensOnlyTheReplicasThatHaveMissedWrites() {
-    var first = start(1, FreePortAllocator.next(), EAGER);
-    start(2, FreePortAllocator.next(), EAGER);
-    var third = start(3, FreePortAllocator.next(), EAGER);
-    first.create(4, 3, null);
+    var first = peers.startCluster(4);
     upsert(first, 0, 100);
-    awaitClosed();
-    peers.remove(third);
-    third.close();
+    peers.awaitClosed();
+    var third = peers.stopLast();
     upsert(first, 100, 101);
 
-    var returned = start(3, third.port(), ResidencySettings.UNLIMITED);
+    var returned = peers.restart(third);
 
     Polling.await(
         () ->

@@ -1,35 +1,32 @@
 package io.sampo.cluster.node;
 
+import static io.sampo.cluster.node.IdlePeers.AT;
+import static io.sampo.cluster.node.IdlePeers.EAGER;
+import static io.sampo.cluster.node.IdlePeers.expireAfter;
+import static io.sampo.cluster.node.IdlePeers.index;
+import static io.sampo.cluster.node.IdlePeers.replicas;
+import static io.sampo.cluster.node.IdlePeers.upsert;
 import static io.sampo.cluster.node.TestNode.PATIENCE;
 import static io.sampo.cluster.node.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.operations.telemetry.TestInstruments;
-import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.engine.ClosedShard;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Filter;
-import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.VectorSelector;
-import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.operation.OperationCodec;
-import io.sampo.storage.payload.Payloads;
-import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
@@ -45,17 +42,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,31 +56,33 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that replicas take changes of a collection that no request has told them of. */
 @Timeout(240)
 class SchemaChangeTest {
-  private static final ResidencySettings EAGER = new ResidencySettings(Duration.ofMillis(100), 100);
   private static final NewVector IMAGE = new NewVector.Dense(2, Distance.DOT, false, null);
-  private static final JsonPath AT = JsonPath.of("at");
 
-  @TempDir Path folder = Path.of(".");
-  private final List<TestNode> peers = new ArrayList<>();
+  private IdlePeers peers;
+
+  @BeforeEach
+  void prepare(@TempDir Path folder) {
+    peers = new IdlePeers(folder, InstantSource.system());
+  }
 
   @AfterEach
   void stop() {
-    peers.reversed().forEach(TestNode::close);
+    peers.close();
   }
 
   @Test
   void returningPeerDropsValuesOfRecreatedVectorAndReplacesIndex() {
-    var first = startCluster();
+    var first = peers.startCluster(2);
     createImage(first);
     index(first, FieldSchema.FieldType.KEYWORD);
-    upsert(first, 0, 20, true);
-    awaitClosed();
-    var absent = stopLast();
+    upsert(first, 0, 20, "image");
+    peers.awaitClosed();
+    var absent = peers.stopLast();
 
     deleteImage(first);
     createImage(first);
     index(first, FieldSchema.FieldType.DATETIME);
-    var returned = restart(absent);
+    var returned = peers.restart(absent);
 
     Polling.await(
         () ->
@@ -104,15 +99,15 @@ class SchemaChangeTest {
 
   @Test
   void missedWritesDoNotFillRecreatedVector() {
-    var first = startCluster();
+    var first = peers.startCluster(2);
     createImage(first);
-    var absent = stopLast();
+    var absent = peers.stopLast();
 
-    upsert(first, 0, 20, true);
+    upsert(first, 0, 20, "image");
     deleteImage(first);
     createImage(first);
-    upsert(first, 20, 30, true);
-    var returned = restart(absent);
+    upsert(first, 20, 30, "image");
+    var returned = peers.restart(absent);
 
     Polling.await(() -> storedPoints(returned).size() == 30);
     assertThat(storedPoints(returned))
@@ -124,23 +119,13 @@ class SchemaChangeTest {
 
   @Test
   void closedReplicasTakeExpiryThatWasSetWhileTheirPeerWasDown() {
-    var first = startCluster();
-    upsert(first, 0, 20, false);
-    awaitClosed();
-    var absent = stopLast();
+    var first = peers.startCluster(2);
+    upsert(first, 0, 20);
+    peers.awaitClosed();
+    var absent = peers.stopLast();
 
-    var expiry =
-        Map.<String, @Nullable Object>of(
-            "sampo_expiry", Map.of("field", "at", "after_sec", 1_000_000));
-    get(
-        first
-            .node()
-            .collections()
-            .update(
-                "c",
-                new CollectionDiff(null, null, null, null, null, null, null, expiry),
-                PATIENCE));
-    var returned = start(absent.id().value(), absent.port(), EAGER);
+    expireAfter(first, Duration.ofDays(10));
+    var returned = peers.restart(absent, EAGER);
 
     Polling.await(
         () ->
@@ -150,7 +135,7 @@ class SchemaChangeTest {
 
   @Test
   void unfilledShardKeyTakesNewVector() {
-    var peer = start(1, FreePortAllocator.next(), ResidencySettings.UNLIMITED);
+    var peer = peers.start(ResidencySettings.UNLIMITED);
     peer.create(1, 1, ShardingMethod.CUSTOM);
     var key = new NewShardKey(new ShardKey.Name("k"), 1, null, null, ReplicaState.PARTIAL);
     get(peer.node().collections().createShardKey("c", key, PATIENCE));
@@ -164,10 +149,10 @@ class SchemaChangeTest {
 
   @Test
   void restoreKeepsValuesOfVectorThatWasRecreatedSince() {
-    var peer = start(1, FreePortAllocator.next(), ResidencySettings.UNLIMITED);
+    var peer = peers.start(ResidencySettings.UNLIMITED);
     peer.create(2, 1, null);
     createImage(peer);
-    upsert(peer, 0, 20, true);
+    upsert(peer, 0, 20, "image");
     var backups = peer.node().snapshots().backups();
     var backup = get(backups.create(List.of("c"))).name();
     deleteImage(peer);
@@ -176,20 +161,20 @@ class SchemaChangeTest {
     get(backups.restore(backup, List.of("c")));
 
     assertThat(storedPoints(peer)).hasSize(20).allMatch(SchemaChangeTest::hasImage);
-    stopLast();
-    assertThat(storedPoints(restart(peer))).hasSize(20).allMatch(SchemaChangeTest::hasImage);
+    peers.stopLast();
+    assertThat(storedPoints(peers.restart(peer))).hasSize(20).allMatch(SchemaChangeTest::hasImage);
   }
 
   @Test
   void firstStartRepairsOnlyTheShardsThatRelease03LeftDifferent() throws IOException {
-    var peer = start(1, FreePortAllocator.next(), EAGER);
+    var peer = peers.start(EAGER);
     peer.create(2, 1, null);
-    upsert(peer, 0, 20, false);
-    awaitClosed();
-    stopLast();
+    upsert(peer, 0, 20);
+    peers.awaitClosed();
+    peers.stopLast();
     downgradeSummary(0);
     downgradeSummary(1);
-    var file = shardFolder(0).resolve(Manifest.NAME);
+    var file = peers.shardFolder(0).resolve(Manifest.NAME);
     var old = ManifestCodec.decode(file, Files.readAllBytes(file));
     var stray = old.schema().with("image", IMAGE.shape());
     Files.write(
@@ -206,7 +191,7 @@ class SchemaChangeTest {
                 old.tombstones(),
                 old.modifiers())));
 
-    var upgraded = restart(peer);
+    var upgraded = peers.restart(peer);
 
     Polling.await(
         () ->
@@ -214,15 +199,15 @@ class SchemaChangeTest {
                 && get(upgraded.node().collections().info("c")).status()
                     == CollectionInfo.Status.GREEN);
     assertThat(replicas(upgraded).counts().open()).isOne();
-    stopLast();
-    assertThat(new ClosedShard(LocalDisk.INSTANCE, shardFolder(0)).readSchema().vectors())
+    peers.stopLast();
+    assertThat(new ClosedShard(LocalDisk.INSTANCE, peers.shardFolder(0)).readSchema().vectors())
         .containsOnlyKeys("");
   }
 
   /** Removes the settings and the schema, which 0.3.0 does not store. */
   private void downgradeSummary(int shard) throws IOException {
-    var file = shardFolder(shard).resolve("summary");
-    var schema = new ClosedShard(LocalDisk.INSTANCE, shardFolder(shard)).readSchema();
+    var file = peers.shardFolder(shard).resolve("summary");
+    var schema = new ClosedShard(LocalDisk.INSTANCE, peers.shardFolder(shard)).readSchema();
     var encoded =
         new String(
             OperationCodec.toBytes(new UpdateOperation.SetSchema(schema), Stamp.BEGINNING, 0),
@@ -238,55 +223,6 @@ class SchemaChangeTest {
     Files.write(file, bytes);
   }
 
-  private Path shardFolder(int shard) {
-    return folder.resolve("peer-1/collections/c/" + shard);
-  }
-
-  private TestNode startCluster() {
-    for (int id = 1; id <= 3; id++) {
-      start(id, FreePortAllocator.next(), EAGER);
-    }
-    peers.getFirst().create(2, 3, null);
-    return peers.getFirst();
-  }
-
-  private TestNode start(long id, int port, ResidencySettings residency) {
-    var bootstrap = peers.stream().findFirst().map(TestNode::uri);
-    var peer =
-        TestNode.start(
-            folder,
-            id,
-            port,
-            bootstrap,
-            0,
-            Optional.empty(),
-            InstantSource.system(),
-            new TestInstruments(),
-            residency);
-    peers.add(peer);
-    get(peer.node().loaded());
-    return peer;
-  }
-
-  private TestNode stopLast() {
-    var peer = peers.removeLast();
-    peer.close();
-    return peer;
-  }
-
-  /** Starts a stopped peer, whose replicas then stay open once they have opened. */
-  private TestNode restart(TestNode peer) {
-    return start(peer.id().value(), peer.port(), ResidencySettings.UNLIMITED);
-  }
-
-  private void awaitClosed() {
-    Polling.await(() -> peers.stream().allMatch(peer -> replicas(peer).counts().open() == 0));
-  }
-
-  private static ReplicaRegistry replicas(TestNode peer) {
-    return peer.node().dataPlane().registry();
-  }
-
   private static void createImage(TestNode peer) {
     var result =
         get(peer.node().collections().createVectorName("c", "image", IMAGE, WriteOptions.WAIT));
@@ -295,31 +231,6 @@ class SchemaChangeTest {
 
   private static void deleteImage(TestNode peer) {
     get(peer.node().collections().deleteVectorName("c", "image", WriteOptions.WAIT));
-  }
-
-  private static void index(TestNode peer, FieldSchema.FieldType type) {
-    get(
-        peer.node()
-            .collections()
-            .createFieldIndex("c", AT, FieldSchema.of(type), WriteOptions.WAIT));
-  }
-
-  private static void upsert(TestNode peer, long from, long to, boolean withImage) {
-    var value = new VectorValue.Dense(new float[] {1, 1});
-    Map<String, VectorValue> vectors =
-        withImage ? Map.of("", value, "image", value) : Map.of("", value);
-    var payload = Payloads.encode(Map.of("at", Instant.now().toString()));
-    var points =
-        LongStream.range(from, to)
-            .mapToObj(id -> new Point(PointId.num(id), vectors, payload))
-            .toList();
-    get(
-        peer.node()
-            .points()
-            .update(
-                "c",
-                new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null),
-                WriteOptions.WAIT));
   }
 
   /** Returns the points of the peer's own replicas. */
