@@ -20,7 +20,7 @@ public final class PeerProtocolVersions {
   /** Adds shard leaders and incarnations, write receipts, and Sampo's collection settings. */
   public static final int RELEASE_0_3 = 11;
 
-  /** The version of 0.4.0. */
+  /** Adds versions of vectors, ids of files, and replicas that follow the catalog's schema. */
   public static final int RELEASE_0_4 = 12;
 
   /** The peer protocol version of this build. */

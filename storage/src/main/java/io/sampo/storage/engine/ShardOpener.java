@@ -120,7 +120,6 @@ final class ShardOpener {
 
   private static ShardWriter openWriter(
       Path folder, EngineSettings settings, Manifest manifest, CollectionConfig config) {
-
     try {
       return ShardWriter.open(folder, settings, manifest, new VectorIndexPolicy(config));
     } catch (StorageException | RejectedException e) {

@@ -116,7 +116,6 @@ final class ShardUpgrader implements AutoCloseable {
             repaired.replacing(entry.number(), uncounted(entry.number(), entry, entry.files()));
       }
     }
-
     return repaired;
   }
 

@@ -5,7 +5,6 @@ import io.sampo.storage.schema.ConfigWarnings;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +52,7 @@ public record CollectionInfo(
 
   /** Returns true if {@code prevent_unoptimized} is on, which hides points until indexed. */
   public boolean defers() {
-    return Objects.equals(config.optimizers().preventUnoptimized(), true);
+    return config.optimizers().hidesUnindexed();
   }
 
   /** Returns warnings about settings that have no effect. */

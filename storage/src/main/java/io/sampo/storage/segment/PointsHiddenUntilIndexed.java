@@ -31,9 +31,7 @@ public final class PointsHiddenUntilIndexed {
    * graph.
    */
   public static long[] limits(VectorIndexPolicy indexing, Layout layout) {
-    var isOn =
-        Boolean.TRUE.equals(indexing.config().optimizers().preventUnoptimized())
-            && indexing.indexingBytes() > 0;
+    var isOn = indexing.config().optimizers().hidesUnindexed() && indexing.indexingBytes() > 0;
     return layout.slots().stream()
         .mapToLong(
             field ->

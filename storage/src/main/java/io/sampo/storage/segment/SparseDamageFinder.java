@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | Write | The new row | Evidence |
 /// |---|---|---|
-/// | A value | The old bytes, then the new ones; counted twice | It starts with the row that it superseded |
+/// | A value | Old bytes, then new ones; counted twice | It starts with the superseded row |
 /// | A deletion | The old bytes | It has a new timestamp, as has a repeated value |
 /// | Another vector | A copy of the damaged bytes | It equals a damaged row |
 ///
@@ -64,7 +64,6 @@ public final class SparseDamageFinder {
             sources.stream().filter(one -> one.segment.layout().slot(field) >= 0).toList());
     // In the order of the manifest, a row comes before its copies.
     finder.sources.stream().filter(source -> !source.entry.isChecked()).forEach(finder::scan);
-
     return finder.findings;
   }
 

@@ -164,7 +164,7 @@ public record VectorIndexPolicy(CollectionConfig config, SegmentPayloadIndexes p
    * to clients, and that every field supports a fast scan of 1-bit quantized vectors.
    */
   public boolean mayDelayIndexing(List<VectorField> fields) {
-    return !Boolean.TRUE.equals(config.optimizers().preventUnoptimized())
+    return !config.optimizers().hidesUnindexed()
         && fields.stream().allMatch(VectorIndexPolicy::isScannable);
   }
 

@@ -236,7 +236,7 @@ final class CollectionTelemetryWriter {
           "indexed_only_excluded_vectors",
           names -> byName(collection, stats.leftOutByName(), names));
     }
-    boolean defers = Boolean.TRUE.equals(collection.config().optimizers().preventUnoptimized());
+    boolean defers = collection.config().optimizers().hidesUnindexed();
     members.object(
         "update_queue",
         queue ->

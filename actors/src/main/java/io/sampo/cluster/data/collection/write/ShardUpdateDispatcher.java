@@ -215,8 +215,7 @@ public final class ShardUpdateDispatcher {
               }
               var own =
                   UpdateSelections.within(part.request(), UpdateSelections.ranges(part.scope()));
-              // The receipts that a tenant's move has copied name the new shard in place of the
-              // old.
+              // The receipts that a tenant's move has copied name only the new shard.
               var within =
                   part.scope().stream().filter(slice -> sameKey || !slice.coversAll()).toList();
               return send(now, split(List.of(ring), own, within), way);

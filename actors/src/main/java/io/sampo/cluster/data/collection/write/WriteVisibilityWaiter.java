@@ -41,8 +41,7 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
       List<UpdateRequest> updates,
       WriteOptions options,
       Supplier<CompletionStage<List<UpdateResult>>> write) {
-    if (!options.await()
-        || !Boolean.TRUE.equals(entry.config().optimizers().preventUnoptimized())) {
+    if (!options.await() || !entry.config().optimizers().hidesUnindexed()) {
       return write.get();
     }
     var timeout = Objects.requireNonNullElse(options.timeout(), DEFAULT_TIMEOUT);
@@ -109,7 +108,7 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
       CollectionEntry entry, List<ShardId> shards, Duration timeout) {
     var optimizers = entry.config().optimizers();
     var visible = CompletableFuture.completedFuture(true);
-    if (!Boolean.TRUE.equals(optimizers.preventUnoptimized())) {
+    if (!optimizers.hidesUnindexed()) {
       return visible;
     }
     boolean indexes = !new OptimizationThreads.Fixed(0).equals(optimizers.maxOptimizationThreads());

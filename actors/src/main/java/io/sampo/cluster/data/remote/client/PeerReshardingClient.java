@@ -28,7 +28,6 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
   private final ShardTransport peers;
-
   private final Catalog catalog;
   private final Scheduler scheduler;
   private final Supplier<MetadataCommandClient> gateway;
@@ -49,7 +48,6 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
       ClusterMembershipView others,
       Scheduler scheduler) {
     this.peers = peers;
-
     this.catalog = catalog;
     this.scheduler = scheduler;
     this.gateway = gateway;

@@ -115,7 +115,6 @@ public final class WriteCodec {
   static Object read(byte[] bytes) {
     try {
       return read(ByteBuffer.wrap(bytes), null);
-
     } catch (BufferUnderflowException | IndexOutOfBoundsException | OperationFormatException e) {
       throw new IllegalArgumentException("cannot decode a write message", e);
     }
