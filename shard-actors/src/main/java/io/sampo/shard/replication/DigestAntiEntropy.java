@@ -215,11 +215,13 @@ public final class DigestAntiEntropy {
     private final ReplicaId id;
     private final ReplicaHandle replica;
     private final PeerId peer;
+    private final DeletedVectorFence fence;
 
     Comparison(ReplicaId id, ReplicaHandle replica, PeerId peer) {
       this.id = id;
       this.replica = replica;
       this.peer = peer;
+      this.fence = new DeletedVectorFence(dependencies.replicas().schemas(), id);
     }
 
     /**
@@ -300,7 +302,10 @@ public final class DigestAntiEntropy {
      * different values with the same version stamp cannot be repaired.
      */
     private CompletionStage<Void> join(DigestDifference found) {
-      return share(this::own, null, found).thenCompose(_ -> share(this::remotePage, null, found));
+      return fence
+          .awaitSource(dependencies.client(), peer, PAGE_TIMEOUT)
+          .thenCompose(_ -> share(this::own, null, found))
+          .thenCompose(_ -> share(this::remotePage, null, found));
     }
 
     private CompletionStage<List<ReplicatedPoint>> own(@Nullable PointId after) {
@@ -338,7 +343,9 @@ public final class DigestAntiEntropy {
           ? DONE
           : replica
               .submit(
-                  new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(touched)), true)
+                  new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(touched)),
+                  true,
+                  fence.terms())
               .here()
               .applied();
     }

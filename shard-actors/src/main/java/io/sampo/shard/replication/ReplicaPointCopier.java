@@ -114,9 +114,13 @@ public final class ReplicaPointCopier {
     long untilNanos = nanoTime.getAsLong() + MAX_STEP_TIME.toNanos();
     var step = new Step(source, id, transfer, complete, local.get(), untilNanos);
     var before = progress.get(way);
-    return before != null && before.transfer() == transfer
-        ? step.pages(before)
-        : step.begin().thenCompose(step::pages);
+    return step.fence
+        .awaitSource(client, source, PAGE_TIMEOUT)
+        .thenCompose(
+            _ ->
+                before != null && before.transfer() == transfer
+                    ? step.pages(before)
+                    : step.begin().thenCompose(step::pages));
   }
 
   private static <T> CompletionStage<T> reject(String why) {
@@ -130,9 +134,7 @@ public final class ReplicaPointCopier {
     private final boolean complete;
     private final ReplicaHandle local;
     private final long untilNanos;
-
-    /** A page that was read before a change of the vectors may have values of deleted ones. */
-    private final WriteTerms sameVectors;
+    private final DeletedVectorFence fence;
 
     Step(
         PeerId source,
@@ -147,9 +149,7 @@ public final class ReplicaPointCopier {
       this.id = id;
       this.local = local;
       this.untilNanos = untilNanos;
-      long lastDrop = replicas.schemas().lastDrop(id.collection());
-      this.sameVectors =
-          WriteTerms.when(() -> replicas.schemas().lastDrop(id.collection()) == lastDrop);
+      this.fence = new DeletedVectorFence(replicas.schemas(), id);
     }
 
     CompletionStage<Progress> begin() {
@@ -178,7 +178,7 @@ public final class ReplicaPointCopier {
         return reject("transfer " + transfer + " is over");
       }
       return local
-          .submit(new ReplicaWriteRequest.Local(operation), true, sameVectors)
+          .submit(new ReplicaWriteRequest.Local(operation), true, fence.terms())
           .here()
           .applied();
     }
