@@ -49,6 +49,10 @@ interface OmitUnsetCatalogFieldsMixin {
   @JsonInclude(Include.NON_EMPTY)
   List<RestoreEntry.ShardRange> newShards();
 
+  /** Whether a failed restore keeps the collection that it has created closed. */
+  @JsonInclude(Include.NON_DEFAULT)
+  boolean keepsClosed();
+
   /** Whether a restore creates a shard key. */
   @JsonInclude(Include.NON_DEFAULT)
   boolean restored();

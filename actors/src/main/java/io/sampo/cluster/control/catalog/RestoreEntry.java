@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param incomplete true while the collection may hold only a part of what was to be restored
  * @param error why the step is being repeated, or why the restore has ended early
  * @param newShards the shards of the keys that it has added to a collection that existed
+ * @param keepsClosed true if a collection that it has created also rejects requests after a
+ *     failure. Under 0.3.0 it served them, so clients may depend on it.
  */
 public record RestoreEntry(
     Job job,
@@ -28,7 +30,8 @@ public record RestoreEntry(
     boolean created,
     boolean incomplete,
     @Nullable Rejection error,
-    List<ShardRange> newShards) {
+    List<ShardRange> newShards,
+    boolean keepsClosed) {
 
   /** Beyond this, the last range grows, and also covers keys that clients have created. */
   private static final int MAX_RANGES = 256;
@@ -45,7 +48,7 @@ public record RestoreEntry(
       boolean created,
       boolean incomplete,
       @Nullable Rejection error) {
-    this(job, step, started, since, created, incomplete, error, List.of());
+    this(job, step, started, since, created, incomplete, error, List.of(), created);
   }
 
   /** The shard ids from {@code first} to {@code last}, inclusive. */
@@ -153,7 +156,7 @@ public record RestoreEntry(
 
   /** Returns true if it has created the collection, and has not filled it yet. */
   public boolean fillsCollection() {
-    return created && needsAttention();
+    return created && (stage().isRunning() || (incomplete && keepsClosed));
   }
 
   /** Returns true if it has added the shard key to the collection, and has not filled it yet. */
@@ -170,7 +173,8 @@ public record RestoreEntry(
         !ranges.isEmpty() && (ranges.getLast().last() + 1 == first || ranges.size() == MAX_RANGES);
     int from = extendsLast ? ranges.removeLast().first() : first;
     ranges.add(new ShardRange(from, last));
-    return new RestoreEntry(job, step, started, since, created, incomplete, error, ranges);
+    return new RestoreEntry(
+        job, step, started, since, created, incomplete, error, ranges, keepsClosed);
   }
 
   /** Returns true if the shard's files are being replaced. */

@@ -108,6 +108,7 @@ public final class RestoreRules {
     // What a failed restore has created stays closed to clients while this one repeats it.
     var failed = Optional.ofNullable(entry.restore()).filter(RestoreEntry::needsAttention);
     boolean incomplete = start.step().stage() != RestoreStage.VALIDATING || failed.isPresent();
+    boolean created = creation != null || failed.filter(RestoreEntry::created).isPresent();
     events.add(
         new CatalogEvent.RestoreChanged(
             index,
@@ -117,10 +118,11 @@ public final class RestoreRules {
                 start.step(),
                 index,
                 index,
-                creation != null || failed.filter(RestoreEntry::created).isPresent(),
+                created,
                 incomplete,
                 null,
-                failed.map(RestoreEntry::newShards).orElse(List.of()))));
+                failed.map(RestoreEntry::newShards).orElse(List.of()),
+                created)));
     var previous = start.previous();
     if (previous != null) {
       var finished = current(state, previous);
@@ -308,6 +310,7 @@ public final class RestoreRules {
             now.created(),
             incomplete,
             error,
-            now.newShards()));
+            now.newShards(),
+            now.keepsClosed()));
   }
 }

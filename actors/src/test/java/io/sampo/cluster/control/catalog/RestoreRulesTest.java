@@ -7,11 +7,13 @@ import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static io.sampo.shard.model.ReplicaState.DEAD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.NewVector;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -76,6 +78,18 @@ class RestoreRulesTest {
             entry(after(advanced(installing, COPYING.at(RestoreStage.COPYING, 1)), recover))
                 .transfers())
         .hasSize(1);
+  }
+
+  @Test
+  void aRestoreThatFailedUnderRelease03LeavesItsNewCollectionOpen() throws IOException {
+    var json = CatalogCodec.newMapper();
+    var failed = new RestoreEntry(JOB, FAILED, 1, 1, true, true, ERROR);
+    ObjectNode stored = json.valueToTree(failed);
+    assertThat(json.treeToValue(stored, RestoreEntry.class).fillsCollection()).isTrue();
+
+    stored.retain("job", "step", "started", "since", "created", "incomplete", "error");
+
+    assertThat(json.treeToValue(stored, RestoreEntry.class).fillsCollection()).isFalse();
   }
 
   @Test
