@@ -345,17 +345,18 @@ inference:
   token: null
   # Seconds that a request may wait for a model server, including the time in its queue.
   timeout: 600
-  # Maximum number of inputs in one call to a model server.
-  batch_size: 64
+  # Maximum number of inputs in one call to a model server. A call that it rejects is halved.
+  batch_size: 32
   # Concurrent calls to each model server for updates, and as many for queries and for reranking.
   concurrency: 4
-  # Size of the cache of query embeddings. 0 turns it off.
+  # Size of the cache of query embeddings, and of the one that holds the vectors of failed updates
+  # for their repeats. 0 turns both off.
   cache_mb: 16
   providers:
     # One section for each OpenAI-compatible server. Replace `name` with a name of your choice;
     # clients then ask for its models as `NAME/MODEL`.
     name:
-      # Base URL, such as `http://localhost:11434/v1`. Sampo appends `/embeddings` and `/rerank`.
+      # Base URL, such as `http://localhost:11434/v1`. Sampo appends a path such as `/embeddings`.
       url: null
       # Sent as a bearer token, unless the client sends its own key as `NAME-api-key`.
       api_key: null
@@ -363,6 +364,16 @@ inference:
       embedding_models: null
       # The models that rerank.
       rerank_models: null
+      # The provider's own variant of the API. If unset, `openai`.
+      format: null
+      # Put before the text of a query, such as `"query: "` for E5.
+      query_prefix: null
+      # Put before the text of a point, such as `"passage: "` for E5.
+      document_prefix: null
+      # Added to the calls that embed queries, such as `{task: retrieval.query}` for Jina.
+      query_options: null
+      # Added to the calls that embed points, such as `{task: retrieval.passage}` for Jina.
+      document_options: null
       # Overrides `inference.timeout`.
       timeout: null
       # Overrides `inference.batch_size`.

@@ -194,7 +194,7 @@ class InferenceContractTest {
     assertThat(vector(0)).isEqualTo("[1.0,1.0,0.0]");
     assertThat(models.drainCalls().getFirst().body())
         .isEqualTo(
-            parse("{'model': 'wide', 'input': ['ab'], 'encoding_format': 'float', 'task': 'x'}"));
+            parse("{'model': 'wide', 'input': ['ab'], 'task': 'x'}"));
   }
 
   @Test
@@ -261,7 +261,8 @@ class InferenceContractTest {
     assertThat(response.error()).contains(error).doesNotContain("secret", "127.0.0.1");
     assertThat(response.status()).isEqualTo(status);
     assertThat(response.headers().get("retry-after")).isEqualTo(status == 429 ? "7" : null);
-    assertThat(models.drainCalls()).hasSize(1);
+    // A rejected call is halved, until it has one input.
+    assertThat(models.drainCalls()).hasSize(model.matches(".*status-(400|422)") ? 2 : 1);
     assertThat(ok("POST", QUERY, "{}").ids()).isEmpty();
     assertThat(server.output()).doesNotContain("secret");
   }
@@ -539,7 +540,7 @@ class InferenceContractTest {
 
         var response = http.send("PUT", C + "/points", Optional.of(points));
 
-        assertThat(response.text()).contains("InferenceService URL not configured");
+        assertThat(response.text()).contains("InferenceService URL not configured", "set inference.providers.NAME.url");
         assertThat(http.send("GET", "/metrics", Optional.empty()).text())
             .doesNotContain("sampo_inference");
         proxy.configureBlocking(false);

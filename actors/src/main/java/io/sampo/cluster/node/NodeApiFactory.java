@@ -101,7 +101,7 @@ final class NodeApiFactory {
             settings.metrics().inference(),
             settings.memory().limitBytes(),
             settings.searchTimeout(),
-            settings.nanoTime()));
+            settings.nanoTime(), settings.clock()));
   }
 
   CollectionAndPointApis collectionsAndPoints(

@@ -34,6 +34,7 @@ record ConfigKey(
               ConfigValueType.Decimal _,
               ConfigValueType.OneOf _,
               ConfigValueType.LogLevel _,
+              ConfigValueType.Options _,
               ConfigValueType.Tree _ ->
               false;
         };

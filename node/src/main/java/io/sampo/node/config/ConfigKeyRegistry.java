@@ -1,5 +1,6 @@
 package io.sampo.node.config;
 
+import io.sampo.cluster.operations.inference.ProviderFormat;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.node.config.ConfigKey.Support;
 import io.sampo.shard.actor.ResidencySettings;
@@ -396,13 +397,18 @@ final class ConfigKeyRegistry {
     optional("inference.address", new ConfigValueType.Text(), EFFECTIVE);
     secret("inference.token", EFFECTIVE);
     add("inference.timeout", seconds, 600L, EFFECTIVE);
-    add("inference.batch_size", batchSize, 64L, EFFECTIVE);
+    add("inference.batch_size", batchSize, 32L, EFFECTIVE);
     add("inference.concurrency", concurrency, 4L, EFFECTIVE);
     add("inference.cache_mb", new ConfigValueType.IntegerRange(0, 65_536), 16L, EFFECTIVE);
     optional(ANY_PROVIDER + ".url", new ConfigValueType.Text(), EFFECTIVE);
     secret(ANY_PROVIDER + ".api_key", EFFECTIVE);
     optional(ANY_PROVIDER + ".embedding_models", new ConfigValueType.TextList(), EFFECTIVE);
     optional(ANY_PROVIDER + ".rerank_models", new ConfigValueType.TextList(), EFFECTIVE);
+    optional(ANY_PROVIDER + ".format", oneOf(ProviderFormat.values()), EFFECTIVE);
+    optional(ANY_PROVIDER + ".query_prefix", new ConfigValueType.Text(), EFFECTIVE);
+    optional(ANY_PROVIDER + ".document_prefix", new ConfigValueType.Text(), EFFECTIVE);
+    optional(ANY_PROVIDER + ".query_options", new ConfigValueType.Options(), EFFECTIVE);
+    optional(ANY_PROVIDER + ".document_options", new ConfigValueType.Options(), EFFECTIVE);
     optional(ANY_PROVIDER + ".timeout", seconds, EFFECTIVE);
     optional(ANY_PROVIDER + ".batch_size", batchSize, EFFECTIVE);
     optional(ANY_PROVIDER + ".concurrency", concurrency, EFFECTIVE);

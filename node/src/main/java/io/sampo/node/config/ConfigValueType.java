@@ -45,10 +45,13 @@ sealed interface ConfigValueType {
         Set.of("TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF");
   }
 
+  /** Fields for another server: a section of plain values, or one string with a JSON object. */
+  record Options() implements ConfigValueType {}
+
   /** A section whose contents are not validated. */
   record Tree() implements ConfigValueType {}
 
-  /** Parses the value as a Boolean, Long, Double or String. Returns empty if it is invalid. */
+  /** Parses the value as a Boolean, Long, Double, String or ObjectNode. Returns empty if it is invalid. */
   default Optional<Object> read(String text) {
     return switch (this) {
       case Flag() ->
@@ -74,6 +77,7 @@ sealed interface ConfigValueType {
         }
       }
       case Text(), TextList(), Tree() -> Optional.of(text);
+      case Options() -> OptionValues.parse(text).map(Object.class::cast);
       case MetricName() ->
           MetricName.FORM.matcher(text).matches() ? Optional.of(text) : Optional.empty();
       case LogLevel() -> {
@@ -103,6 +107,7 @@ sealed interface ConfigValueType {
       case MetricName() -> "must begin with a letter and go on with letters, digits and _";
       case OneOf(var words) -> "must be one of " + String.join(", ", words);
       case LogLevel() -> "must be one of TRACE, DEBUG, INFO, WARN, ERROR, OFF";
+      case Options() -> "must be a section of plain values, or a JSON object in a string";
       case Tree() -> "must be a section";
     };
   }

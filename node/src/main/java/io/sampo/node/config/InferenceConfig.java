@@ -1,5 +1,9 @@
 package io.sampo.node.config;
 
+import java.util.Map;
+import java.util.HashMap;
+import io.sampo.cluster.operations.inference.ProviderSettings.Role;
+import io.sampo.cluster.operations.inference.ProviderFormat;
 import io.sampo.cluster.operations.inference.InferenceSettings;
 import io.sampo.cluster.operations.inference.ProviderSettings;
 import io.sampo.cluster.operations.snapshot.download.HttpConnector;
@@ -41,6 +45,13 @@ final class InferenceConfig {
       if (!from.optionalText(section + ".api_key").map(ProviderSettings::isValidKey).orElse(true)) {
         faults.add(section + ".api_key must consist of visible ASCII characters");
       }
+      for (var key : List.of(section + ".query_options", section + ".document_options")) {
+        from.options(key)
+            .propertyStream()
+            .map(Map.Entry::getKey)
+            .filter(option -> !Role.isValidOption(option))
+            .forEach(option -> faults.add(key + " must not set `" + option + "`"));
+      }
       if (!Collections.disjoint(
           from.textList(section + ".embedding_models"),
           from.textList(section + ".rerank_models"))) {
@@ -62,7 +73,7 @@ final class InferenceConfig {
                         from.optionalText("inference.token"),
                         List.of(),
                         List.of(),
-                        limits(from, "inference"))),
+                        limits(from, "inference"), ProviderFormat.OPENAI, Role.NONE, Role.NONE)),
         from.subsections(PROVIDERS).stream().map(name -> provider(from, name)).toList(),
         from.whole("inference.cache_mb") << 20,
         HttpConnector.DEFAULT);
@@ -76,7 +87,17 @@ final class InferenceConfig {
         from.optionalText(section + ".api_key"),
         from.textList(section + ".embedding_models"),
         from.textList(section + ".rerank_models"),
-        limits(from, section));
+        limits(from, section),
+        Objects.requireNonNullElse(
+            from.wordOrNull(section + ".format", ProviderFormat.class), ProviderFormat.OPENAI),
+        role(from, section + ".query"),
+        role(from, section + ".document"));
+  }
+
+  private static Role role(MergedConfig from, String stem) {
+    var options = new HashMap<String, Object>();
+    from.options(stem + "_options").forEachEntry(options::put);
+    return new Role(from.optionalText(stem + "_prefix").orElse(""), options);
   }
 
   private static ProviderSettings.Limits limits(MergedConfig from, String section) {

@@ -1,5 +1,7 @@
 package io.sampo.node.config;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.config.ConfigEntry.RawValue;
 import io.sampo.node.config.ConfigKey.Support;
 import java.util.ArrayList;
@@ -48,11 +50,15 @@ final class MergedConfig {
     var path = entry.path();
     var key =
         ConfigKeyRegistry.find(path).or(() -> ConfigKeyRegistry.enclosingFreeFormSection(path));
+    var parent = ConfigKeyRegistry.find(path.substring(0, Math.max(0, path.lastIndexOf('.'))));
     if (key.isPresent()) {
-      if (!(key.get().kind() instanceof ConfigValueType.Tree)
+      var kind = key.get().kind();
+      if (!(kind instanceof ConfigValueType.Tree || kind instanceof ConfigValueType.Options)
           || !(entry.value() instanceof RawValue.Section)) {
         read(entry, key.get());
       }
+    } else if (parent.isPresent() && parent.get().kind() instanceof ConfigValueType.Options) {
+      readOption(entry, parent.get());
     } else if (ConfigKeyRegistry.isSection(path)) {
       switch (entry.value()) {
         case RawValue.Section _ -> sections.add(path);
@@ -96,6 +102,18 @@ final class MergedConfig {
         values.put(key.path(), "a section");
       }
     }
+  }
+
+  private void readOption(ConfigEntry entry, ConfigKey parent) {
+    var name = entry.path().substring(parent.path().length() + 1);
+    var options = options(parent.path());
+    switch (entry.value()) {
+      case RawValue.Scalar(var text) -> options.set(name, OptionValues.read(text));
+      case RawValue.Null _ -> options.remove(name);
+      case RawValue.Sequence _, RawValue.Section _ ->
+          faults.add(ConfigError.of(entry, parent.at(entry.path()), "must be a plain value"));
+    }
+    values.put(parent.path(), options);
   }
 
   private void checkSupport(ConfigKey key) {
@@ -182,6 +200,12 @@ final class MergedConfig {
         .filter(text -> !text.isEmpty())
         .distinct()
         .toList();
+  }
+
+  ObjectNode options(String path) {
+    return values.get(path) instanceof ObjectNode options
+        ? options
+        : JsonNodeFactory.instance.objectNode();
   }
 
   @Nullable Double decimalOrNull(String path) {

@@ -123,6 +123,7 @@ final class ConfigReference {
           words.stream().map(ConfigReference::code).collect(Collectors.joining(", "));
       case ConfigValueType.LogLevel() -> "`TRACE`, `DEBUG`, `INFO`, `WARN`, `ERROR`, `OFF`";
       case ConfigValueType.TextList() -> "list of strings";
+      case ConfigValueType.Options() -> "section or JSON object";
       case ConfigValueType.Tree() -> "section";
     };
   }

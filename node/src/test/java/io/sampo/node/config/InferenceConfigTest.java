@@ -1,5 +1,8 @@
 package io.sampo.node.config;
 
+import java.util.TreeMap;
+import io.sampo.cluster.operations.inference.ProviderSettings.Role;
+import io.sampo.cluster.operations.inference.ProviderFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.operations.inference.ProviderSettings;
@@ -66,19 +69,38 @@ class InferenceConfigTest {
                 Optional.of("hidden-key"),
                 List.of("Small", "org/large:v2"),
                 List.of(),
-                new ProviderSettings.Limits(timeout, 3, 4)),
+                new ProviderSettings.Limits(timeout, 3, 4), ProviderFormat.OPENAI, Role.NONE, Role.NONE),
             new ProviderSettings(
                 "my_gpu",
                 URI.create("http://127.0.0.1:3"),
                 Optional.empty(),
                 List.of(),
                 List.of("a", "b"),
-                new ProviderSettings.Limits(timeout, 64, 4)));
+                new ProviderSettings.Limits(timeout, 32, 4), ProviderFormat.OPENAI, Role.NONE, Role.NONE));
     assertThat(settings.toString()).doesNotContain("hidden");
     assertThat(loaded.warnings())
         .singleElement()
         .asString()
         .contains("did you mean inference.providers.local.api_key?");
+  }
+
+  @Test
+  void readsOptionsFromSectionsVariablesAndJson() throws IOException {
+    var yaml = "inference: {providers: {p: {url: 'http://h', query_options: {task: a.b, size: 8}}}}";
+    var variables =
+        Map.of(
+            "SAMPO__INFERENCE__PROVIDERS__P__QUERY_PREFIX", "query: ",
+            "SAMPO__INFERENCE__PROVIDERS__P__QUERY_OPTIONS__TRUNCATE", "true",
+            "SAMPO__INFERENCE__PROVIDERS__P__DOCUMENT_OPTIONS", "{\"taskType\": {\"a\": [1]}}");
+
+    var loaded = (ConfigLoadResult.Valid) load(yaml, variables);
+
+    var provider = loaded.settings().inference().providers().getFirst();
+    assertThat(loaded.warnings()).isEmpty();
+    assertThat(provider.query().prefix()).isEqualTo("query: ");
+    assertThat(new TreeMap<>(provider.query().options()))
+        .hasToString("{size=8, task=\"a.b\", truncate=true}");
+    assertThat(provider.document().options()).hasToString("{taskType={\"a\":[1]}}");
   }
 
   @ParameterizedTest
@@ -93,6 +115,10 @@ class InferenceConfigTest {
       providers: {p: {url: http://h, concurrency: 0}}              | must be an integer from 1 to 256
       providers: {p: {url: http://h, rerank_models: [{a: b}]}}     | must be a list of strings
       providers: {p: http://hidden}                                | inference.providers.p must be a section of keys
+      providers: {p: {url: http://h, format: other}}               | must be one of openai, cohere, tei, voyage
+      providers: {p: {url: http://h, query_options: task}}         | must be a section of plain values, or a JSON object
+      providers: {p: {url: http://h, query_options: {a: [b]}}}     | query_options.a is a list, but must be a plain value
+      providers: {p: {url: http://h, document_options: {model: m}}} | document_options must not set `model`
       providers: [p]                                               | inference.providers must be a section of keys
       providers: {p: {url: http://h, embedding_models: m, rerank_models: m}} | lists a model in both
       """)

@@ -1,5 +1,7 @@
 package io.sampo.cluster.operations.inference;
 
+import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -30,6 +32,7 @@ final class CallQueue {
   private final ProviderSettings.Limits limits;
   private final long maxBytes;
   private final ExecutorService threads;
+  private final LongSupplier nanoTime;
   private final Semaphore permits;
 
   /** The client requests in the queue, each with its number of unfinished runs. */
@@ -42,7 +45,8 @@ final class CallQueue {
    * @param maxBytes no request is admitted while those in the queue hold more memory
    * @param threads starts a virtual thread for each task
    */
-  CallQueue(String server, ProviderSettings.Limits limits, long maxBytes, ExecutorService threads) {
+  CallQueue(String server, ProviderSettings.Limits limits, long maxBytes, ExecutorService threads, LongSupplier nanoTime) {
+ this.nanoTime = nanoTime;
     this.server = server;
     this.limits = limits;
     this.maxBytes = maxBytes;
@@ -51,12 +55,13 @@ final class CallQueue {
   }
 
   /**
-   * Runs the calls. The first failure, the timeout or cancelling the result interrupts the rest.
+   * Runs the calls as a {@link CallRun}. The timeout or cancelling the result interrupts them.
    *
    * @param timeout applies if it is shorter than the server's
+   * @param mustWait whether to wait for a rate limit beyond {@link CallRun#PATIENCE}
    */
   CompletableFuture<Void> run(
-      List<Runnable> calls, InferenceContext request, @Nullable Duration timeout) {
+      List<Call> calls, InferenceContext request, @Nullable Duration timeout, BooleanSupplier mustWait) {
     if (calls.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -67,12 +72,11 @@ final class CallQueue {
     }
     var allowed =
         timeout == null || timeout.compareTo(limits.timeout()) > 0 ? limits.timeout() : timeout;
-    var done = new CompletableFuture<Void>();
-    var next = new AtomicInteger();
-    var left = new AtomicInteger(calls.size());
+    var run = new CallRun(calls, allowed, mustWait, nanoTime);
+    var done = run.done();
     var workers = new ArrayList<Future<?>>();
     for (int i = Math.min(calls.size(), limits.concurrency()); i > 0; i--) {
-      workers.add(threads.submit(() -> work(calls, next, left, done)));
+      workers.add(threads.submit(() -> run.work(permits)));
     }
     // The caller continues on a thread of its own: neither on a worker, nor on the shared timer.
     var result =
@@ -88,11 +92,10 @@ final class CallQueue {
                 },
                 threads);
     var _ =
-        result.exceptionally(
-            _ -> {
+        result.whenComplete(
+            (_, _) -> {
               done.cancel(false);
               workers.forEach(worker -> worker.cancel(true));
-              return null;
             });
     return result;
   }
@@ -103,32 +106,6 @@ final class CallQueue {
     return failure instanceof TimeoutException
         ? new RejectedException(new Rejection.Timeout("Inference by " + server, shown))
         : failure;
-  }
-
-  private void work(
-      List<Runnable> calls, AtomicInteger next, AtomicInteger left, CompletableFuture<Void> done) {
-    try {
-      for (int i = next.getAndIncrement(); i < calls.size(); i = next.getAndIncrement()) {
-        permits.acquire();
-        try {
-          if (done.isDone()) {
-            return;
-          }
-          calls.get(i).run();
-        } catch (RuntimeException | Error e) {
-          // Before the permit is released, so that no further call of this request starts.
-          done.completeExceptionally(e);
-          return;
-        } finally {
-          permits.release();
-        }
-        if (left.decrementAndGet() == 0) {
-          done.complete(null);
-        }
-      }
-    } catch (InterruptedException e) {
-      done.completeExceptionally(e);
-    }
   }
 
   private synchronized boolean admit(InferenceContext request) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.inference;
 
+import java.util.function.LongSupplier;
 import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
@@ -22,14 +23,26 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Embeds the inputs of one request: each distinct input once, in batches. Thread-safe. */
+/**
+ * Embeds the inputs of one request: each distinct input once, in batches. Thread-safe.
+ *
+ * <p>The vectors of an update are retained until it has all of them, so a client that repeats a
+ * failed update pays only for the missing ones. They are not retained longer, or a model that its
+ * server has replaced would still supply stored vectors.
+ */
 final class Embedder {
-  private final ModelRegistry models;
-  private final EmbeddingCache cache;
+  /** Long enough for the repeat after a rate limit, which usually applies per minute. */
+  private static final Duration MIN_RETENTION = Duration.ofMinutes(2);
 
-  Embedder(ModelRegistry models, EmbeddingCache cache) {
+  private final ModelRegistry models;
+  private final EmbeddingCache queries;
+  private final EmbeddingCache unfinishedUpdates;
+
+  /** {@code cacheBytes} bounds the vectors of queries, and separately those of updates. */
+  Embedder(ModelRegistry models, long cacheBytes, LongSupplier nanoTime) {
     this.models = models;
-    this.cache = cache;
+    queries = new EmbeddingCache(cacheBytes, Duration.ZERO, nanoTime);
+    unfinishedUpdates = new EmbeddingCache(cacheBytes, MIN_RETENTION, nanoTime);
   }
 
   /**
@@ -44,79 +57,115 @@ final class Embedder {
       Use use,
       InferenceContext context,
       @Nullable Duration timeout) {
-    var vectors = new ConcurrentHashMap<InferenceInput, VectorValue>();
-    var missing = new LinkedHashMap<Provider, Set<InferenceInput>>();
-    for (var input : inputs) {
+    var job = new Job(use, context, timeout);
+    inputs.forEach(job::add);
+    return job.run().thenApply(_ -> job::vector);
+  }
+
+  /** The work for one request. */
+  private final class Job {
+    private final Use use;
+    private final InferenceContext context;
+    private final @Nullable Duration timeout;
+    private final EmbeddingCache cache;
+    private final Map<Provider, Set<InferenceInput>> missing = new LinkedHashMap<>();
+    private final Map<InferenceInput, VectorValue> vectors = new ConcurrentHashMap<>();
+    private volatile boolean hasUncachedVectors;
+    private volatile boolean hasFailed;
+
+    Job(Use use, InferenceContext context, @Nullable Duration timeout) {
+      this.use = use;
+      this.context = context;
+      this.timeout = timeout;
+      cache = use == Use.QUERY ? queries : unfinishedUpdates;
+    }
+
+    void add(InferenceInput input) {
       var provider = models.embedder(input.model());
-      var prepared = provider.prepare(input, context);
-      var cached = use == Use.QUERY ? cache.get(prepared, context) : Optional.<VectorValue>empty();
-      if (cached.isPresent()) {
-        provider.metrics.recordCacheHit();
-        vectors.put(prepared, cached.get());
-      } else {
+      var prepared = provider.prepare(input, use, context);
+      var cached = cache.get(prepared, context);
+      if (cached.isEmpty()) {
         missing.computeIfAbsent(provider, _ -> new LinkedHashSet<>()).add(prepared);
+        return;
+      }
+      provider.metrics.recordCacheHit();
+      if (use == Use.POINT) {
+        // Renews the entry, because all repeats of a large update may take longer than it lives.
+        store(prepared, cached.get());
+      } else {
+        vectors.put(prepared, cached.get());
       }
     }
-    var runs = new ArrayList<CompletableFuture<Void>>();
-    missing.forEach(
-        (provider, own) ->
-            runs.add(
-                provider
-                    .queue(use)
-                    .run(calls(provider, own, use, context, vectors), context, timeout)));
-    return allOrFirstFailure(runs)
-        .thenApply(
-            _ ->
-                input -> {
-                  var provider = models.embedder(input.model());
-                  return provider.finish(
-                      input, Objects.requireNonNull(vectors.get(provider.prepare(input, context))));
-                });
-  }
 
-  private List<Runnable> calls(
-      Provider provider,
-      Set<InferenceInput> inputs,
-      Use use,
-      InferenceContext context,
-      Map<InferenceInput, VectorValue> vectors) {
-    var calls = new ArrayList<Runnable>();
-    for (var group :
-        inputs.stream()
-            .collect(
-                Collectors.groupingBy(provider::batchKey, LinkedHashMap::new, Collectors.toList()))
-            .values()) {
-      for (var batch :
-          provider.split(group, input -> input.data() instanceof String text ? text.length() : 0)) {
-        calls.add(
-            () -> {
-              var embedded = provider.embed(batch, use, context);
-              context.memory().grow(embedded.stream().mapToLong(Embedder::bytes).sum());
-              for (int i = 0; i < batch.size(); i++) {
-                vectors.put(batch.get(i), embedded.get(i));
-                if (use == Use.QUERY) {
-                  cache.put(batch.get(i), context, embedded.get(i));
+    CompletionStage<Void> run() {
+      var runs =
+          missing.entrySet().stream()
+              .map(own -> run(own.getKey(), own.getValue()))
+              .toArray(CompletableFuture<?>[]::new);
+      return CompletableFuture.allOf(runs)
+          .thenRun(
+              () -> {
+                if (use == Use.POINT) {
+                  vectors.keySet().forEach(input -> cache.remove(input, context));
                 }
-              }
-            });
-      }
-    }
-    return calls;
-  }
-
-  /** Unlike {@link CompletableFuture#allOf}, fails at once and cancels the other runs. */
-  private static CompletionStage<Void> allOrFirstFailure(List<CompletableFuture<Void>> runs) {
-    var all = CompletableFuture.allOf(runs.toArray(CompletableFuture[]::new));
-    for (var run : runs) {
-      var _ =
-          run.exceptionally(
-              failure -> {
-                all.completeExceptionally(failure);
-                runs.forEach(other -> other.cancel(false));
-                return null;
               });
     }
-    return all;
+
+    private CompletableFuture<Void> run(Provider provider, Set<InferenceInput> inputs) {
+      var batches = new Batches<InferenceInput>(Job::text, batch -> fetch(provider, batch));
+      var calls =
+          inputs.stream()
+              .collect(
+                  Collectors.groupingBy(provider::batchKey, LinkedHashMap::new, Collectors.toList()))
+              .values()
+              .stream()
+              .flatMap(group -> batches.split(group, provider.batchSize()).stream())
+              .toList();
+      return provider
+          .queue(use)
+          .run(calls, context, timeout, this::mustWait)
+          .whenComplete(
+              (_, failure) -> {
+                if (failure != null) {
+                  hasFailed = true;
+                }
+              });
+    }
+
+    /** An update waits if its client has said how long, or if a repeat would be billed again. */
+    private boolean mustWait() {
+      return use == Use.POINT && (timeout != null || hasUncachedVectors);
+    }
+
+    private void fetch(Provider provider, List<InferenceInput> batch) {
+      if (hasFailed) {
+        return; // at another provider
+      }
+      var embedded = provider.embed(batch, use, context);
+      for (int i = 0; i < batch.size(); i++) {
+        store(batch.get(i), embedded.get(i));
+      }
+      context.memory().grow(embedded.stream().mapToLong(Embedder::bytes).sum());
+    }
+
+    private void store(InferenceInput prepared, VectorValue vector) {
+      vectors.put(prepared, vector);
+      if (!cache.put(prepared, context, vector)) {
+        hasUncachedVectors = true;
+      }
+    }
+
+    VectorValue vector(InferenceInput input) {
+      var provider = models.embedder(input.model());
+      return provider.finish(
+          input, Objects.requireNonNull(vectors.get(provider.prepare(input, use, context))));
+    }
+
+    private static Optional<String> text(InferenceInput input) {
+      return input.kind() == InferenceInput.Kind.TEXT && input.data() instanceof String text
+          ? Optional.of(text)
+          : Optional.empty();
+    }
   }
 
   static long bytes(VectorValue vector) {

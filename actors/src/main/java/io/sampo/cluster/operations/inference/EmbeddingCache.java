@@ -13,11 +13,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The most recently used query embeddings, bounded by bytes. Clients share an entry only if they
+ * The most recently used embeddings, bounded by bytes. Clients share an entry only if they
  * send the same credentials. Thread-safe.
  */
 final class EmbeddingCache {
-  /** Bounds how long queries use a model that its server has replaced. */
+  /** Bounds how long requests use a model that its server has replaced. */
   static final Duration MAX_AGE = Duration.ofMinutes(10);
 
   /** The heap of an entry, without its strings and its vector's values. */
@@ -27,6 +27,7 @@ final class EmbeddingCache {
   private static final int VALUE_BYTES = 96;
 
   private final long maxBytes;
+  private final Duration minAge;
   private final LongSupplier nanoTime;
   private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>();
   private long bytes;
@@ -35,7 +36,9 @@ final class EmbeddingCache {
 
   private record Entry(VectorValue vector, long bytes, long createdNanos) {}
 
-  EmbeddingCache(long maxBytes, LongSupplier nanoTime) {
+  /** Creates a cache that rejects an entry rather than evict one younger than {@code minAge}. */
+  EmbeddingCache(long maxBytes, Duration minAge, LongSupplier nanoTime) {
+ this.minAge = minAge;
     this.maxBytes = maxBytes;
     this.nanoTime = nanoTime;
   }
@@ -43,14 +46,15 @@ final class EmbeddingCache {
   synchronized Optional<VectorValue> get(InferenceInput input, InferenceContext context) {
     var key = new Key(input, context.subject(), context.keys());
     var entry = entries.get(key);
-    if (entry == null || nanoTime.getAsLong() - entry.createdNanos() > MAX_AGE.toNanos()) {
+    if (entry == null || ageNanos(entry) > MAX_AGE.toNanos()) {
       return Optional.empty();
     }
     entries.putLast(key, entry);
     return Optional.of(entry.vector());
   }
 
-  void put(InferenceInput input, InferenceContext context, VectorValue vector) {
+  /** Returns false if there is no room for the vector. */
+  boolean put(InferenceInput input, InferenceContext context, VectorValue vector) {
     long size =
         ENTRY_BYTES
             + Embedder.bytes(vector)
@@ -61,19 +65,37 @@ final class EmbeddingCache {
                     input.options(),
                     context.subject(),
                     context.keys()));
-    if (size <= maxBytes) {
-      put(
-          new Key(input, context.subject(), context.keys()),
-          new Entry(vector, size, nanoTime.getAsLong()));
-    }
+    return size <= maxBytes
+        && put(
+            new Key(input, context.subject(), context.keys()),
+            new Entry(vector, size, nanoTime.getAsLong()));
   }
 
-  private synchronized void put(Key key, Entry entry) {
-    var old = entries.putLast(key, entry);
-    bytes += entry.bytes() - (old == null ? 0 : old.bytes());
-    while (bytes > maxBytes) {
-      bytes -= entries.pollFirstEntry().getValue().bytes();
+  private synchronized boolean put(Key key, Entry entry) {
+    remove(key);
+    while (bytes + entry.bytes() > maxBytes) {
+      var oldest = entries.firstEntry();
+      if (ageNanos(oldest.getValue()) < minAge.toNanos()) {
+        return false;
+      }
+      remove(oldest.getKey());
     }
+    entries.put(key, entry);
+    bytes += entry.bytes();
+    return true;
+  }
+
+  void remove(InferenceInput input, InferenceContext context) {
+    remove(new Key(input, context.subject(), context.keys()));
+  }
+
+  private synchronized void remove(Key key) {
+    var old = entries.remove(key);
+    bytes -= old == null ? 0 : old.bytes();
+  }
+
+  private long ageNanos(Entry entry) {
+    return nanoTime.getAsLong() - entry.createdNanos();
   }
 
   private static long bytes(@Nullable Object json) {

@@ -49,7 +49,7 @@ public final class InferenceMetrics {
       cacheHits =
           kamon
               .counter(
-                  "sampo_inference_cache_hits_total", "Query embeddings served from the cache.")
+                  "sampo_inference_cache_hits_total", "Embeddings served from the cache.")
               .withTags(tags);
     }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.inference;
 
+import java.time.InstantSource;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.storage.engine.VectorWriteValidator;
 import io.sampo.storage.model.InferenceContext;
@@ -52,12 +53,12 @@ public final class InferenceService implements InferenceApi {
       InferenceMetrics metrics,
       long budgetBytes,
       Duration searchTimeout,
-      LongSupplier nanoTime) {}
+      LongSupplier nanoTime, InstantSource clock) {}
 
   /** Creates the service. It opens no connection until a request needs a model. */
   public InferenceService(InferenceSettings settings, Dependencies node) {
     models = new ModelRegistry(settings, node);
-    embedder = new Embedder(models, new EmbeddingCache(settings.cacheBytes(), node.nanoTime()));
+    embedder = new Embedder(models, settings.cacheBytes(), node.nanoTime());
     searchTimeout = node.searchTimeout();
   }
 

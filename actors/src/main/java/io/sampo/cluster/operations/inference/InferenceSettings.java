@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param service the server that speaks Qdrant's inference protocol
  * @param providers the servers with OpenAI's API
- * @param cacheBytes the size of the cache of query embeddings
+ * @param cacheBytes the size of each cache: of query embeddings, and of those of unfinished updates
  */
 public record InferenceSettings(
     Optional<ProviderSettings> service,

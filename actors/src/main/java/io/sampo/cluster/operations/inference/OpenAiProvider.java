@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.inference;
 
+import java.net.URI;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.operations.snapshot.download.HttpConnector;
 import io.sampo.storage.model.InferenceContext;
@@ -15,10 +16,10 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A server with OpenAI's {@code /embeddings} and with the {@code /rerank} of Cohere and Jina. */
+/** A server with OpenAI's API, or with a {@link ProviderFormat variant} of it. */
 final class OpenAiProvider extends Provider {
   /** The option that shortens a vector to its first dimensions. */
-  private static final String MRL = "mrl";
+  static final String MRL = "mrl";
 
   /** The fields of a call that options must not replace, in any case. */
   private static final Set<String> RESERVED =
@@ -48,12 +49,30 @@ final class OpenAiProvider extends Provider {
     return settings.rerankModels().contains(remoteName(model));
   }
 
+  /** Ignores case, because some servers match field names by Unicode case folding. */
+  static boolean isReserved(String option) {
+    return RESERVED.stream().anyMatch(option::equalsIgnoreCase);
+  }
+
   @Override
-  InferenceInput prepare(InferenceInput input, InferenceContext context) {
+  InferenceInput prepare(InferenceInput input, Use use, InferenceContext context) {
+    var role = use == Use.QUERY ? settings.query() : settings.document();
+    var options = new LinkedHashMap<String, @Nullable Object>(settings.format().roleOptions(use));
+    options.putAll(role.options());
+    options.putAll(check(input, context).options());
+    // A client that adds the prefix itself keeps its vectors.
+    var text = input.requireText();
+    return InferenceInput.text(
+        text.startsWith(role.prefix()) ? text : role.prefix() + text,
+        input.model(),
+        options.isEmpty() ? Map.of() : options);
+  }
+
+  /** Validates an input, and returns it without the options that apply to its result. */
+  InferenceInput check(InferenceInput input, InferenceContext context) {
     input.requireText();
     for (var option : input.options().keySet()) {
-      // Some servers match field names by Unicode case folding.
-      if (RESERVED.stream().anyMatch(option::equalsIgnoreCase)) {
+      if (isReserved(option)) {
         throw badInput("The option `" + option + "` of model " + input.model() + " is reserved");
       }
     }
@@ -73,15 +92,13 @@ final class OpenAiProvider extends Provider {
   @Override
   List<VectorValue> embed(List<InferenceInput> batch, Use use, InferenceContext context) {
     var texts = batch.stream().map(InferenceInput::requireText).toList();
+    var format = settings.format();
     return post(
-        "/embeddings",
+        format.embedUrl(settings.url()),
         batch.getFirst(),
-        Map.of("input", texts, "encoding_format", "float"),
+        format.embedFields(texts),
         context,
-        response ->
-            Responses.byIndex(response, "data", texts.size()).stream()
-                .<VectorValue>map(result -> Responses.dense(result.path("embedding")))
-                .toList());
+        response -> format.readVectors(response, texts.size()));
   }
 
   @Override
@@ -98,21 +115,19 @@ final class OpenAiProvider extends Provider {
     return new VectorValue.Dense(Arrays.copyOf(values, size.intValue()));
   }
 
-  /** Scores texts against a prepared query in one blocking call. */
+  /** Scores texts against a checked query in one blocking call. */
   List<Float> rerank(InferenceInput query, List<String> texts, InferenceContext context) {
+    var format = settings.format();
     return post(
-        "/rerank",
+        format.rerankUrl(settings.url()),
         query,
-        Map.of("query", query.requireText(), "documents", texts, "top_n", texts.size()),
+        format.rerankFields(query.requireText(), texts),
         context,
-        response ->
-            Responses.byIndex(response, "results", texts.size()).stream()
-                .map(result -> Responses.number(result.path("relevance_score")))
-                .toList());
+        response -> format.readScores(response, texts.size()));
   }
 
   private <T> T post(
-      String path,
+      URI url,
       InferenceInput input,
       Map<String, Object> fields,
       InferenceContext context,
@@ -125,14 +140,10 @@ final class OpenAiProvider extends Provider {
     var key = key(input, context);
     var headers = key.map(value -> Map.of("Authorization", "Bearer " + value)).orElse(Map.of());
     return client.post(
-        new ProviderClient.Request(path, headers, body, key.stream().toList()),
+        new ProviderClient.Request(url, headers, body, key.stream().toList()),
         context.memory(),
         response -> {
-          var usage = response.path("usage");
-          recordTokens(
-              input.model(),
-              usage.path(usage.has("total_tokens") ? "total_tokens" : "prompt_tokens"),
-              context);
+          recordTokens(input.model(), settings.format().readTokens(response), context);
           return reader.apply(response);
         });
   }

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * bulk load delays no query. Subclasses speak a protocol. Thread-safe.
  */
 abstract class Provider {
-  /** Keeps a batch of long texts within the token limits of hosted providers. */
-  private static final int MAX_BATCH_CHARS = 512 << 10;
-
   /** Each queue holds requests with at most about this fraction of the memory budget. */
   private static final int BUDGET_SHARES = 8;
 
@@ -40,11 +37,11 @@ abstract class Provider {
       InferenceService.Dependencies node) {
     this.settings = settings;
     metrics = node.metrics().register(settings.name());
-    client = new ProviderClient(settings, server, connector, metrics, node.nanoTime());
+    client = new ProviderClient(settings, server, connector, metrics, node);
     long maxBytes = node.budgetBytes() / BUDGET_SHARES;
-    updates = new CallQueue(server, settings.limits(), maxBytes, node.threads());
-    queries = new CallQueue(server, settings.limits(), maxBytes, node.threads());
-    reranks = new CallQueue(server, settings.limits(), maxBytes, node.threads());
+    updates = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.nanoTime());
+    queries = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.nanoTime());
+    reranks = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.nanoTime());
   }
 
   /**
@@ -52,7 +49,7 @@ abstract class Provider {
    *
    * @throws RejectedException if this server does not take the input
    */
-  abstract InferenceInput prepare(InferenceInput input, InferenceContext context);
+  abstract InferenceInput prepare(InferenceInput input, Use use, InferenceContext context);
 
   /** Returns a value that is equal for prepared inputs that may share a call. */
   abstract Object batchKey(InferenceInput prepared);
@@ -67,20 +64,8 @@ abstract class Provider {
     return use == Use.POINT ? updates : queries;
   }
 
-  /** Splits inputs into calls, by their number and the length of their texts. */
-  final <T> List<List<T>> split(List<T> inputs, ToIntFunction<T> length) {
-    var batches = new ArrayList<List<T>>();
-    for (int from = 0, to = 0; from < inputs.size(); from = to) {
-      long chars = length.applyAsInt(inputs.get(to++));
-      for (; to < inputs.size() && to - from < settings.limits().batchSize(); to++) {
-        chars += length.applyAsInt(inputs.get(to));
-        if (chars > MAX_BATCH_CHARS) {
-          break;
-        }
-      }
-      batches.add(inputs.subList(from, to));
-    }
-    return batches;
+  final int batchSize() {
+    return settings.limits().batchSize();
   }
 
   /** Records a token count of a response, if it has one. */

@@ -1,5 +1,8 @@
 package io.sampo.cluster.operations.inference;
 
+import io.sampo.cluster.operations.snapshot.download.RetryAfter;
+import java.time.InstantSource;
+import java.net.URI;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -43,24 +46,24 @@ final class ProviderClient {
 
   private static final int MAX_ERROR_BYTES = 16 << 10;
   private static final int MAX_ERROR_SHOWN_BYTES = 300;
-  private static final int TOO_MANY_REQUESTS = 429;
 
   private final ProviderSettings settings;
   private final String server;
   private final HttpConnector connector;
   private final InferenceMetrics.ProviderMetrics metrics;
   private final LongSupplier nanoTime;
+  private final InstantSource clock;
 
   /**
    * One POST request.
    *
-   * @param path appended to the configured URL, or empty
+   * @param url the configured URL, or one on the same server
    * @param secrets the credentials in the headers and the body
    */
-  record Request(String path, Map<String, String> headers, Object body, List<String> secrets) {
+  record Request(URI url, Map<String, String> headers, Object body, List<String> secrets) {
     @Override
     public String toString() {
-      return "Request[" + path + "]";
+      return "Request[" + url.getRawPath() + "]";
     }
   }
 
@@ -70,12 +73,13 @@ final class ProviderClient {
       String server,
       HttpConnector connector,
       InferenceMetrics.ProviderMetrics metrics,
-      LongSupplier nanoTime) {
+      InferenceService.Dependencies node) {
     this.settings = settings;
     this.server = server;
     this.connector = connector;
     this.metrics = metrics;
-    this.nanoTime = nanoTime;
+    nanoTime = node.nanoTime();
+ clock = node.clock();
   }
 
   /** Sends a request and reads its response. Blocks until then, or until it is interrupted. */
@@ -125,10 +129,7 @@ final class ProviderClient {
   }
 
   private HttpURLConnection open(Request request, int length) throws IOException {
-    var url = LenientUrlParser.withoutUser(settings.url());
-    var connection =
-        connector.open(
-            request.path().isEmpty() ? url : LenientUrlParser.below(url, request.path()));
+    var connection = connector.open(LenientUrlParser.withoutUser(request.url()));
     connection.setRequestMethod("POST");
     connection.setInstanceFollowRedirects(false);
     connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
@@ -170,44 +171,14 @@ final class ProviderClient {
     return response.toByteArray();
   }
 
-  /** Maps a status as Qdrant does: only a fault in the client's input is a bad request. */
   private RejectedException failure(int status, HttpURLConnection connection, Request request)
       throws IOException {
-    if (status == HttpURLConnection.HTTP_UNAUTHORIZED
-        || status == HttpURLConnection.HTTP_FORBIDDEN) {
-      // Such a response often quotes a part of the key.
-      return internal("rejected the credentials with status " + status);
-    }
-    var detail = sanitize(message(connection), request);
-    var text = "responded with status " + status + (detail.isEmpty() ? "" : ": " + detail);
-    if (status == HttpURLConnection.HTTP_NOT_FOUND) {
-      text += "; check the model's name and the configured URL";
-    }
-    if (status == TOO_MANY_REQUESTS) {
-      var delay = Duration.ofSeconds(Math.max(1, connection.getHeaderFieldInt("Retry-After", 1)));
-      return new RejectedException(new Rejection.RateLimited(server + " " + text, delay));
-    }
-    return status / 100 == 4
-        ? new RejectedException(new Rejection.Inference("Inference failed: " + server + " " + text))
-        : internal(text);
-  }
-
-  /** Returns the message in one of the usual JSON forms of an error, or else the whole body. */
-  private static String message(HttpURLConnection connection) throws IOException {
     try (var in = connection.getErrorStream()) {
       var body =
           in == null ? "" : new String(in.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8);
-      try {
-        var json = JSON.readTree(body);
-        return Stream.of("/error/message", "/error", "/message", "/detail")
-            .map(json::at)
-            .filter(JsonNode::isTextual)
-            .map(JsonNode::textValue)
-            .findFirst()
-            .orElseGet(json::toString);
-      } catch (JsonProcessingException _) {
-        return body;
-      }
+      return ProviderError.parse(
+              status, body, connection.getHeaderField(RetryAfter.HEADER), clock.instant())
+          .translate(server, message -> sanitize(message, request));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.inference;
 
+import java.util.Map;
 import io.sampo.storage.model.InferenceContext;
 import java.net.URI;
 import java.time.Duration;
@@ -12,6 +13,8 @@ import java.util.regex.Pattern;
  *
  * @param key used unless the client sends its own
  * @param embeddingModels the permitted embedding models; empty permits any
+ * @param query applies to the texts of queries, but not to reranking
+ * @param document applies to the texts of points
  */
 public record ProviderSettings(
     String name,
@@ -19,7 +22,10 @@ public record ProviderSettings(
     Optional<String> key,
     List<String> embeddingModels,
     List<String> rerankModels,
-    Limits limits) {
+    Limits limits,
+    ProviderFormat format,
+    Role query,
+    Role document) {
   private static final Pattern KEY = Pattern.compile("[!-~]+");
 
   /**
@@ -30,6 +36,27 @@ public record ProviderSettings(
    * @param concurrency the maximum number of concurrent calls of each kind
    */
   public record Limits(Duration timeout, int batchSize, int concurrency) {}
+
+  /**
+   * How a model is told that a text is a query, or that it is a document.
+   *
+   * @param prefix put before each text that lacks it
+   * @param options added to each call; those of the client take precedence
+   */
+  public record Role(String prefix, Map<String, Object> options) {
+    public static final Role NONE = new Role("", Map.of());
+
+    public Role {
+      options = Map.copyOf(options);
+    }
+
+    /** Returns false for the fields that Sampo sets, and for the options that it reads itself. */
+    public static boolean isValidOption(String name) {
+      return !OpenAiProvider.isReserved(name)
+          && !Provider.isKeyOption(name)
+          && !name.equals(OpenAiProvider.MRL);
+    }
+  }
 
   public ProviderSettings {
     embeddingModels = List.copyOf(embeddingModels);

@@ -31,7 +31,7 @@ final class QdrantProvider extends Provider {
   }
 
   @Override
-  InferenceInput prepare(InferenceInput input, InferenceContext context) {
+  InferenceInput prepare(InferenceInput input, Use use, InferenceContext context) {
     return input.withoutOptions(name -> foreignKeys.contains(name.toLowerCase(Locale.ROOT)));
   }
 
@@ -63,7 +63,7 @@ final class QdrantProvider extends Provider {
                       }
                     }));
     return client.post(
-        new ProviderClient.Request("", headers, body, secrets),
+        new ProviderClient.Request(settings.url(), headers, body, secrets),
         context.memory(),
         response -> read(response, batch.size(), context));
   }

@@ -55,7 +55,7 @@ final class RerankScorer implements TextScorer {
                         "Reranking with "
                             + input.model()
                             + " needs the option `field`: the path of the payload field with the text"));
-    var query = provider.prepare(input.withoutOptions(FIELD::equals), context);
+    var query = provider.check(input.withoutOptions(FIELD::equals), context);
     return new Query.Rerank(field, new RerankScorer(provider, query, field, context));
   }
 
@@ -70,13 +70,10 @@ final class RerankScorer implements TextScorer {
       return CompletableFuture.failedStage(
           Provider.badInput("Cannot rerank: no candidate has text in the field `" + field + "`"));
     }
-    var calls =
-        provider.split(missing, String::length).stream()
-            .<Runnable>map(batch -> () -> fetch(batch))
-            .toList();
+    var calls = new Batches<String>(Optional::of, this::fetch).split(missing, provider.batchSize());
     return provider
         .reranks
-        .run(calls, context, timeout)
+        .run(calls, context, timeout, () -> false)
         .thenApply(
             _ -> {
               var result = new float[texts.size()];
@@ -88,13 +85,13 @@ final class RerankScorer implements TextScorer {
   }
 
   private void fetch(List<String> batch) {
+    var fetched = provider.rerank(query, batch, context);
     context
         .memory()
         .grow(
             batch.stream()
                 .mapToLong(text -> SCORE_BYTES + (long) Character.BYTES * text.length())
                 .sum());
-    var fetched = provider.rerank(query, batch, context);
     for (int i = 0; i < batch.size(); i++) {
       scores.put(batch.get(i), fetched.get(i));
     }

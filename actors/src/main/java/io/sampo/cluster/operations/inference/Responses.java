@@ -13,6 +13,10 @@ final class Responses {
   static List<JsonNode> list(JsonNode response, String field, int inputs) {
     var array = response.path(field);
     require(array.isArray(), "it has no list `" + field + "`");
+    return elements(array, inputs);
+  }
+
+  private static List<JsonNode> elements(JsonNode array, int inputs) {
     require(
         array.size() == inputs, "it has %d results for %d inputs".formatted(array.size(), inputs));
     return array.valueStream().toList();
@@ -20,15 +24,25 @@ final class Responses {
 
   /** Returns the results in the order of the inputs. Each must name its input's {@code index}. */
   static List<JsonNode> byIndex(JsonNode response, String field, int inputs) {
-    var ordered = new JsonNode[inputs];
-    for (var result : list(response, field, inputs)) {
+    return order(list(response, field, inputs));
+  }
+
+  /** Likewise, for a response that is itself the list of results. */
+  static List<JsonNode> byIndex(JsonNode response, int inputs) {
+    require(response.isArray(), "it is not a list");
+    return order(elements(response, inputs));
+  }
+
+  private static List<JsonNode> order(List<JsonNode> results) {
+    var ordered = new JsonNode[results.size()];
+    for (var result : results) {
       // Servers that convert from protobuf omit an index of 0.
       int index =
           !result.has("index")
               ? 0
               : result.path("index").isInt() ? result.path("index").intValue() : -1;
       require(
-          index >= 0 && index < inputs && ordered[index] == null,
+          index >= 0 && index < ordered.length && ordered[index] == null,
           "the indexes of its results do not match the inputs");
       ordered[index] = result;
     }

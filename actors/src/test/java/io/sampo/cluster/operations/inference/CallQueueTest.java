@@ -1,5 +1,14 @@
 package io.sampo.cluster.operations.inference;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.RejectedException;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +34,7 @@ class CallQueueTest {
       new ProviderSettings.Limits(Duration.ofHours(1), 1, 1);
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final CallQueue queue = new CallQueue("the server", ONE_AT_A_TIME, 1000, threads);
+  private final CallQueue queue = new CallQueue("the server", ONE_AT_A_TIME, 1000, threads, System::nanoTime);
   private final CountDownLatch started = new CountDownLatch(1);
   private final CountDownLatch released = new CountDownLatch(1);
   private final CountDownLatch interrupted = new CountDownLatch(1);
@@ -45,7 +54,73 @@ class CallQueueTest {
   }
 
   private CompletableFuture<Void> run(InferenceContext request, Runnable... calls) {
-    return queue.run(List.of(calls), request, null);
+    return queue.run(Stream.of(calls).map(CallQueueTest::call).toList(), request, null, () -> false);
+  }
+
+  private static Call call(Runnable work) {
+    return () -> {
+      work.run();
+      return List.of();
+    };
+  }
+
+  private static RejectedException rateLimit(Duration delay) {
+    return new RejectedException(new Rejection.RateLimited("too fast", delay));
+  }
+
+  @Test
+  void letsRunningCallsFinishAfterAFailure() throws InterruptedException {
+    var run = new CallRun(
+        List.of(call(this::block), call(() -> { throw Provider.badInput("broken"); })),
+        Duration.ofHours(1), () -> false, System::nanoTime);
+    var turns = new Semaphore(2);
+    threads.execute(() -> run.work(turns));
+    started.await();
+
+    run.work(turns);
+
+    assertThat(run.done()).isNotDone();
+    released.countDown();
+    assertThatThrownBy(run.done()::join).hasMessageContaining("broken");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 60, false, true", "4, 60, false, false", "4, 60, true, true", "60, 60, true, false"})
+  void repeatsOnlyTheLimitedCallIfThePauseFits(int delay, int timeout, boolean mustWait, boolean isRepeated) {
+    var calls = new ArrayList<String>();
+    var nanos = new AtomicLong();
+    var limited =
+        call(
+            () -> {
+              calls.add("limited");
+              if (calls.size() == 2) {
+                throw rateLimit(Duration.ofSeconds(delay));
+              }
+            });
+    // The clock jumps past the pause as soon as that has begun.
+    LongSupplier clock = () -> calls.size() < 2 ? 0 : nanos.getAndSet(Duration.ofHours(1).toNanos());
+    var run = new CallRun(List.of(call(() -> calls.add("first")), limited), Duration.ofSeconds(timeout), () -> mustWait, clock);
+
+    run.work(new Semaphore(1));
+
+    assertThat(run.done().state()).isEqualTo(isRepeated ? Future.State.SUCCESS : Future.State.FAILED);
+    assertThat(calls).startsWith("first", "limited").hasSize(isRepeated ? 3 : 2);
+  }
+
+  @Test
+  void aPausedRequestHoldsNoTurn() throws InterruptedException {
+    var limited =
+        call(
+            () -> {
+              started.countDown();
+              throw rateLimit(Duration.ofMinutes(30));
+            });
+    var paused = queue.run(List.of(limited), InferenceContext.anonymous(), null, () -> true);
+    started.await();
+
+    run(InferenceContext.anonymous(), () -> {}).join();
+
+    assertThat(paused).isNotDone();
   }
 
   @Test
@@ -72,7 +147,7 @@ class CallQueueTest {
 
     var second =
         queue.run(
-            List.of(calls::incrementAndGet), InferenceContext.anonymous(), Duration.ofMillis(1));
+            List.of(call(calls::incrementAndGet)), InferenceContext.anonymous(), Duration.ofMillis(1), () -> false);
 
     assertThatThrownBy(second::join)
         .hasMessageContaining("'Inference by the server' timed out after 1s");

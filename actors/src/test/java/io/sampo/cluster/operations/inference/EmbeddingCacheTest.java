@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.inference;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.model.InferenceContext;
@@ -19,7 +20,7 @@ class EmbeddingCacheTest {
   private static final InferenceContext CLIENT = InferenceContext.anonymous();
 
   private final AtomicLong nanos = new AtomicLong();
-  private final EmbeddingCache twoEntries = new EmbeddingCache(100_000, nanos::get);
+  private final EmbeddingCache twoEntries = new EmbeddingCache(100_000, Duration.ZERO, nanos::get);
 
   private static InferenceInput text(String text) {
     return InferenceInput.text(text, "m", Map.of());
@@ -48,6 +49,17 @@ class EmbeddingCacheTest {
 
     assertThat(twoEntries.get(large, CLIENT)).isEmpty();
     assertThat(twoEntries.get(text("a"), CLIENT)).isPresent();
+  }
+
+  @Test
+  void evictsNoEntryBelowItsMinimumAge() {
+    var oneEntry = new EmbeddingCache(50_000, Duration.ofNanos(10), nanos::get);
+    assertThat(oneEntry.put(text("a"), CLIENT, VECTOR)).isTrue();
+
+    assertThat(oneEntry.put(text("b"), CLIENT, VECTOR)).isFalse();
+    assertThat(oneEntry.get(text("a"), CLIENT)).isPresent();
+    nanos.set(10);
+    assertThat(oneEntry.put(text("b"), CLIENT, VECTOR)).isTrue();
   }
 
   @Test

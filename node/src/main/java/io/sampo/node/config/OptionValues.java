@@ -1,0 +1,31 @@
+package io.sampo.node.config;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.Optional;
+
+/** Reads the values of a {@link ConfigValueType.Options} key. */
+final class OptionValues {
+  private static final ObjectMapper JSON =
+      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  private OptionValues() {}
+
+  /** Parses all options, written as a JSON object. */
+  static Optional<ObjectNode> parse(String text) {
+    return read(text) instanceof ObjectNode options ? Optional.of(options) : Optional.empty();
+  }
+
+  /** Reads one value: as JSON if it is that, such as a number or {@code true}, or else as text. */
+  static JsonNode read(String text) {
+    try {
+      return text.isBlank() ? TextNode.valueOf(text) : JSON.readTree(text);
+    } catch (JsonProcessingException _) {
+      return TextNode.valueOf(text);
+    }
+  }
+}
