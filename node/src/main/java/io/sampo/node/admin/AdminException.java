@@ -1,5 +1,6 @@
 package io.sampo.node.admin;
 
+import java.time.Duration;
 /**
  * Thrown when a REST request or an administrative operation fails. The message is shown to the
  * operator.
@@ -57,10 +58,21 @@ public final class AdminException extends Exception {
   }
 
   private final Kind kind;
+  private final Duration retryAfter;
 
   public AdminException(Kind kind, String message) {
+    this(kind, message, Duration.ZERO);
+  }
+
+  AdminException(Kind kind, String message, Duration retryAfter) {
     super(message);
     this.kind = kind;
+    this.retryAfter = retryAfter;
+  }
+
+  /** Returns how long the server has asked to wait before a retry, or zero. */
+  Duration retryAfter() {
+    return retryAfter;
   }
 
   public Kind kind() {

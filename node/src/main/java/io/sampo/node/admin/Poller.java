@@ -45,20 +45,25 @@ public final class Poller {
     this.startNanos = ticker.nanoTime();
   }
 
-  /** Sends a request, and repeats it after transient failures for a limited time. */
+  /**
+   * Sends a request, and repeats it after transient failures for a limited time. It waits as long as
+   * the server asks, and fails at once if that would exceed the limit.
+   */
   public <T> T retry(Request<T> request) throws AdminException, InterruptedException {
     long firstNanos = ticker.nanoTime();
     while (true) {
       try {
         return request.send();
       } catch (AdminException e) {
+        var limit = e.kind() == Kind.THROTTLED ? MAX_THROTTLING : MAX_OUTAGE;
+        var delay = e.retryAfter();
         if (!e.kind().isTransient()
-            || hasPassed(firstNanos, e.kind() == Kind.THROTTLED ? MAX_THROTTLING : MAX_OUTAGE)
-            || hasPassed(startNanos, timeout)) {
+            || hasPassed(firstNanos, limit.minus(delay))
+            || hasPassed(startNanos, timeout.minus(delay))) {
           throw e;
         }
         report(new Progress(last.done(), last.total(), "Retrying: " + e.getMessage()));
-        ticker.sleep(INTERVAL);
+        ticker.sleep(delay.compareTo(INTERVAL) > 0 ? delay : INTERVAL);
       }
     }
   }

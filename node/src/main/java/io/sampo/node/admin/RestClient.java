@@ -1,5 +1,7 @@
 package io.sampo.node.admin;
 
+import io.sampo.cluster.operations.snapshot.download.RetryAfter;
+import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -234,7 +236,9 @@ public final class RestClient implements AutoCloseable {
           case 404 -> error.isTextual() ? Kind.NOT_FOUND : Kind.BAD_RESPONSE;
           default -> error.isTextual() ? Kind.REJECTED : Kind.BAD_RESPONSE;
         };
-    return new AdminException(kind, error.isTextual() ? error.asText() : describe(response));
+    var delay =
+        response.headers().firstValue(RetryAfter.HEADER).flatMap(value -> RetryAfter.parse(value, Instant.now()));
+    return new AdminException(kind, error.isTextual() ? error.asText() : describe(response), delay.orElse(Duration.ZERO));
   }
 
   private static String describe(HttpResponse<byte[]> response) {
