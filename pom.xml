@@ -161,19 +161,18 @@
           <exclusion><groupId>com.typesafe</groupId><artifactId>config</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <!-- OkHttp is only needed for the Prometheus Pushgateway, which Sampo does not use. -->
       <dependency>
         <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>${opentelemetry.version}</version>
         <type>pom</type><scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>io.kamon</groupId><artifactId>kamon-opentelemetry_2.13</artifactId><version>${kamon.version}</version>
-        <!-- Spans are sent with the JDK's HTTP client instead. -->
+        <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId><version>${opentelemetry.version}</version>
+        <!-- Spans are sent by OtlpSender instead. -->
         <exclusions>
           <exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-okhttp</artifactId></exclusion>
-          <exclusion><groupId>com.google.auto.value</groupId><artifactId>auto-value-annotations</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <!-- OkHttp is only needed for the Prometheus Pushgateway, which Sampo does not use. -->
       <dependency>
         <groupId>io.kamon</groupId><artifactId>kamon-prometheus_2.13</artifactId><version>${kamon.version}</version>
         <exclusions>

@@ -21,16 +21,18 @@ logger:
     # Format of the file.
     format: text
 
+# Traces of point requests. OpenTelemetry's `OTEL_…` variables apply where a key is unset.
 tracing:
   # Base URL of an OTLP/HTTP receiver, such as `http://collector:4318`. Spans are sent to its path
-  # `/v1/traces`. If unset, nothing is traced.
+  # `/v1/traces`. Without it and `OTEL_EXPORTER_OTLP_ENDPOINT`, nothing is traced.
   endpoint: null
-  # Headers of each export, such as a key: `name=value,name=value`.
+  # Headers of each export, such as a key: `name=value,name=value`, with percent-encoded values.
   headers: null
-  # Share of the requests without a `traceparent` header that are traced.
-  sample_ratio: 1.0
-  # The `service.name` of the spans.
-  service_name: sampo
+  # Share of the requests without a `traceparent` header that are traced. Without it and
+  # `OTEL_TRACES_SAMPLER`, all are.
+  sample_ratio: null
+  # The `service.name` of the spans. Without it and `OTEL_SERVICE_NAME`, `sampo`.
+  service_name: null
 
 service:
   # Address on which REST, gRPC and the metrics port listen.

@@ -9,8 +9,7 @@
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-grpc</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-slf4j_2.13</artifactId></dependency>
     <dependency><groupId>io.kamon</groupId><artifactId>kamon-prometheus_2.13</artifactId></dependency>
-    <dependency><groupId>io.kamon</groupId><artifactId>kamon-opentelemetry_2.13</artifactId></dependency>
-    <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-jdk</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>

@@ -10,7 +10,6 @@ import io.sampo.cluster.operations.telemetry.ProfileWriter;
 import io.sampo.cluster.operations.telemetry.RequestProfile;
 import io.sampo.cluster.operations.telemetry.RequestProfiler;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
-import io.sampo.cluster.operations.telemetry.TraceExporter;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestErrorException;
@@ -351,7 +350,7 @@ final class RequestHandler {
                 call.collection(),
                 call.rights(),
                 explain,
-                call.header(TraceExporter.PARENT_HEADER));
+                call::header);
     var response =
         call.answer(body, MultipartUpload.NONE, profile.root())
             .whenComplete(

@@ -16,10 +16,11 @@ import io.sampo.http.RestServerDependencies;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.config.StorageSettings;
+import io.sampo.node.outbound.OutboundConnector;
 import io.sampo.node.pod.LocalPeerDrainer;
 import io.sampo.node.pod.ScaleDownPeerDrainer;
 import io.sampo.node.telemetry.PeerResourceMeter;
-import io.sampo.node.tracing.KamonTraceExporter;
+import io.sampo.node.tracing.QueuedTraceExporter;
 import io.sampo.node.tracing.TraceMetrics;
 import io.sampo.node.warmup.ClientRequestCounts;
 import io.sampo.node.warmup.Warmup;
@@ -77,7 +78,7 @@ final class Node {
   private @Nullable ServerBinding metricsServer;
   private @Nullable ScaleDownPeerDrainer scaleDown;
   private @Nullable Warmup warmup;
-  private @Nullable KamonTraceExporter traces;
+  private @Nullable QueuedTraceExporter traces;
   private AuditLog audit = AuditLog.NONE;
 
   /** True while all servers are listening. */
@@ -271,8 +272,11 @@ final class Node {
       return TraceExporter.NONE;
     }
     var started =
-        KamonTraceExporter.start(
-            settings.tracing().get(), Version.SAMPO, new TraceMetrics(metrics.instruments()));
+        QueuedTraceExporter.start(
+            settings.tracing().get(),
+            new OutboundConnector(settings.outbound(), System::nanoTime),
+            Version.SAMPO,
+            new TraceMetrics(metrics.instruments()));
     traces = started;
     return started;
   }

@@ -67,7 +67,8 @@ class DesignCardTest {
     "Pekko gRPC, org.apache.pekko.grpc.",
     "Jackson, com.fasterxml.jackson.",
     "LevelDB JNI, org.fusesource.leveldbjni.",
-    "Kamon, kamon."
+    "Kamon, kamon.",
+    "OpenTelemetry SDK, io.opentelemetry."
   })
   void theListedClassesUseTheLibrary(String card, String prefix) {
     assertThat(row(card).stream().flatMap(DesignCardTest::dependencies))

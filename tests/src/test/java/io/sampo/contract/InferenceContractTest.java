@@ -193,8 +193,7 @@ class InferenceContractTest {
 
     assertThat(vector(0)).isEqualTo("[1.0,1.0,0.0]");
     assertThat(models.drainCalls().getFirst().body())
-        .isEqualTo(
-            parse("{'model': 'wide', 'input': ['ab'], 'task': 'x'}"));
+        .isEqualTo(parse("{'model': 'wide', 'input': ['ab'], 'task': 'x'}"));
   }
 
   @Test
@@ -540,7 +539,8 @@ class InferenceContractTest {
 
         var response = http.send("PUT", C + "/points", Optional.of(points));
 
-        assertThat(response.text()).contains("InferenceService URL not configured", "set inference.providers.NAME.url");
+        assertThat(response.text())
+            .contains("InferenceService URL not configured", "set inference.providers.NAME.url");
         assertThat(http.send("GET", "/metrics", Optional.empty()).text())
             .doesNotContain("sampo_inference");
         proxy.configureBlocking(false);

@@ -222,7 +222,7 @@ class TracingClusterTest {
         .singleElement()
         .satisfies(
             span -> {
-              assertThat(span.json().at("/status/code").asInt()).isEqualTo(2);
+              assertThat(span.json().at("/status/code").asInt()).as("unset for a 4xx").isZero();
               assertThat(attribute(span.json(), "error.type")).isNotEmpty();
             });
     assertThat(exported()).doesNotContain(unsampled);

@@ -101,7 +101,8 @@ final class NodeApiFactory {
             settings.metrics().inference(),
             settings.memory().limitBytes(),
             settings.searchTimeout(),
-            settings.nanoTime(), settings.clock()));
+            settings.nanoTime(),
+            settings.clock()));
   }
 
   CollectionAndPointApis collectionsAndPoints(

@@ -7,7 +7,6 @@ import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.response.ResponseMemoryReleaser;
 import io.sampo.cluster.operations.telemetry.RequestProfiler;
-import io.sampo.cluster.operations.telemetry.TraceExporter;
 import io.sampo.grpc.transport.Cancellation;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.memory.MemoryBudget;
@@ -269,7 +268,7 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
                 method.collection().apply(message).orElse(null),
                 rights,
                 header(request, RequestProfiler.EXPLAIN_HEADER),
-                header(request, TraceExporter.PARENT_HEADER)),
+                name -> header(request, name)),
         CallInference.of(request, memory));
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.node.admin;
 
 import java.time.Duration;
+
 /**
  * Thrown when a REST request or an administrative operation fails. The message is shown to the
  * operator.

@@ -46,8 +46,8 @@ public final class Poller {
   }
 
   /**
-   * Sends a request, and repeats it after transient failures for a limited time. It waits as long as
-   * the server asks, and fails at once if that would exceed the limit.
+   * Sends a request, and repeats it after transient failures for a limited time. It waits as long
+   * as the server asks, and fails at once if that would exceed the limit.
    */
   public <T> T retry(Request<T> request) throws AdminException, InterruptedException {
     long firstNanos = ticker.nanoTime();

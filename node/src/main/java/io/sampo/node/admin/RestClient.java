@@ -1,12 +1,11 @@
 package io.sampo.node.admin;
 
-import io.sampo.cluster.operations.snapshot.download.RetryAfter;
-import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.cluster.operations.snapshot.download.RetryAfter;
 import io.sampo.node.admin.AdminException.Kind;
 import io.sampo.node.outbound.HttpProxy;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -237,8 +237,12 @@ public final class RestClient implements AutoCloseable {
           default -> error.isTextual() ? Kind.REJECTED : Kind.BAD_RESPONSE;
         };
     var delay =
-        response.headers().firstValue(RetryAfter.HEADER).flatMap(value -> RetryAfter.parse(value, Instant.now()));
-    return new AdminException(kind, error.isTextual() ? error.asText() : describe(response), delay.orElse(Duration.ZERO));
+        response
+            .headers()
+            .firstValue(RetryAfter.HEADER)
+            .flatMap(value -> RetryAfter.parse(value, Instant.now()));
+    return new AdminException(
+        kind, error.isTextual() ? error.asText() : describe(response), delay.orElse(Duration.ZERO));
   }
 
   private static String describe(HttpResponse<byte[]> response) {

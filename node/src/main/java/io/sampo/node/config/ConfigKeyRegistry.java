@@ -54,8 +54,8 @@ final class ConfigKeyRegistry {
     optional("logger.on_disk.buffer_size_bytes", new ConfigValueType.IntegerRange(1, MAX), LATER);
     optional("tracing.endpoint", new ConfigValueType.Text(), EFFECTIVE);
     secret("tracing.headers", EFFECTIVE);
-    add("tracing.sample_ratio", new ConfigValueType.Decimal(0, 1), 1.0, EFFECTIVE);
-    add("tracing.service_name", new ConfigValueType.Text(), "sampo", EFFECTIVE);
+    optional("tracing.sample_ratio", new ConfigValueType.Decimal(0, 1), EFFECTIVE);
+    optional("tracing.service_name", new ConfigValueType.Text(), EFFECTIVE);
     add("telemetry_disabled", new ConfigValueType.Flag(), false, LATER);
     optional("debugger", new ConfigValueType.Tree(), LATER);
 

@@ -76,6 +76,10 @@ public final class ConfigLoader {
           "These settings have no effect in this version yet: "
               + String.join(", ", merged.withoutEffect()));
     }
+    var otel = new OtelVariables(environment);
+    var tracing = TracingConfig.of(merged, otel);
+    var warnings = new ArrayList<>(warnings(merged));
+    warnings.addAll(otel.warnings());
     return new ConfigLoadResult.Valid(
         new NodeSettings(
             log(merged, workingFolder),
@@ -84,12 +88,12 @@ public final class ConfigLoader {
             cluster(merged, workingFolder),
             InferenceConfig.of(merged),
             RemotesConfig.of(merged),
-            TracingConfig.of(merged),
+            tracing,
             new OutboundSettings(
                 ProxyVariables.of(environment),
                 TlsConfig.ofOutbound(merged, workingFolder, environment))),
         notes,
-        warnings(merged),
+        warnings,
         errors);
   }
 

@@ -51,7 +51,10 @@ sealed interface ConfigValueType {
   /** A section whose contents are not validated. */
   record Tree() implements ConfigValueType {}
 
-  /** Parses the value as a Boolean, Long, Double, String or ObjectNode. Returns empty if it is invalid. */
+  /**
+   * Parses the value as a Boolean, Long, Double, String or ObjectNode. Returns empty if it is
+   * invalid.
+   */
   default Optional<Object> read(String text) {
     return switch (this) {
       case Flag() ->

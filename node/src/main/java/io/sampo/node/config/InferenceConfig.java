@@ -1,18 +1,18 @@
 package io.sampo.node.config;
 
-import java.util.Map;
-import java.util.HashMap;
-import io.sampo.cluster.operations.inference.ProviderSettings.Role;
-import io.sampo.cluster.operations.inference.ProviderFormat;
 import io.sampo.cluster.operations.inference.InferenceSettings;
+import io.sampo.cluster.operations.inference.ProviderFormat;
 import io.sampo.cluster.operations.inference.ProviderSettings;
+import io.sampo.cluster.operations.inference.ProviderSettings.Role;
 import io.sampo.cluster.operations.snapshot.download.HttpConnector;
 import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -73,7 +73,10 @@ final class InferenceConfig {
                         from.optionalText("inference.token"),
                         List.of(),
                         List.of(),
-                        limits(from, "inference"), ProviderFormat.OPENAI, Role.NONE, Role.NONE)),
+                        limits(from, "inference"),
+                        ProviderFormat.OPENAI,
+                        Role.NONE,
+                        Role.NONE)),
         from.subsections(PROVIDERS).stream().map(name -> provider(from, name)).toList(),
         from.whole("inference.cache_mb") << 20,
         HttpConnector.DEFAULT);

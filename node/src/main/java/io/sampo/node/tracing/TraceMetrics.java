@@ -17,7 +17,7 @@ public final class TraceMetrics {
         kamon
             .counter(
                 "sampo_spans_dropped_total",
-                "Spans lost because the OTLP receiver failed or was too slow.")
+                "Spans lost because the OTLP receiver rejected them, failed or was too slow.")
             .withoutTags();
   }
 

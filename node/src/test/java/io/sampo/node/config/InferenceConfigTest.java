@@ -1,11 +1,10 @@
 package io.sampo.node.config;
 
-import java.util.TreeMap;
-import io.sampo.cluster.operations.inference.ProviderSettings.Role;
-import io.sampo.cluster.operations.inference.ProviderFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.operations.inference.ProviderFormat;
 import io.sampo.cluster.operations.inference.ProviderSettings;
+import io.sampo.cluster.operations.inference.ProviderSettings.Role;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,14 +69,20 @@ class InferenceConfigTest {
                 Optional.of("hidden-key"),
                 List.of("Small", "org/large:v2"),
                 List.of(),
-                new ProviderSettings.Limits(timeout, 3, 4), ProviderFormat.OPENAI, Role.NONE, Role.NONE),
+                new ProviderSettings.Limits(timeout, 3, 4),
+                ProviderFormat.OPENAI,
+                Role.NONE,
+                Role.NONE),
             new ProviderSettings(
                 "my_gpu",
                 URI.create("http://127.0.0.1:3"),
                 Optional.empty(),
                 List.of(),
                 List.of("a", "b"),
-                new ProviderSettings.Limits(timeout, 32, 4), ProviderFormat.OPENAI, Role.NONE, Role.NONE));
+                new ProviderSettings.Limits(timeout, 32, 4),
+                ProviderFormat.OPENAI,
+                Role.NONE,
+                Role.NONE));
     assertThat(settings.toString()).doesNotContain("hidden");
     assertThat(loaded.warnings())
         .singleElement()
@@ -86,7 +92,8 @@ class InferenceConfigTest {
 
   @Test
   void readsOptionsFromSectionsVariablesAndJson() throws IOException {
-    var yaml = "inference: {providers: {p: {url: 'http://h', query_options: {task: a.b, size: 8}}}}";
+    var yaml =
+        "inference: {providers: {p: {url: 'http://h', query_options: {task: a.b, size: 8}}}}";
     var variables =
         Map.of(
             "SAMPO__INFERENCE__PROVIDERS__P__QUERY_PREFIX", "query: ",

@@ -53,7 +53,8 @@ record Batches<T>(Function<T, Optional<String>> text, Consumer<List<T>> sender) 
         if (batch.size() == 1) {
           throw new RejectedException(
               new Rejection.Inference(
-                  e.rejection().text() + text.apply(batch.getFirst()).map(Batches::quote).orElse("")));
+                  e.rejection().text()
+                      + text.apply(batch.getFirst()).map(Batches::quote).orElse("")));
         }
         int half = batch.size() / 2;
         return List.of(call(batch.subList(0, half)), call(batch.subList(half, batch.size())));

@@ -1,7 +1,5 @@
 package io.sampo.cluster.operations.inference;
 
-import java.util.function.LongSupplier;
-import java.util.function.BooleanSupplier;
 import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -17,7 +15,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +44,13 @@ final class CallQueue {
    * @param maxBytes no request is admitted while those in the queue hold more memory
    * @param threads starts a virtual thread for each task
    */
-  CallQueue(String server, ProviderSettings.Limits limits, long maxBytes, ExecutorService threads, LongSupplier nanoTime) {
- this.nanoTime = nanoTime;
+  CallQueue(
+      String server,
+      ProviderSettings.Limits limits,
+      long maxBytes,
+      ExecutorService threads,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.server = server;
     this.limits = limits;
     this.maxBytes = maxBytes;
@@ -61,7 +65,10 @@ final class CallQueue {
    * @param mustWait whether to wait for a rate limit beyond {@link CallRun#PATIENCE}
    */
   CompletableFuture<Void> run(
-      List<Call> calls, InferenceContext request, @Nullable Duration timeout, BooleanSupplier mustWait) {
+      List<Call> calls,
+      InferenceContext request,
+      @Nullable Duration timeout,
+      BooleanSupplier mustWait) {
     if (calls.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallRun {
   /**
-   * Pauses end within this time from the start, unless the request must wait. Qdrant's Python client
-   * gives up after 5 s by default, but its uploads repeat a 429 as often as needed.
+   * Pauses end within this time from the start, unless the request must wait. Qdrant's Python
+   * client gives up after 5 s by default, but its uploads repeat a 429 as often as needed.
    */
   static final Duration PATIENCE = Duration.ofMillis(3500);
 

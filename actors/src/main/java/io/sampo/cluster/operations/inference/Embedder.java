@@ -1,13 +1,11 @@
 package io.sampo.cluster.operations.inference;
 
-import java.util.function.LongSupplier;
 import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +115,8 @@ final class Embedder {
       var calls =
           inputs.stream()
               .collect(
-                  Collectors.groupingBy(provider::batchKey, LinkedHashMap::new, Collectors.toList()))
+                  Collectors.groupingBy(
+                      provider::batchKey, LinkedHashMap::new, Collectors.toList()))
               .values()
               .stream()
               .flatMap(group -> batches.split(group, provider.batchSize()).stream())

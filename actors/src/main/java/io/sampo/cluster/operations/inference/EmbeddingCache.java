@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The most recently used embeddings, bounded by bytes. Clients share an entry only if they
- * send the same credentials. Thread-safe.
+ * The most recently used embeddings, bounded by bytes. Clients share an entry only if they send the
+ * same credentials. Thread-safe.
  */
 final class EmbeddingCache {
   /** Bounds how long requests use a model that its server has replaced. */
@@ -38,7 +38,7 @@ final class EmbeddingCache {
 
   /** Creates a cache that rejects an entry rather than evict one younger than {@code minAge}. */
   EmbeddingCache(long maxBytes, Duration minAge, LongSupplier nanoTime) {
- this.minAge = minAge;
+    this.minAge = minAge;
     this.maxBytes = maxBytes;
     this.nanoTime = nanoTime;
   }

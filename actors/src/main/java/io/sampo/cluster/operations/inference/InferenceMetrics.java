@@ -48,8 +48,7 @@ public final class InferenceMetrics {
               .withTags(tags);
       cacheHits =
           kamon
-              .counter(
-                  "sampo_inference_cache_hits_total", "Embeddings served from the cache.")
+              .counter("sampo_inference_cache_hits_total", "Embeddings served from the cache.")
               .withTags(tags);
     }
 

@@ -1,6 +1,5 @@
 package io.sampo.cluster.operations.inference;
 
-import java.time.InstantSource;
 import io.sampo.cluster.data.collection.api.InferenceApi;
 import io.sampo.storage.engine.VectorWriteValidator;
 import io.sampo.storage.model.InferenceContext;
@@ -20,6 +19,7 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.text.BuiltInModels;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -53,7 +53,8 @@ public final class InferenceService implements InferenceApi {
       InferenceMetrics metrics,
       long budgetBytes,
       Duration searchTimeout,
-      LongSupplier nanoTime, InstantSource clock) {}
+      LongSupplier nanoTime,
+      InstantSource clock) {}
 
   /** Creates the service. It opens no connection until a request needs a model. */
   public InferenceService(InferenceSettings settings, Dependencies node) {

@@ -90,10 +90,10 @@ final class ModelRegistry {
       return new RejectedException(
           new Rejection.Internal(
               "InferenceService URL not configured - please provide valid address in config. To use"
- + " a model other than qdrant/bm25, set inference.providers.NAME.url to an"
- + " OpenAI-compatible server, such as"
- + " SAMPO__INFERENCE__PROVIDERS__OLLAMA__URL=http://localhost:11434/v1, restart,"
- + " and name the model as NAME/MODEL"));
+                  + " a model other than qdrant/bm25, set inference.providers.NAME.url to an"
+                  + " OpenAI-compatible server, such as"
+                  + " SAMPO__INFERENCE__PROVIDERS__OLLAMA__URL=http://localhost:11434/v1, restart,"
+                  + " and name the model as NAME/MODEL"));
     }
     var known =
         names(

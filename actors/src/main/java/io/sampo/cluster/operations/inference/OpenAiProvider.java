@@ -1,12 +1,12 @@
 package io.sampo.cluster.operations.inference;
 
-import java.net.URI;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.operations.snapshot.download.HttpConnector;
 import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
 import io.sampo.storage.model.VectorValue;
+import java.net.URI;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

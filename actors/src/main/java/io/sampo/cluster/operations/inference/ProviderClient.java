@@ -1,8 +1,5 @@
 package io.sampo.cluster.operations.inference;
 
-import io.sampo.cluster.operations.snapshot.download.RetryAfter;
-import java.time.InstantSource;
-import java.net.URI;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,6 +7,7 @@ import io.sampo.cluster.data.access.ErrorTextTruncator;
 import io.sampo.cluster.operations.inference.InferenceMetrics.Outcome;
 import io.sampo.cluster.operations.snapshot.download.HttpConnector;
 import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
+import io.sampo.cluster.operations.snapshot.download.RetryAfter;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -18,8 +16,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * Posts JSON to one model server, and turns its failures into errors for clients. It follows no
@@ -79,7 +77,7 @@ final class ProviderClient {
     this.connector = connector;
     this.metrics = metrics;
     nanoTime = node.nanoTime();
- clock = node.clock();
+    clock = node.clock();
   }
 
   /** Sends a request and reads its response. Blocks until then, or until it is interrupted. */

@@ -9,7 +9,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +57,8 @@ record ProviderError(int status, JsonNode body, Duration delay) {
       return internal(server + " rejected the credentials with status " + status);
     }
     var detail = sanitizer.apply(message());
-    var text = server + " responded with status " + status + (detail.isEmpty() ? "" : ": " + detail);
+    var text =
+        server + " responded with status " + status + (detail.isEmpty() ? "" : ": " + detail);
     return switch (status) {
       case 400, 413, 422 -> rejectInput(text);
       case 404 ->

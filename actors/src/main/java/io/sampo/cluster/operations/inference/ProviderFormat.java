@@ -7,7 +7,6 @@ import io.sampo.storage.model.VectorValue;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** The paths and JSON fields with which a provider embeds and reranks. */
 public enum ProviderFormat {

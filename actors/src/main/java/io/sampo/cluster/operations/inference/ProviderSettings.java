@@ -1,10 +1,10 @@
 package io.sampo.cluster.operations.inference;
 
-import java.util.Map;
 import io.sampo.storage.model.InferenceContext;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

@@ -12,7 +12,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ProfileRecorder;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ public final class RequestProfiler {
    *
    * @param endpoint the route or method, from a fixed set
    * @param explain the client's flag, or {@code null}
-   * @param traceparent the client's header, or {@code null}
+   * @param headers returns a header of the request by its name, or {@code null}
    * @throws RejectedException if the flag is malformed, or the client may not see the profile
    */
   public RequestProfile begin(
@@ -49,12 +49,12 @@ public final class RequestProfiler {
       @Nullable String collection,
       Rights rights,
       @Nullable String explain,
-      @Nullable String traceparent) {
+      Function<String, @Nullable String> headers) {
     if (collection == null
         || !isPointEndpoint.computeIfAbsent(endpoint, name -> RequestKind.of(name).isPresent())) {
       return RequestProfile.NONE;
     }
-    var trace = traces.begin(traceparent);
+    var trace = traces.begin(headers);
     var level =
         trace != null || slowRequests.isSlow(ProfileStep.DETAIL_NANOS)
             ? ProfileStep.Level.DETAILED
@@ -87,13 +87,13 @@ public final class RequestProfiler {
     private final String endpoint;
     private final String collection;
     private final ProfileRecorder recorder;
-    private final @Nullable Consumer<Profile> trace;
+    private final @Nullable BiConsumer<Profile, @Nullable Throwable> trace;
 
     RecordedRequest(
         String endpoint,
         String collection,
         ProfileRecorder recorder,
-        @Nullable Consumer<Profile> trace) {
+        @Nullable BiConsumer<Profile, @Nullable Throwable> trace) {
       this.endpoint = endpoint;
       this.collection = collection;
       this.recorder = recorder;
@@ -121,7 +121,7 @@ public final class RequestProfiler {
             .put(
                 ProfileDetail.COLLECTION,
                 ErrorTextTruncator.abbreviate(collection, SlowRequestLog.MAX_COLLECTION_BYTES));
-        trace.accept(recorder.snapshot());
+        trace.accept(recorder.snapshot(), failure);
       }
       slowRequests.record(endpoint, collection, nanos, body, summarizer, this::snapshot);
     }

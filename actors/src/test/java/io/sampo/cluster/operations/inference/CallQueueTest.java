@@ -1,19 +1,12 @@
 package io.sampo.cluster.operations.inference;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.function.LongSupplier;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
-import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.RejectedException;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.InferenceContext;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class CallQueueTest {
@@ -34,7 +34,8 @@ class CallQueueTest {
       new ProviderSettings.Limits(Duration.ofHours(1), 1, 1);
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final CallQueue queue = new CallQueue("the server", ONE_AT_A_TIME, 1000, threads, System::nanoTime);
+  private final CallQueue queue =
+      new CallQueue("the server", ONE_AT_A_TIME, 1000, threads, System::nanoTime);
   private final CountDownLatch started = new CountDownLatch(1);
   private final CountDownLatch released = new CountDownLatch(1);
   private final CountDownLatch interrupted = new CountDownLatch(1);
@@ -54,7 +55,8 @@ class CallQueueTest {
   }
 
   private CompletableFuture<Void> run(InferenceContext request, Runnable... calls) {
-    return queue.run(Stream.of(calls).map(CallQueueTest::call).toList(), request, null, () -> false);
+    return queue.run(
+        Stream.of(calls).map(CallQueueTest::call).toList(), request, null, () -> false);
   }
 
   private static Call call(Runnable work) {
@@ -70,9 +72,17 @@ class CallQueueTest {
 
   @Test
   void letsRunningCallsFinishAfterAFailure() throws InterruptedException {
-    var run = new CallRun(
-        List.of(call(this::block), call(() -> { throw Provider.badInput("broken"); })),
-        Duration.ofHours(1), () -> false, System::nanoTime);
+    var run =
+        new CallRun(
+            List.of(
+                call(this::block),
+                call(
+                    () -> {
+                      throw Provider.badInput("broken");
+                    })),
+            Duration.ofHours(1),
+            () -> false,
+            System::nanoTime);
     var turns = new Semaphore(2);
     threads.execute(() -> run.work(turns));
     started.await();
@@ -85,8 +95,14 @@ class CallQueueTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3, 60, false, true", "4, 60, false, false", "4, 60, true, true", "60, 60, true, false"})
-  void repeatsOnlyTheLimitedCallIfThePauseFits(int delay, int timeout, boolean mustWait, boolean isRepeated) {
+  @CsvSource({
+    "3, 60, false, true",
+    "4, 60, false, false",
+    "4, 60, true, true",
+    "60, 60, true, false"
+  })
+  void repeatsOnlyTheLimitedCallIfThePauseFits(
+      int delay, int timeout, boolean mustWait, boolean isRepeated) {
     var calls = new ArrayList<String>();
     var nanos = new AtomicLong();
     var limited =
@@ -98,12 +114,19 @@ class CallQueueTest {
               }
             });
     // The clock jumps past the pause as soon as that has begun.
-    LongSupplier clock = () -> calls.size() < 2 ? 0 : nanos.getAndSet(Duration.ofHours(1).toNanos());
-    var run = new CallRun(List.of(call(() -> calls.add("first")), limited), Duration.ofSeconds(timeout), () -> mustWait, clock);
+    LongSupplier clock =
+        () -> calls.size() < 2 ? 0 : nanos.getAndSet(Duration.ofHours(1).toNanos());
+    var run =
+        new CallRun(
+            List.of(call(() -> calls.add("first")), limited),
+            Duration.ofSeconds(timeout),
+            () -> mustWait,
+            clock);
 
     run.work(new Semaphore(1));
 
-    assertThat(run.done().state()).isEqualTo(isRepeated ? Future.State.SUCCESS : Future.State.FAILED);
+    assertThat(run.done().state())
+        .isEqualTo(isRepeated ? Future.State.SUCCESS : Future.State.FAILED);
     assertThat(calls).startsWith("first", "limited").hasSize(isRepeated ? 3 : 2);
   }
 
@@ -147,7 +170,10 @@ class CallQueueTest {
 
     var second =
         queue.run(
-            List.of(call(calls::incrementAndGet)), InferenceContext.anonymous(), Duration.ofMillis(1), () -> false);
+            List.of(call(calls::incrementAndGet)),
+            InferenceContext.anonymous(),
+            Duration.ofMillis(1),
+            () -> false);
 
     assertThatThrownBy(second::join)
         .hasMessageContaining("'Inference by the server' timed out after 1s");

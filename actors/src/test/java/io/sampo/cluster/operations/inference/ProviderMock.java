@@ -44,10 +44,19 @@ final class ProviderMock implements AutoCloseable {
           "vllm", new Rules("/v1/embeddings", "/v1/rerank", ANY, ANY, 400, Set.of()),
           "tei", new Rules("/v1/embeddings", "/rerank", 32, ANY, 413, Set.of("documents")),
           "cohere", new Rules("/v2/embed", "/v2/rerank", 96, ANY, 400, Set.of("input")),
-          "voyage", new Rules("/v1/embeddings", "/v1/rerank", 128, 120_000, 400, Set.of("encoding_format", "top_n")),
-          "jinaai", new Rules("/v1/embeddings", "/v1/rerank", ANY, ANY, 422, Set.of("encoding_format")),
+          "voyage",
+              new Rules(
+                  "/v1/embeddings",
+                  "/v1/rerank",
+                  128,
+                  120_000,
+                  400,
+                  Set.of("encoding_format", "top_n")),
+          "jinaai",
+              new Rules("/v1/embeddings", "/v1/rerank", ANY, ANY, 422, Set.of("encoding_format")),
           "mistral", new Rules("/v1/embeddings", "", 512, 16_384, 400, Set.of("input_type")),
-          "gemini", new Rules("/v1beta/openai/embeddings", "", 100, ANY, 400, Set.of("input_type")));
+          "gemini",
+              new Rules("/v1beta/openai/embeddings", "", 100, ANY, 400, Set.of("input_type")));
 
   /** An error response. */
   record Failure(int status, String retryAfter) {}

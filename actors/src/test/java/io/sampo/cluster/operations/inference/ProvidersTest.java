@@ -54,14 +54,26 @@ class ProvidersTest {
 
   private ModelRegistry configure(String path, ProviderFormat format, Role query, Role document) {
     var provider =
-        new ProviderSettings("p", URI.create(mock.url(path)), Optional.empty(), List.of(), List.of("ranker"),
-            new ProviderSettings.Limits(Duration.ofMinutes(1), 32, 4), format, query, document);
+        new ProviderSettings(
+            "p",
+            URI.create(mock.url(path)),
+            Optional.empty(),
+            List.of(),
+            List.of("ranker"),
+            new ProviderSettings.Limits(Duration.ofMinutes(1), 32, 4),
+            format,
+            query,
+            document);
     var kamon = new Instruments(new MetricRegistry(ConfigFactory.load(), new Clock.Anchored()));
     return new ModelRegistry(
         new InferenceSettings(Optional.empty(), List.of(provider), 0, HttpConnector.DEFAULT),
         new InferenceService.Dependencies(
-            threads, new InferenceMetrics(kamon), Long.MAX_VALUE, Duration.ofMinutes(1),
-            () -> System.nanoTime() + skippedNanos.get(), InstantSource.system()));
+            threads,
+            new InferenceMetrics(kamon),
+            Long.MAX_VALUE,
+            Duration.ofMinutes(1),
+            () -> System.nanoTime() + skippedNanos.get(),
+            InstantSource.system()));
   }
 
   private Embedder embedder(String path, ProviderFormat format, long cacheBytes) {
@@ -69,7 +81,8 @@ class ProvidersTest {
   }
 
   /** Returns the lengths of the texts as the provider has received them. */
-  private List<Integer> embed(Embedder embedder, Use use, List<String> texts, @Nullable Duration timeout) {
+  private List<Integer> embed(
+      Embedder embedder, Use use, List<String> texts, @Nullable Duration timeout) {
     var inputs = texts.stream().map(text -> InferenceInput.text(text, "p/m", Map.of())).toList();
     var vectors = embedder.embed(inputs, use, context, timeout).toCompletableFuture().join();
     return inputs.stream()
@@ -87,9 +100,18 @@ class ProvidersTest {
 
   @ParameterizedTest
   @CsvSource({
-    "openai/v1, OPENAI", "azure/openai/v1/, OPENAI", "ollama/v1, OPENAI", "vllm/v1, OPENAI",
-    "tei/v1, OPENAI", "tei, TEI", "tei/v1, TEI", "cohere/v2, COHERE", "voyage/v1, VOYAGE", "jinaai/v1, OPENAI",
-    "mistral/v1, OPENAI", "gemini/v1beta/openai/, OPENAI"
+    "openai/v1, OPENAI",
+    "azure/openai/v1/, OPENAI",
+    "ollama/v1, OPENAI",
+    "vllm/v1, OPENAI",
+    "tei/v1, OPENAI",
+    "tei, TEI",
+    "tei/v1, TEI",
+    "cohere/v2, COHERE",
+    "voyage/v1, VOYAGE",
+    "jinaai/v1, OPENAI",
+    "mistral/v1, OPENAI",
+    "gemini/v1beta/openai/, OPENAI"
   })
   void embedsShortAndLongTextsOnce(String path, ProviderFormat format) {
     var texts = new ArrayList<>(texts(130, ""));
@@ -102,14 +124,23 @@ class ProvidersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"vllm/v1, OPENAI", "jinaai/v1, OPENAI", "tei, TEI", "tei/v1/, TEI", "cohere/v2, COHERE", "voyage/v1, VOYAGE"})
+  @CsvSource({
+    "vllm/v1, OPENAI",
+    "jinaai/v1, OPENAI",
+    "tei, TEI",
+    "tei/v1/, TEI",
+    "cohere/v2, COHERE",
+    "voyage/v1, VOYAGE"
+  })
   void reranksWithoutPrefixesAndRoles(String path, ProviderFormat format) {
     var role = new Role("prefix: ", Map.of("task", "t"));
     var provider = configure(path, format, role, role).reranker("p/ranker").orElseThrow();
     var query = InferenceInput.text("q", "p/ranker", Map.of("field", "text"));
 
     var scores =
-        RerankScorer.bind(provider, query, context).scorer().score(texts(70, ""), Duration.ofMinutes(1));
+        RerankScorer.bind(provider, query, context)
+            .scorer()
+            .score(texts(70, ""), Duration.ofMinutes(1));
 
     assertThat(scores.toCompletableFuture().join()).hasSize(70).startsWith(1, 2).endsWith(69, 70);
     assertThat(mock.accepted)
@@ -118,21 +149,29 @@ class ProvidersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"cohere/v2, COHERE, search_document, search_query", "voyage/v1, VOYAGE, document, query"})
-  void aFormatNamesTheRoleOfItsTexts(String path, ProviderFormat format, String document, String query) {
+  @CsvSource({
+    "cohere/v2, COHERE, search_document, search_query",
+    "voyage/v1, VOYAGE, document, query"
+  })
+  void aFormatNamesTheRoleOfItsTexts(
+      String path, ProviderFormat format, String document, String query) {
     var embedder = embedder(path, format, CACHE_BYTES);
 
     embed(embedder, Use.POINT, List.of("a"), null);
     embed(embedder, Use.QUERY, List.of("a"), null);
 
-    assertThat(mock.accepted).map(call -> call.path("input_type").asText()).containsExactly(document, query);
+    assertThat(mock.accepted)
+        .map(call -> call.path("input_type").asText())
+        .containsExactly(document, query);
   }
 
   @Test
   void addsThePrefixAndOptionsOfEachRoleUnlessTheClientHas() {
     var query = new Role("query: ", Map.of("task", "retrieval.query"));
     var document = new Role("passage: ", Map.of("task", "retrieval.passage"));
-    var embedder = new Embedder(configure("jinaai/v1", ProviderFormat.OPENAI, query, document), CACHE_BYTES, () -> 0);
+    var embedder =
+        new Embedder(
+            configure("jinaai/v1", ProviderFormat.OPENAI, query, document), CACHE_BYTES, () -> 0);
     var own = InferenceInput.text("query: b", "p/m", Map.of("task", "own"));
 
     embed(embedder, Use.POINT, List.of("a"), null);
@@ -169,7 +208,8 @@ class ProvidersTest {
 
     for (int i = 0; i < 2; i++) {
       allowance.set(3);
-      assertThatThrownBy(() -> embed(embedder, Use.POINT, texts, null)).hasMessageContaining("status " + status);
+      assertThatThrownBy(() -> embed(embedder, Use.POINT, texts, null))
+          .hasMessageContaining("status " + status);
     }
     allowance.set(2);
 
@@ -189,7 +229,8 @@ class ProvidersTest {
 
   @ParameterizedTest
   @CsvSource({"0,", "1000000, PT1M"})
-  void anUpdateWaitsLongerIfItHasATimeoutOrNoRoomInTheCache(long cacheBytes, @Nullable Duration timeout) {
+  void anUpdateWaitsLongerIfItHasATimeoutOrNoRoomInTheCache(
+      long cacheBytes, @Nullable Duration timeout) {
     var embedder = embedder("mistral/v1", ProviderFormat.OPENAI, cacheBytes);
     // The call is halved, and so its parts run one after the other.
     var texts = texts(2, "x".repeat(30_000));
@@ -197,7 +238,9 @@ class ProvidersTest {
     mock.faults =
         call -> {
           skippedNanos.set(CallRun.PATIENCE.toNanos());
-          return call.contains(texts.getLast()) && isLimited.getAndSet(false) ? new Failure(429, "1") : null;
+          return call.contains(texts.getLast()) && isLimited.getAndSet(false)
+              ? new Failure(429, "1")
+              : null;
         };
 
     assertThat(embed(embedder, Use.POINT, texts, timeout)).isEqualTo(lengths(texts));

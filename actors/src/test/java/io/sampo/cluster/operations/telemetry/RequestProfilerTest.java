@@ -30,7 +30,7 @@ class RequestProfilerTest {
       new RequestProfiler(new PeerId(7), log, TraceExporter.NONE);
 
   private RequestProfile begin(@Nullable String explain) {
-    return profiler.begin(QUERY, "c", Rights.READ, explain, null);
+    return profiler.begin(QUERY, "c", Rights.READ, explain, _ -> null);
   }
 
   @Test
@@ -39,7 +39,9 @@ class RequestProfilerTest {
     assertThat(begin("false").isExplained()).isFalse();
     assertThat(begin(null).isExplained()).isFalse();
     assertThat(
-            profiler.begin("/qdrant.Collections/Get", "c", Rights.ALL, "true", null).isExplained())
+            profiler
+                .begin("/qdrant.Collections/Get", "c", Rights.ALL, "true", _ -> null)
+                .isExplained())
         .isFalse();
     assertThatThrownBy(() -> begin("yes")).hasMessageContaining("`true` or `false`");
   }
@@ -52,12 +54,12 @@ class RequestProfilerTest {
     var points = new Rights.PerCollection(Map.of("c", Rights.Level.POINTS));
 
     for (var rights : List.of(tenant, points)) {
-      assertThatThrownBy(() -> profiler.begin(QUERY, "c", rights, "true", null))
+      assertThatThrownBy(() -> profiler.begin(QUERY, "c", rights, "true", _ -> null))
           .hasMessageContaining("Cannot explain");
-      assertThat(profiler.begin(QUERY, "c", rights, null, null).root().isRecorded()).isTrue();
+      assertThat(profiler.begin(QUERY, "c", rights, null, _ -> null).root().isRecorded()).isTrue();
     }
     var reader = new Rights.PerCollection(Map.of("c", Rights.Level.READ));
-    assertThat(profiler.begin(QUERY, "c", reader, "true", null).isExplained()).isTrue();
+    assertThat(profiler.begin(QUERY, "c", reader, "true", _ -> null).isExplained()).isTrue();
   }
 
   @Test

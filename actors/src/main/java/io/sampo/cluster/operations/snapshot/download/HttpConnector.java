@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 
-/**
- * Chooses the proxy and the certificates for snapshot URLs, S3 and model providers. Thread-safe.
- */
+/** Chooses the proxy and the certificates for the outgoing requests of a node. Thread-safe. */
 @FunctionalInterface
 public interface HttpConnector {
   /** Uses only the settings of the JVM. */

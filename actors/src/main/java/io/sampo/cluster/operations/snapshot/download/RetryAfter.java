@@ -30,7 +30,8 @@ public final class RetryAfter {
       long millis =
           SECONDS.matcher(text).matches()
               ? (long) Math.ceil(Double.parseDouble(text) * 1000)
-              : Duration.between(now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from))
+              : Duration.between(
+                      now, DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from))
                   .toMillis();
       return Optional.of(Duration.ofMillis(Math.clamp(millis, 0, MAX_DELAY.toMillis())));
     } catch (DateTimeParseException _) {
