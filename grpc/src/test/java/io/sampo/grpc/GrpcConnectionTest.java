@@ -283,8 +283,11 @@ class GrpcConnectionTest {
   }
 
   @Test
-  void finishesOpenCallsOnTermination() throws Exception {
+  void announcesItsShutdownAndFinishesTheCallsInTransit() throws Exception {
     result = new CompletableFuture<>();
+    client.ping();
+    server.unbind().toCompletableFuture().get();
+    assertThat(client.await(RawHttp2Client.GOAWAY, 0).getInt()).isEqualTo(Integer.MAX_VALUE);
     int stream = sendUpsert();
     await(() -> updates.get() == 1);
 

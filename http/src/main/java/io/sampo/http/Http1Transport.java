@@ -41,6 +41,7 @@ final class Http1Transport {
         .bind(
             rest.host(),
             rest.port(),
-            () -> Flow.fromGraph(new FramingStage()).viaMat(http, Keep.right()));
+            () -> Flow.fromGraph(new FramingStage()).viaMat(http, Keep.right()),
+            () -> {});
   }
 }

@@ -11,11 +11,14 @@ import org.apache.pekko.util.ByteString;
  * a limit. Bodies are skipped, not read. Not thread-safe.
  */
 final class RequestFraming {
-  /** Twice Pekko's limit on a header value, whose error message is more specific. */
-  private static final int MAX_LINE_BYTES = 16 << 10;
+  /** The limit on a request's line and headers together, with room for long JWTs. */
+  static final int MAX_HEAD_BYTES = 128 << 10;
 
-  /** Twice Pekko's limit on headers, which does not count a repeated {@code Connection}. */
-  private static final int MAX_HEADERS = 128;
+  /** Pekko has the same limit, but does not count a repeated {@code Connection}. */
+  static final int MAX_HEADERS = 128;
+
+  /** The limit on the other lines, and on a header that has the body's length. */
+  private static final int MAX_LINE_BYTES = 16 << 10;
 
   /**
    * A request up to this size is passed on in one piece, even if its client sends the headers and
@@ -59,6 +62,7 @@ final class RequestFraming {
   private long contentLength;
   private boolean chunked;
   private int headers;
+  private int headBytes;
 
   /**
    * Returns the next bytes of the connection, split after each request. Pekko's parser recurses
@@ -69,6 +73,10 @@ final class RequestFraming {
     int start = 0;
     int offset = 0;
     while (offset < input.length() && state != State.REJECTED) {
+      if (headBytes == 0 && isLineBreak(input.apply(offset))) {
+        start = ++offset; // RFC 9112, 2.2: some clients send an empty line after a body
+        continue;
+      }
       if (bytesToSkip > 0) {
         int skipped = (int) Math.min(bytesToSkip, input.length() - offset);
         bytesToSkip -= skipped;
@@ -123,12 +131,16 @@ final class RequestFraming {
     contentLength = 0;
     chunked = false;
     headers = 0;
+    headBytes = 0;
   }
 
   private State readByte(byte next) {
+    if (state == State.HEADER && ++headBytes > MAX_HEAD_BYTES) {
+      return State.REJECTED;
+    }
     if (next != '\n') {
       line.append((char) Byte.toUnsignedInt(next));
-      return line.length() > MAX_LINE_BYTES ? State.REJECTED : state;
+      return state != State.HEADER && line.length() > MAX_LINE_BYTES ? State.REJECTED : state;
     }
     boolean crlf = !line.isEmpty() && line.charAt(line.length() - 1) == '\r';
     var text = line.substring(0, line.length() - (crlf ? 1 : 0));
@@ -150,7 +162,7 @@ final class RequestFraming {
     }
     if (hasName(text, CONTENT_LENGTH)) {
       var length = LENGTH.matcher(text.substring(CONTENT_LENGTH.length()));
-      if (!length.matches()) {
+      if (text.length() > MAX_LINE_BYTES || !length.matches()) {
         return State.REJECTED;
       }
       contentLength = Long.parseLong(length.group(1));
@@ -178,6 +190,10 @@ final class RequestFraming {
     }
     bytesToSkip = Long.parseLong(size.group(1), 16);
     return bytesToSkip == 0 ? State.TRAILER : State.CHUNK_END;
+  }
+
+  private static boolean isLineBreak(byte next) {
+    return next == '\r' || next == '\n';
   }
 
   private static boolean hasName(String header, String name) {

@@ -134,6 +134,8 @@ public final class RestServer {
         ParserSettings.forServer(system)
             .withMaxContentLength(Long.MAX_VALUE)
             .withMaxChunkSize(settings.maxBodyBytes()) // some clients send a body as one chunk
+            .withMaxHeaderCount(RequestFraming.MAX_HEADERS)
+            .withMaxHeaderValueLength(RequestFraming.MAX_HEAD_BYTES)
             .withUriParsingMode(Uri.RELAXED)
             .withModeledHeaderParsing(false)
             .withIllegalHeaderWarnings(false);

@@ -139,6 +139,8 @@ class RestConnectionTest {
         UPSERT + "Transfer-Encoding: \"chunked\"\r\nContent-Length: 13" + rest,
         UPSERT + "Transfer-Encoding: chunked\r\n \"\r\nContent-Length: 13" + rest,
         UPSERT + "Connection: a\r\n".repeat(200) + "Content-Length: 13" + rest,
+        UPSERT + "Authorization: " + "x".repeat(140_000) + "\r\nContent-Length: 13" + rest,
+        UPSERT + ("A: " + "x".repeat(50_000) + "\r\n").repeat(3) + "Content-Length: 13" + rest,
         CHUNKED + "0 d;x\r\n" + POINTS + "\r\n0\r\n\r\n",
         CHUNKED + "d;x\n" + POINTS + "\r\n0\r\n\r\n",
         CHUNKED + "0".repeat(20_000) + "d\r\n" + POINTS + "\r\n0\r\n\r\n",
@@ -160,6 +162,21 @@ class RestConnectionTest {
     write(form(PART + "x".repeat(3_000_000) + "\r\n--b--"));
     assertThat(readStatus()).isEqualTo("HTTP/1.1 200");
     assertThat(snapshot).hasSize(3_000_000);
+  }
+
+  @Test
+  void acceptsLongAndManyHeaders() throws IOException {
+    var headers = "Cookie: " + "x".repeat(100_000) + "\r\n" + "A: b\r\n".repeat(100);
+    write(UPSERT + headers + "Content-Length: 13\r\n\r\n" + POINTS);
+    assertThat(readStatus()).isEqualTo("HTTP/1.1 200");
+  }
+
+  @Test
+  void ignoresEmptyLinesBeforeARequest() throws IOException {
+    write("\r\n" + UPSERT + "Content-Length: 13\r\n\r\n" + POINTS + "\r\n\nGET /x HTTP/1.0\n\n");
+    assertThat(new String(client.getInputStream().readAllBytes(), US_ASCII))
+        .containsSubsequence(" 200 ", " 404 ")
+        .doesNotContain(" 501 ");
   }
 
   @Test

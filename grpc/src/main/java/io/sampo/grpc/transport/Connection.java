@@ -46,12 +46,13 @@ final class Connection {
   Connection(
       FrameLimits frameLimits,
       HeaderLimits headerLimits,
+      ShutdownNotice shutdown,
       int slots,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     this.handler = handler;
     freeSlots = slots;
     streams = new StreamTable(frameLimits, headerLimits, this::advance);
-    relay = new FrameRelay(streams);
+    relay = new FrameRelay(streams, shutdown);
   }
 
   FrameRelay relay() {

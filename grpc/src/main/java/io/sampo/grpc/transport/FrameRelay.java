@@ -37,9 +37,11 @@ final class FrameRelay
   private final Inlet<FrameEvent> fromClient = Inlet.create("from-client");
   private final Outlet<FrameEvent> toServer = Outlet.create("to-server");
   private final StreamTable streams;
+  private final ShutdownNotice shutdown;
   private final CompletableFuture<Executor> executor = new CompletableFuture<>();
 
-  FrameRelay(StreamTable streams) {
+  FrameRelay(StreamTable streams, ShutdownNotice shutdown) {
+    this.shutdown = shutdown;
     this.streams = streams;
   }
 
@@ -63,6 +65,8 @@ final class FrameRelay
     private boolean started;
 
     private boolean closing;
+    private boolean hasSentGoAway;
+    private final Runnable wakeUp = () -> execute(() -> {});
 
     Logic() {
       super(shape());
@@ -112,11 +116,13 @@ final class FrameRelay
                 pump();
               });
       executor.complete(callback::invoke);
+      shutdown.subscribe(wakeUp);
       pull(fromServer);
     }
 
     @Override
     public void postStop() {
+      shutdown.unsubscribe(wakeUp);
       streams.closeAll();
     }
 
@@ -134,6 +140,7 @@ final class FrameRelay
     private void send(FrameEvent frame) {
       started = true;
       streams.send(frame);
+      hasSentGoAway |= frame instanceof GoAwayFrame;
       if (frame instanceof GoAwayFrame goAway
           && !goAway.errorCode().equals(Http2Error.NO_ERROR.code())) {
         close();
@@ -159,6 +166,12 @@ final class FrameRelay
 
     /** Sends a queued frame if the client can take it, and requests the frames that have room. */
     private void pump() {
+      if (started && !hasSentGoAway && shutdown.isGiven()) {
+        // RFC 9113, 6.8: the client starts no more calls here, but those in transit still run.
+        send(
+            new GoAwayFrame(
+                Integer.MAX_VALUE, Http2Error.NO_ERROR.code(), ByteString.emptyByteString()));
+      }
       var frame = started && isAvailable(toClient) ? streams.pollOutput() : null;
       if (frame != null) {
         push(toClient, frame);

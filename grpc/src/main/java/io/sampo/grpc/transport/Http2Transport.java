@@ -52,6 +52,7 @@ public final class Http2Transport {
   private final ActorSystem<?> system;
   private final ServerSettings settings;
   private final HeaderLimits headerLimits;
+  private final ShutdownNotice shutdown = new ShutdownNotice();
   private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
 
   /** Pekko's stages between messages and frames. */
@@ -109,7 +110,7 @@ public final class Http2Transport {
     var protocol =
         Flow.lazyFlow(this::createProtocol).mapMaterializedValue(Http2Transport::deferTermination);
     return new ClientListener(system, settings, tls.map(engines -> () -> offerHttp2(engines.get())))
-        .bind(host, port, () -> protocol);
+        .bind(host, port, () -> protocol, shutdown::give);
   }
 
   /** Returns a terminator that does not wait for a connection that has sent nothing. */
@@ -130,6 +131,7 @@ public final class Http2Transport {
         new Connection(
             frameLimits,
             headerLimits,
+            shutdown,
             settings.http2Settings().maxConcurrentStreams(),
             this::dispatch);
     // The connection bounds the calls. Backpressure would only fill an unbounded queue in Pekko.

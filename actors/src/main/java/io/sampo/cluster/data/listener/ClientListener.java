@@ -50,11 +50,17 @@ public final class ClientListener {
     terminator = new MasterServerTerminator(system.classicSystem().log());
   }
 
-  /** Starts accepting connections. {@code protocol} is called once for each of them. */
+  /**
+   * Starts accepting connections.
+   *
+   * @param protocol called once for each of them
+   * @param onUnbound runs when the binding has closed the port, while the connections remain
+   */
   public CompletionStage<ServerBinding> bind(
       String host,
       int port,
-      Supplier<Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator>> protocol) {
+      Supplier<Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator>> protocol,
+      Runnable onUnbound) {
     try {
       var acceptor =
           SocketAcceptor.bind(
@@ -62,7 +68,7 @@ public final class ClientListener {
               settings,
               (socket, client) -> serve(socket, client, protocol.get()));
       var _ = system.getWhenTerminated().thenRun(acceptor::unbind);
-      return CompletableFuture.completedFuture(toServerBinding(acceptor));
+      return CompletableFuture.completedFuture(toServerBinding(acceptor, onUnbound));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -88,11 +94,13 @@ public final class ClientListener {
     var _ = running.second().whenComplete((_, _) -> terminator.removeConnection(running.first()));
   }
 
-  private ServerBinding toServerBinding(SocketAcceptor acceptor) {
+  private ServerBinding toServerBinding(SocketAcceptor acceptor, Runnable onUnbound) {
     return new ServerBinding(
         new Http.ServerBinding(
             acceptor.address(),
-            () -> FutureConverters.asScala(acceptor.unbind().thenApply(_ -> BoxedUnit.UNIT)),
+            () ->
+                FutureConverters.asScala(
+                    acceptor.unbind().thenRun(onUnbound).thenApply(_ -> BoxedUnit.UNIT)),
             timeout -> terminator.terminate(timeout, system.executionContext())));
   }
 }
