@@ -9,8 +9,6 @@ import argparse
 import csv
 import gzip
 import json
-import subprocess
-import sys
 import urllib.request
 from contextlib import ExitStack
 from pathlib import Path
@@ -21,13 +19,13 @@ from huggingface_hub import snapshot_download
 from qdrant_client import QdrantClient, models
 from sentence_transformers import CrossEncoder, SentenceTransformer
 
-from models import servers
+from models import prefixes, servers
+from models.checks import MIN_COSINE, require, sampo
 from models.convert import convert
-from node import HOME, scratch, started
+from node import scratch, started
 
 EMBEDDER = "all-MiniLM-L6-v2"
 RERANKER = "ms-marco-MiniLM-L6-v2"
-MIN_COSINE = 0.999
 CLIENT_ROWS = 200
 CANDIDATES = 20
 
@@ -35,12 +33,6 @@ CANDIDATES = 20
 QUESTION = "doctor for infants"
 ANSWER = "a specialist in the care of babies"
 KEYWORDS = "specialist for babies"
-
-
-def require(condition: bool, claim: str) -> None:
-    print("ok    " if condition else "FAILED", claim, flush=True)
-    if not condition:
-        sys.exit(1)
 
 
 def download(name: str) -> Path:
@@ -126,13 +118,6 @@ def check_llama_reranker(client: QdrantClient, collection: str, url: str) -> Non
     )
 
 
-def sampo(port: int, *arguments: str | Path) -> str:
-    command = [HOME / "bin/sampo", *arguments, "--url", f"http://127.0.0.1:{port}"]
-    output = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout
-    print("$ sampo", *arguments, f"\n{output}", flush=True)
-    return output
-
-
 def check_commands(port: int, file: Path, glosses: list[str]) -> None:
     with file.open("w", newline="", encoding="utf-8") as out:
         csv.writer(out).writerows([["gloss"], *([gloss] for gloss in glosses)])
@@ -162,6 +147,8 @@ def main() -> None:
         folder = Path(stack.enter_context(scratch()))
         convert(sources[0], folder / "embedder.gguf")
         convert(sources[1], folder / "reranker.gguf")
+        convert(download(f"intfloat/{prefixes.NAME}"), folder / "e5.gguf")
+        e5 = stack.enter_context(servers.llama_cpp(folder / "e5.gguf", "--embeddings"))
         embeds = stack.enter_context(servers.llama_cpp(folder / "embedder.gguf", "--embeddings"))
         reranks = stack.enter_context(servers.llama_cpp(folder / "reranker.gguf", "--reranking"))
         providers = {
@@ -171,6 +158,7 @@ def main() -> None:
             "LLAMA_RERANK__RERANK_MODELS": RERANKER,
             "TORCH__URL": stack.enter_context(servers.cross_encoder(reranker)),
             "TORCH__RERANK_MODELS": RERANKER,
+            **prefixes.settings(e5),
         }
         variables = {f"SAMPO__INFERENCE__PROVIDERS__{key}": providers[key] for key in providers}
         _, http, grpc = stack.enter_context(started(folder, **variables))
@@ -188,6 +176,7 @@ def main() -> None:
             check_llama_reranker(client, name, reranks)
         check_commands(http, folder / "glosses.csv", glosses)
         check_vectors(client, "glosses", len(glosses), embedder)
+        prefixes.check(client, http, e5, folder / "e5.csv", glosses[:CLIENT_ROWS], QUESTION)
 
 
 if __name__ == "__main__":

@@ -66,7 +66,7 @@ final class FrameRelay
 
     private boolean closing;
     private boolean hasSentGoAway;
-    private final Runnable wakeUp = () -> execute(() -> {});
+    private final Runnable onShutdown = this::wakeUp;
 
     Logic() {
       super(shape());
@@ -116,14 +116,19 @@ final class FrameRelay
                 pump();
               });
       executor.complete(callback::invoke);
-      shutdown.subscribe(wakeUp);
+      shutdown.subscribe(onShutdown);
       pull(fromServer);
     }
 
     @Override
     public void postStop() {
-      shutdown.unsubscribe(wakeUp);
+      shutdown.unsubscribe(onShutdown);
       streams.closeAll();
+    }
+
+    /** Makes the stage pump, from any thread. */
+    private void wakeUp() {
+      execute(() -> {});
     }
 
     private void receive(FrameEvent frame) {
