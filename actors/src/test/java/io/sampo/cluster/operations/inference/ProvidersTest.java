@@ -3,10 +3,10 @@ package io.sampo.cluster.operations.inference;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.operations.inference.ProviderMock.Failure;
 import io.sampo.cluster.operations.inference.ProviderSettings.Role;
 import io.sampo.cluster.operations.snapshot.download.HttpConnector;
+import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
@@ -25,9 +25,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import kamon.metric.MetricBuilding;
-import kamon.metric.MetricRegistry;
-import kamon.util.Clock;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -40,8 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class ProvidersTest {
   private static final long CACHE_BYTES = 16 << 20;
-
-  private record Instruments(MetricRegistry registry) implements MetricBuilding {}
 
   @AutoClose private final ProviderMock mock;
   @AutoClose private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -64,12 +59,11 @@ class ProvidersTest {
             format,
             query,
             document);
-    var kamon = new Instruments(new MetricRegistry(ConfigFactory.load(), new Clock.Anchored()));
     return new ModelRegistry(
         new InferenceSettings(Optional.empty(), List.of(provider), 0, HttpConnector.DEFAULT),
         new InferenceService.Dependencies(
             threads,
-            new InferenceMetrics(kamon),
+            new InferenceMetrics(new TestInstruments()),
             Long.MAX_VALUE,
             Duration.ofMinutes(1),
             () -> System.nanoTime() + skippedNanos.get(),
