@@ -150,6 +150,16 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
     LocalDisk.INSTANCE.replace(place(name), content);
   }
 
+  /** Atomic only within this process. */
+  @Override
+  public synchronized boolean replace(StoredFile seen, byte[] content) {
+    boolean isUnchanged = find(seen.name()).equals(Optional.of(seen));
+    if (isUnchanged) {
+      write(seen.name(), content);
+    }
+    return isUnchanged;
+  }
+
   private Path place(String name) {
     var file = places(name).getFirst();
     DISK.createFolder(file.resolveSibling(""));

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -24,8 +25,10 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
+import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -70,7 +73,8 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
                             found.key().substring(settings.prefix().length()),
                             found.size(),
                             found.lastModified(),
-                            ARCHIVES.contains(found.storageClass())))
+                            ARCHIVES.contains(found.storageClass()),
+                            found.eTag()))
                 .sorted(Comparator.comparing(StoredFile::name))
                 .toList());
   }
@@ -97,7 +101,13 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
           try {
             var found =
                 client.headObject(request -> request.bucket(settings.bucket()).key(key(name)));
-            return Optional.of(new StoredFile(name, found.contentLength(), found.lastModified()));
+            return Optional.of(
+                new StoredFile(
+                    name,
+                    found.contentLength(),
+                    found.lastModified(),
+                    ARCHIVES.contains(ObjectStorageClass.fromValue(found.storageClassAsString())),
+                    found.eTag()));
           } catch (NoSuchKeyException _) {
             return Optional.empty();
           }
@@ -237,13 +247,44 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
     put(name, RequestBody.fromBytes(content));
   }
 
+  /**
+   * Some compatible services reject {@code If-Match}, or fail it although the tag matches. They get
+   * a plain write.
+   */
+  @Override
+  public boolean replace(StoredFile seen, byte[] content) {
+    if (callS3(() -> putIfMatch(seen, RequestBody.fromBytes(content)))) {
+      return true;
+    }
+    boolean isUnchanged =
+        find(seen.name()).filter(now -> Objects.equals(now.tag(), seen.tag())).isPresent();
+    if (isUnchanged) {
+      write(seen.name(), content);
+    }
+    return isUnchanged;
+  }
+
+  private boolean putIfMatch(StoredFile seen, RequestBody content) {
+    try {
+      putObject(seen.name(), content, seen.tag());
+      return true;
+    } catch (S3Exception e) {
+      return switch (e.statusCode()) {
+        case 400, 404, 409, 412, 501 -> false;
+        default -> throw e;
+      };
+    }
+  }
+
   private void put(String name, RequestBody content) {
-    callS3(
-        () ->
-            client.putObject(
-                request ->
-                    request.bucket(settings.bucket()).key(key(name)).contentMD5(md5(content)),
-                content));
+    callS3(() -> putObject(name, content, null));
+  }
+
+  private PutObjectResponse putObject(String name, RequestBody content, @Nullable String tag) {
+    return client.putObject(
+        request ->
+            request.bucket(settings.bucket()).key(key(name)).contentMD5(md5(content)).ifMatch(tag),
+        content);
   }
 
   /** Computes the Content-MD5 header, which buckets with Object Lock require. */
@@ -257,7 +298,22 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
 
   @Override
   public void remove(String name) {
-    callS3(() -> client.deleteObject(request -> request.bucket(settings.bucket()).key(key(name))));
+    callS3(
+        () -> {
+          try {
+            client.deleteObject(request -> request.bucket(settings.bucket()).key(key(name)));
+          } catch (S3Exception e) {
+            if (!isMissingKey(e)) {
+              throw e;
+            }
+          }
+          return Removal.DONE;
+        });
+  }
+
+  /** Google's service reports the deletion of a missing key as an error. */
+  private static boolean isMissingKey(S3Exception error) {
+    return error.statusCode() == 404 && !(error instanceof NoSuchBucketException);
   }
 
   @Override
@@ -271,6 +327,9 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
                   .overrideConfiguration(call -> call.addPlugin(S3ClientFactory::disableRetries)));
       return Removal.DONE;
     } catch (S3Exception e) {
+      if (isMissingKey(e)) {
+        return Removal.DONE;
+      }
       return switch (e.statusCode()) {
         case 408, 409, 429, 500, 503 -> Removal.FAILED;
         default -> {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores whole files under slash-separated names such as {@code c/one.snapshot}. Thread-safe;
@@ -17,12 +18,14 @@ public interface SnapshotStore {
   /**
    * The metadata of a stored file.
    *
-   * @param archived true if a listing reports a storage class that cannot be read directly, such as
+   * @param archived true if the store reports a storage class that cannot be read directly, such as
    *     Glacier
+   * @param tag differs for other content, if the store has such tags
    */
-  public record StoredFile(String name, long sizeBytes, Instant written, boolean archived) {
+  public record StoredFile(
+      String name, long sizeBytes, Instant written, boolean archived, @Nullable String tag) {
     public StoredFile(String name, long sizeBytes, Instant written) {
-      this(name, sizeBytes, written, false);
+      this(name, sizeBytes, written, false, null);
     }
 
     /** Returns the file name without its folders. */
@@ -58,6 +61,17 @@ public interface SnapshotStore {
     var bytes = new byte[content.remaining()];
     content.get(bytes);
     write(name, bytes);
+  }
+
+  /**
+   * Writes a small file, unless it has changed since {@link #find} described it. A store without
+   * conditional writes may miss that change.
+   *
+   * @return false if it has changed, which may be due to an earlier attempt of this call
+   */
+  default boolean replace(StoredFile seen, byte[] content) {
+    write(seen.name(), content);
+    return true;
   }
 
   /** Deletes a file if it exists. */

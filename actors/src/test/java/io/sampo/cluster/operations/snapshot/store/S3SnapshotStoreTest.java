@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests S3 behavior that the test bucket lacks: throttling, broken connections and archived
@@ -31,6 +33,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class S3SnapshotStoreTest {
   private static final HttpHandler SLOW_DOWN = reply(503, error("SlowDown"));
   private static final byte[] CONTENT = "abc".getBytes(StandardCharsets.US_ASCII);
+
+  private static final StoredFile SEEN = new StoredFile("a", 3, Instant.EPOCH, false, "v1");
 
   @BeforeAll
   static void disableInstanceMetadata() {
@@ -90,6 +94,7 @@ class S3SnapshotStoreTest {
   @ParameterizedTest
   @CsvSource({
     "204, DONE",
+    "404, DONE",
     "429, FAILED",
     "500, FAILED",
     "503, FAILED",
@@ -177,6 +182,41 @@ class S3SnapshotStoreTest {
           .extracting(StoredFile::archived)
           .containsExactly(true, true, false);
       assertThatThrownBy(() -> store.read("a")).hasMessageContaining("a is archived in s3://b");
+    }
+  }
+
+  @Test
+  void deletingAMissingKeySucceedsUnlessTheBucketIsMissing() throws IOException {
+    try (var server =
+        new ScriptedServer(reply(404, error("NoSuchKey")), reply(404, error("NoSuchBucket")))) {
+      store(server).remove("a");
+
+      assertThatThrownBy(() -> store(server).remove("a")).hasMessageContaining("NoSuchBucket");
+      assertThatThrownBy(() -> store(server).tryRemove("a")).hasMessageContaining("NoSuchBucket");
+    }
+  }
+
+  @Test
+  void aLateWriteDoesNotReplaceANewerFile() throws IOException {
+    try (var server =
+        new ScriptedServer(
+            reply(503, ""), reply(412, ""), reply(200, "", "ETag", "v2", "Content-Length", "3"))) {
+      assertThat(store(server).replace(SEEN, CONTENT)).isFalse();
+      assertThat(server.headers("If-Match")).containsExactly("v1", "v1", "null");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 412, 501})
+  void aServiceWithoutConditionalWritesGetsAPlainOne(int status) throws IOException {
+    try (var server =
+        new ScriptedServer(
+            reply(status, ""),
+            reply(200, "", "ETag", "v1", "Content-Length", "3"),
+            reply(200, ""))) {
+      assertThat(store(server).replace(SEEN, CONTENT)).isTrue();
+      assertThat(server.headers("If-Match")).containsExactly("v1", "null", "null");
+      assertThat(server.headers("Content-MD5").getLast()).isNotEqualTo("null");
     }
   }
 }
