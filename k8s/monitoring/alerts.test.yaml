@@ -342,6 +342,20 @@ tests:
             exp_annotations:
               summary: Schedule hourly has made no good backup for two intervals.
 
+  - name: an archive is damaged
+    interval: 1m
+    input_series:
+      - series: sampo_archive_damaged{job="sampo", instance="a", collection="c"}
+        values: 0x9 1x30
+    alert_rule_test:
+      - {alertname: SampoArchiveDamaged, eval_time: 9m}
+      - alertname: SampoArchiveDamaged
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, collection: c}
+            exp_annotations:
+              summary: The archive of c has lost a file or had a second writer.
+
   - name: an archive and a standby fall behind
     interval: 1m
     input_series:

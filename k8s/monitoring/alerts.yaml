@@ -201,6 +201,13 @@ groups:
         annotations:
           summary: "The last five minutes of {{ $labels.collection }} cannot be restored."
 
+      - alert: SampoArchiveDamaged
+        expr: max by (namespace, collection) (sampo_archive_damaged{job="sampo"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of {{ $labels.collection }} has lost a file or had a second writer."
+
       - alert: SampoStandbyLagging
         expr: max by (namespace, collection) (sampo_standby_lag_seconds{job="sampo"}) > 60
         for: 5m

@@ -251,6 +251,7 @@ declare namespace Api {
     age_sec?: number;
     overdue: boolean;
     error?: string;
+    damage?: string;
   }
 
   interface Restore {

@@ -22,12 +22,18 @@ export const useArchives = () =>
  */
 export const archiveProblems = (archives = []) =>
   archives
-    .filter((each) => each.overdue)
-    .map(({ collection, error }) => ({
+    .filter((each) => each.overdue || each.damage)
+    .map(({ collection, overdue, error }) => ({
       tone: "warn",
-      title: `The archive of ${collection} is overdue`,
+      title: `The archive of ${collection} is ${overdue ? "overdue" : "damaged"}`,
       advice: error ?? "Check the backup store, and that every shard has an active replica.",
     }));
+
+/** @param {Api.ArchiveStatus} archive */
+function state({ overdue, damage }) {
+  if (overdue) return badge("warn", "overdue");
+  return damage ? badge("warn", "damaged") : badge("good", "current");
+}
 
 /** Shows how old the newest restorable moment of each archived collection is. */
 export function ArchivedChanges() {
@@ -39,7 +45,7 @@ export function ArchivedChanges() {
       pages,
       table(rows, (each) => each.collection, [
         ["Collection", (each) => each.collection],
-        ["State", (each) => (each.overdue ? badge("warn", "overdue") : badge("good", "current"))],
+        ["State", state],
         ["Age", (each) => (each.age_sec === undefined ? "–" : duration(each.age_sec)), "number"],
         ["Error", (each) => each.error ?? "–", "wide"],
       ]),

@@ -65,6 +65,12 @@ final class HealthMetrics {
               "sampo_archive_interval_seconds", "Time between two chunks of archived operations.")
           .withTag("collection", name)
           .update(status.intervalMillis() / 1e3);
+      kamon
+          .gauge(
+              "sampo_archive_damaged",
+              "1 for a day after a missing or damaged file, or a second writer, was found.")
+          .withTag("collection", name)
+          .update(status.damage() == null ? 0 : 1);
     }
   }
 

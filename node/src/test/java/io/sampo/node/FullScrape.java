@@ -161,7 +161,7 @@ final class FullScrape {
                 null,
                 null,
                 null)),
-        List.of(new ArchivesApi.Status("c", SELF, 1L, 1, null)),
+        List.of(new ArchivesApi.Status("c", SELF, 1L, 1, null, null)),
         List.of(
             new RecallReport(
                 "c", "v", false, 1, 0, 1, 0.9, List.of(new RecallReport.Beam(20, 64)))));

@@ -242,6 +242,23 @@ class RestoreToMomentTest {
         .doesNotContain(archive.path("id").asText());
   }
 
+  @Test
+  @Tag("long")
+  void theStatusReportsALostChunk() throws Exception {
+    call("PUT /collections/c", "{'vectors': {}, " + ARCHIVED + "}");
+    awaitRange("c");
+    upsert("null", 0, 5, "{}");
+    call("POST /restores", "{'collection': 'c', 'at': 'latest', 'as': 'whole'}");
+    call("DELETE /collections/whole", "");
+    Files.delete(firstChunkWithOperations(call("GET /archives", "").get(0).path("id").asText()));
+
+    var base = call("GET /backups", "").get(0).path("name").asText();
+    assertThat(sampo("backup", "verify", base).err()).contains("lacks its chunk");
+
+    assertThat(call("GET /archives/status", "").get(0).path("damage").asText()).contains("chunk");
+    assertThat(sampo("status").out()).contains("The archive of 'c' was damaged");
+  }
+
   private Path firstChunkWithOperations(String archive) throws IOException {
     try (var files = Files.walk(folder.resolve("store"))) {
       return files

@@ -53,6 +53,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,6 +76,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests archives and restores to a moment on in-process peers. */
 @Tag("long")
@@ -468,11 +472,227 @@ class ArchivesTest {
     write(node, "c", 0, 10, 1);
     archive(node, 3600);
     var damaged = folder.resolve("peer-1/snapshots/backups/" + bases(node).getFirst() + ".json");
-    clockOffsetMillis.set(60_000); // so that the next base has another name
     Files.writeString(damaged, "{");
+    passHour();
 
     Polling.await(() -> !Files.exists(damaged) && !ranges(node).isEmpty());
     assertRestores(node, state(node));
+  }
+
+  /** Makes the next inspection due. */
+  private void passHour() {
+    clockOffsetMillis.addAndGet(Duration.ofHours(1).toMillis());
+  }
+
+  private static @Nullable String damage(TestNode peer) {
+    return get(archives(peer).status()).getFirst().damage();
+  }
+
+  @Test
+  void aLostChunkEndsTheRangeAndCausesANewBase() throws IOException {
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 86_400);
+    write(node, "c", 0, 10, 1);
+    var before = state(node);
+    assertRestores(node, before);
+    write(node, "c", 5, 20, 2);
+    var lost = state(node);
+    awaitArchived(node);
+    var chunk = lastChunkWithOperations();
+    var aside = Files.move(chunk, folder.resolve("aside"));
+
+    passHour();
+    Polling.await(() -> damage(node) != null && bases(node).size() == 2);
+    awaitArchived(node);
+
+    assertThat(ranges(node)).hasSize(2);
+    assertThat(ranges(node).getFirst().endReason()).contains("lacks its chunk");
+    assertThatThrownBy(() -> assertRestores(node, lost)).hasMessageContaining("Restorable are: ");
+    assertRestores(node, before);
+    assertRestores(node, state(node));
+
+    Files.move(aside, chunk);
+    get(node.node().snapshots().backups().verify(bases(node).getFirst()));
+    assertThat(ranges(node)).hasSize(1);
+    assertRestores(node, lost);
+  }
+
+  @Test
+  void verifyingABaseFindsADamagedChunk() throws IOException {
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 3600);
+    write(node, "c", 0, 10, 1);
+    awaitArchived(node);
+    var backups = node.node().snapshots().backups();
+    var base = bases(node).getFirst();
+    get(backups.verify(base));
+    var bytes = Files.readAllBytes(lastChunkWithOperations());
+    bytes[bytes.length - 9]++;
+    Files.write(lastChunkWithOperations(), bytes);
+
+    assertThatThrownBy(() -> get(backups.verify(base))).hasMessageContaining("checksum");
+
+    assertThat(damage(node)).contains("chunk");
+    awaitArchived(node);
+    assertRestores(node, state(node));
+    assertThatThrownBy(() -> get(backups.verify(base))).hasMessageContaining("lacks its chunk");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBaseWithALostOrDamagedFileIsReplaced(boolean isLost) throws IOException {
+    var node = start(1);
+    node.create(1, 1, null);
+    write(node, "c", 0, 100, 1);
+    archive(node, 86_400);
+    var before = state(node);
+    var store = FolderSnapshotStore.open(folder.resolve("peer-1/snapshots"));
+    var file =
+        Collections.max(
+            store.list("backups/files/0"),
+            Comparator.comparingLong(SnapshotStore.StoredFile::sizeBytes));
+
+    if (isLost) {
+      store.remove(file.name());
+      passHour();
+    } else {
+      store.write(file.name(), new byte[(int) file.sizeBytes()]);
+      assertThatThrownBy(() -> assertRestores(node, before)).hasMessageContaining("is damaged");
+    }
+
+    Polling.await(() -> damage(node) != null && bases(node).size() == 2);
+    awaitArchived(node);
+    assertRestores(node, state(node));
+  }
+
+  @Test
+  void anUnreadableOldBaseIsDeletedSoThatSweepsGoOn() throws IOException {
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 604_800);
+    var oldest = folder.resolve("peer-1/snapshots/backups/" + bases(node).getFirst() + ".json");
+    write(node, "c", 0, 10, 1);
+    awaitArchived(node);
+    clockOffsetMillis.set(Duration.ofHours(25).toMillis());
+    Polling.await(() -> bases(node).size() == 2);
+    var unneeded = Files.createFile(oldest.resolveSibling("files/0/unneeded"));
+
+    Files.writeString(oldest, "{");
+    passHour();
+
+    Polling.await(() -> !Files.exists(oldest) && !Files.exists(unneeded));
+    assertRestores(node, state(node));
+  }
+
+  /** A copy of a running node looks like its successor. That of a stopped one starts first. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCopyOfTheNodeGetsNoWriteIntoItsMoments(boolean isRunning) throws Exception {
+    bucket = TestBucket.start();
+    var original = start(1);
+    original.create(1, 1, null);
+    archive(original, 3600);
+    write(original, "c", 0, 10, 1);
+    var before = state(original);
+    awaitArchived(original);
+    if (!isRunning) {
+      stopPeers();
+    }
+    var clone = Files.createDirectory(folder.resolve("clone"));
+    try (var files = Files.walk(folder.resolve("peer-1"))) {
+      for (var file : files.toList()) {
+        Files.copy(file, clone.resolve(folder.relativize(file)));
+      }
+    }
+
+    try (var copy =
+        TestNode.start(
+            clone,
+            1,
+            FreePortAllocator.next(),
+            Optional.empty(),
+            0,
+            Optional.of(bucket.settings()),
+            clock,
+            new TestInstruments(),
+            ResidencySettings.UNLIMITED,
+            disk)) {
+      get(copy.node().loaded());
+      write(copy, "c", 5, 20, 2);
+      awaitArchived(copy);
+      var node = isRunning ? original : start(1, original.port(), ResidencySettings.UNLIMITED);
+      if (isRunning) {
+        assertRestores(node, state(node));
+      }
+      Polling.await(() -> damage(node) != null);
+      awaitArchived(node);
+      write(node, "c", 0, 3, 3);
+      write(copy, "c", 30, 40, 4);
+      awaitArchived(copy);
+
+      assertThat(damage(node)).contains("a copy of this cluster");
+      assertRestores(node, before);
+      assertRestores(node, state(node));
+      assertRestores(copy, state(copy));
+      get(archives(node).restore("c", "latest", "last"));
+      assertThat(points(node, "last")).isEqualTo(points(node, "c"));
+    }
+  }
+
+  @Test
+  void anIdleArchiveSendsAtMostTenRequestsPerHour() throws Exception {
+    bucket = TestBucket.start();
+    // No hour may begin by itself.
+    clockOffsetMillis.set(3_600_000 - System.currentTimeMillis() % 3_600_000);
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 604_800);
+    write(node, "c", 0, 10, 1);
+    awaitArchived(node);
+    passHour();
+    awaitRounds(node, 5);
+    int before = bucket.requests();
+
+    awaitRounds(node, 15); // more than the pause of the upkeep
+    assertThat(bucket.requests()).isEqualTo(before);
+
+    passHour();
+    Polling.await(() -> Objects.requireNonNull(bucket).requests() > before);
+    awaitRounds(node, 5);
+    assertThat(bucket.requests() - before).isLessThanOrEqualTo(10);
+  }
+
+  @Test
+  void aNewBaseDoesNotListTheFilesOfAllBackups() throws Exception {
+    bucket = TestBucket.start();
+    clockOffsetMillis.set(3_600_000 - System.currentTimeMillis() % 3_600_000);
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 3600);
+    awaitRounds(node, 3);
+    int before = bucket.listed().size();
+
+    recreateVector(node, 0, 10);
+    clockOffsetMillis.addAndGet(Duration.ofMinutes(10).toMillis());
+    Polling.await(() -> bases(node).size() == 2);
+
+    assertThat(bucket.listed().stream().skip(before))
+        .contains("backups/")
+        .doesNotContain("backups/files/0/");
+  }
+
+  /** Waits without a request to the store. */
+  private void awaitRounds(TestNode peer, int rounds) {
+    for (int round = 0; round < rounds; round++) {
+      long since = clock.millis();
+      Polling.await(
+          () ->
+              clock.millis() - since
+                  > Objects.requireNonNull(archives(peer).localStatus().getFirst().ageMillis())
+                      + 100);
+    }
   }
 
   @Test
@@ -530,6 +750,7 @@ class ArchivesTest {
 
   private static List<String> bases(TestNode node) {
     return get(node.node().snapshots().backups().list()).stream()
+        .filter(backup -> backup.collections().contains("c"))
         .map(BackupsApi.Backup::name)
         .toList();
   }

@@ -20,9 +20,14 @@ public record ArchiveClient(RestClient client) {
    * How current the archive of a collection is.
    *
    * @param ageSec {@code null} if the peer that archives it does not respond
+   * @param damage what was found missing or damaged within the last day
    */
   public record Status(
-      String collection, @Nullable Double ageSec, boolean overdue, @Nullable String error) {}
+      String collection,
+      @Nullable Double ageSec,
+      boolean overdue,
+      @Nullable String error,
+      @Nullable String damage) {}
 
   /** The outcome of a restore of {@code source} into the new {@code collection}. */
   public record Restored(String source, String at, String collection) {}
@@ -77,6 +82,7 @@ public record ArchiveClient(RestClient client) {
         json.path("collection").asText(),
         json.has("age_sec") ? json.path("age_sec").asDouble() : null,
         json.path("overdue").asBoolean(),
-        json.path("error").textValue());
+        json.path("error").textValue(),
+        json.path("damage").textValue());
   }
 }

@@ -66,6 +66,16 @@ final class ClusterHealthRules {
         : Optional.empty();
   }
 
+  static Optional<Problem> damagedArchive(ArchiveClient.Status archive) {
+    return Optional.ofNullable(archive.damage())
+        .map(
+            damage ->
+                new Problem(
+                    Health.DEGRADED,
+                    "The archive of '%s' was damaged: %s".formatted(archive.collection(), damage),
+                    "Find out what else writes to the backup store. 'sampo restore --ranges' lists what can be restored"));
+  }
+
   /** Returns the problem if a shard has no reachable replica that serves reads. */
   static Optional<Problem> unavailableShards(
       String name, CollectionReplicaPlacement layout, Predicate<Replica> reachable) {

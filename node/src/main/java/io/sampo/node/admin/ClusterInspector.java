@@ -115,6 +115,8 @@ public final class ClusterInspector {
                 .toList();
     archives.forEach(
         archive -> ClusterHealthRules.overdueArchive(archive).ifPresent(problems::add));
+    archives.forEach(
+        archive -> ClusterHealthRules.damagedArchive(archive).ifPresent(problems::add));
     issues.forEach(issue -> problems.add(recommendation(issue)));
     return new ClusterReport(
         Health.worst(problems), peers, collections, problems, standby.orElse(null), archives);

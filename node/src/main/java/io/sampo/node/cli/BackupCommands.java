@@ -90,7 +90,10 @@ final class BackupCommands {
 
   @Command(
       name = "verify",
-      description = "Check that a backup can be restored, by reading all of it.")
+      description = {
+        "Check that a backup can be restored, by reading all of it.",
+        "For the base of an archive, this includes the archived operations up to the next base."
+      })
   static final class Verify extends ClientCommand {
     @Parameters(
         paramLabel = "BACKUP",

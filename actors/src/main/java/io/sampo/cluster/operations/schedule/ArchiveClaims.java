@@ -1,24 +1,37 @@
 package io.sampo.cluster.operations.schedule;
 
+import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.PeerId;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata keys that name the peer that archives each collection. A key outlives its collection
- * until the archive has expired, and a cluster never expires an archive for which it has none.
+ * until the archive has expired, and a cluster never expires an archive for which it has none. Two
+ * further keys per collection hold the last {@link ArchiveSession}, and the times at which changes
+ * of its settings were announced.
  */
 public final class ArchiveClaims {
   private static final String PREFIX = "sampo/archives/";
+  private static final String SESSION = "/session";
+  private static final String ANNOUNCEMENTS = "/announcements";
+
+  /** Enough to see that an archiver has missed several. */
+  private static final int MAX_ANNOUNCEMENTS = 16;
+
+  private record Announcements(List<Long> millis) {}
 
   private ArchiveClaims() {}
 
@@ -37,7 +50,7 @@ public final class ArchiveClaims {
               UUID.fromString(change.key().substring(PREFIX.length())),
               Optional.ofNullable(change.after()).map(peer -> new PeerId(Long.parseLong(peer))));
         } catch (IllegalArgumentException _) {
-          // Earlier releases let clients store any value under any key.
+          // It is no claim, and earlier releases let clients store any value under any key.
         }
       }
     }
@@ -51,6 +64,51 @@ public final class ArchiveClaims {
   public static CatalogCommand set(UUID collection, @Nullable PeerId peer) {
     return new CatalogCommand.SetKey(
         PREFIX + collection, peer == null ? null : Long.toString(peer.value()));
+  }
+
+  /** Returns the commands that remove a collection's keys, the claim last. */
+  public static List<CatalogCommand> release(UUID collection) {
+    return List.of(
+        new CatalogCommand.SetKey(PREFIX + collection + SESSION, null),
+        new CatalogCommand.SetKey(PREFIX + collection + ANNOUNCEMENTS, null),
+        set(collection, null));
+  }
+
+  public static Optional<ArchiveSession> session(CatalogState state, UUID collection) {
+    return read(state, PREFIX + collection + SESSION, ArchiveSession.class);
+  }
+
+  public static CatalogCommand begin(UUID collection, ArchiveSession session) {
+    return write(PREFIX + collection + SESSION, session);
+  }
+
+  /** Returns when the last changes of settings, indexes or vectors were sent, oldest first. */
+  public static List<Long> announcements(CatalogState state, UUID collection) {
+    return read(state, PREFIX + collection + ANNOUNCEMENTS, Announcements.class)
+        .map(Announcements::millis)
+        .orElse(List.of());
+  }
+
+  public static CatalogCommand announce(CatalogState state, UUID collection, long millis) {
+    var earlier = announcements(state, collection);
+    var kept = earlier.stream().skip(Math.max(0, earlier.size() + 1 - MAX_ANNOUNCEMENTS));
+    return write(
+        PREFIX + collection + ANNOUNCEMENTS,
+        new Announcements(Stream.concat(kept, Stream.of(millis)).toList()));
+  }
+
+  private static <T> Optional<T> read(CatalogState state, String key, Class<T> type) {
+    try {
+      return Optional.ofNullable(state.keys().get(key))
+          .map(json -> CatalogCodec.read(json.getBytes(StandardCharsets.UTF_8), type));
+    } catch (UncheckedIOException _) {
+      return Optional.empty(); // a client of an earlier release has stored it
+    }
+  }
+
+  private static CatalogCommand write(String key, Object value) {
+    return new CatalogCommand.SetKey(
+        key, new String(CatalogCodec.write(value, value.getClass()), StandardCharsets.UTF_8));
   }
 
   /** Selects the peer that claims a collection next. Collections spread evenly over the peers. */

@@ -51,6 +51,9 @@ public final class ArchiveWriter {
       if (status.error() != null) {
         out.writeStringField("error", status.error());
       }
+      if (status.damage() != null) {
+        out.writeStringField("damage", status.damage());
+      }
       out.writeEndObject();
     }
     out.writeEndArray();

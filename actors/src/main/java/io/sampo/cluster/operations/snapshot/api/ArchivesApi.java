@@ -33,13 +33,15 @@ public interface ArchivesApi {
    * @param peer the peer that archives it, if there is one
    * @param ageMillis the time since the newest restorable moment or, without one, since archiving
    *     began; {@code null} if that peer does not respond
+   * @param damage a lost or damaged file, or a second writer, that was found within the last day
    */
   record Status(
       String collection,
       @Nullable PeerId peer,
       @Nullable Long ageMillis,
       long intervalMillis,
-      @Nullable String error) {
+      @Nullable String error,
+      @Nullable String damage) {
     private static final long MAX_AGE_MILLIS = 300_000;
 
     public boolean overdue() {

@@ -41,7 +41,12 @@ public interface BackupsApi {
       @Nullable UUID archive) {}
 
   /** What a successful verification has read. */
-  record Verification(int shards, int files, long sizeBytes) {}
+  record Verification(int shards, int files, long sizeBytes) {
+    public Verification plus(Verification other) {
+      return new Verification(
+          shards + other.shards, files + other.files, sizeBytes + other.sizeBytes);
+    }
+  }
 
   /**
    * Backs up all writes acknowledged so far, without blocking reads or writes.
@@ -66,7 +71,8 @@ public interface BackupsApi {
 
   /**
    * Makes all checks of a restore into an empty cluster: reads every file, compares its checksums
-   * and decodes every segment. Changes no collection.
+   * and decodes every segment. For the base of an archive, it also reads the chunks up to the next
+   * base. Changes no collection.
    */
   CompletionStage<Verification> verify(String backup);
 

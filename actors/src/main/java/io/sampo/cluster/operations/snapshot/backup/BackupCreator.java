@@ -13,6 +13,7 @@ import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner.PinnedShar
 import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.operations.snapshot.backup.BackupDescriptor.CollectionBackup;
+import io.sampo.cluster.operations.snapshot.store.SnapshotStore.StoredFile;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
@@ -43,6 +44,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -120,8 +123,25 @@ record BackupCreator(
     if (remote.isEmpty()) {
       return 0;
     }
-    var reusable = repository.reusable(repository.damagedKeys());
+    var reusable = reusable(repository.dataFiles(keys(remote)), repository.damagedKeys());
     return bytes(remote.stream().flatMap(BackupCreator::files).filter(reusable.negate()));
+  }
+
+  /** Returns a test for the files that a new backup need not store again. */
+  private static Predicate<ShardSnapshotFileEntry> reusable(
+      List<StoredFile> stored, Set<String> damaged) {
+    var sizes =
+        stored.stream()
+            .filter(file -> !file.archived() && !damaged.contains(file.shortName()))
+            .collect(Collectors.toMap(StoredFile::shortName, StoredFile::sizeBytes));
+    return file -> sizes.getOrDefault(file.key(), -1L) == file.extent().lengthBytes();
+  }
+
+  private static Set<String> keys(List<ListedShard> shards) {
+    return shards.stream()
+        .flatMap(BackupCreator::files)
+        .map(ShardSnapshotFileEntry::key)
+        .collect(Collectors.toSet());
   }
 
   private BackupsApi.Backup create(
@@ -143,18 +163,17 @@ record BackupCreator(
 
       var descriptor = describe(pinned, origin);
       check.accept(descriptor, pinned.shards());
-      var keys =
-          pinned.shards().stream()
-              .flatMap(BackupCreator::files)
-              .map(ShardSnapshotFileEntry::key)
-              .collect(Collectors.toSet());
+      var keys = keys(pinned.shards());
+      // A base has one of possibly thousands of collections, whose files are all in the pool.
+      Supplier<List<StoredFile>> stored =
+          archive == null ? repository::dataFiles : () -> repository.dataFiles(keys);
       var backup =
           sweeper.protecting(
               descriptor,
               keys,
               pending -> {
-                long added = storeNewFiles(pinned.shards(), pending);
-                requireStored(keys);
+                long added = storeNewFiles(pinned.shards(), stored.get(), pending);
+                requireStored(keys, stored.get());
                 return repository.publish(
                     descriptor.withAddedBytes(added), peers.self(), clock.instant());
               });
@@ -322,9 +341,9 @@ record BackupCreator(
   }
 
   /** Stores the files that no earlier backup has, and returns their size. */
-  private long storeNewFiles(List<ListedShard> shards, UUID pending) {
+  private long storeNewFiles(List<ListedShard> shards, List<StoredFile> stored, UUID pending) {
     var damaged = repository.damagedKeys();
-    var reusable = repository.reusable(damaged);
+    var reusable = reusable(stored, damaged);
     var added = new HashSet<String>();
     var uploads = new ArrayDeque<ShardUpload>();
     for (var listed : shards) {
@@ -379,8 +398,8 @@ record BackupCreator(
   }
 
   /** Guards against deletions that ignore pending backups, such as those of an earlier release. */
-  private void requireStored(Set<String> keys) {
-    if (!repository.keys(BackupDescriptor.SHARED_POOL).containsAll(keys)) {
+  private static void requireStored(Set<String> keys, List<StoredFile> stored) {
+    if (stored.stream().map(StoredFile::shortName).filter(keys::contains).count() < keys.size()) {
       throw new RejectedException(
           new Rejection.Internal("files of the backup have disappeared from the store; try again"));
     }

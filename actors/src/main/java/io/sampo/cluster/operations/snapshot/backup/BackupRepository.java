@@ -6,7 +6,6 @@ import io.sampo.cluster.operations.snapshot.archive.JsonMemoryEstimator;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore.StoredFile;
 import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
@@ -22,12 +21,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +41,9 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepository.class);
   private static final String DAMAGED = ROOT + "/damaged";
+
+  /** Hides the latency of a bucket. */
+  private static final int MAX_CONCURRENT_LOOKUPS = 16;
 
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss", Locale.ROOT);
@@ -121,13 +124,18 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** Returns a test for the files that a new backup need not store again. */
-  Predicate<ShardSnapshotFileEntry> reusable(Set<String> damaged) {
-    var sizes =
-        store.list(folder(BackupDescriptor.SHARED_POOL)).stream()
-            .filter(file -> !file.archived() && !damaged.contains(file.shortName()))
-            .collect(Collectors.toMap(StoredFile::shortName, StoredFile::sizeBytes));
-    return file -> sizes.getOrDefault(file.key(), -1L) == file.extent().lengthBytes();
+  /** Lists all data files of the shared pool. */
+  List<StoredFile> dataFiles() {
+    return store.list(folder(BackupDescriptor.SHARED_POOL));
+  }
+
+  /** Looks up data files one by one, at a cost that does not depend on the size of the pool. */
+  List<StoredFile> dataFiles(Set<String> keys) {
+    return keys.stream()
+        .map(key -> dataFile(BackupDescriptor.SHARED_POOL, key))
+        .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_LOOKUPS, store::find))
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   /** Stores a data file, which {@code copier} writes to the path that it is given. */
@@ -141,11 +149,21 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
     }
   }
 
+  /** Returns the keys of the files, and the names of the backups, that were found damaged. */
   Set<String> damagedKeys() {
     return names(DAMAGED);
   }
 
-  /** Makes the next backup store the file again instead of depending on the damaged copy. */
+  /** Returns when each of the {@link #damagedKeys} was marked. */
+  Map<String, Instant> damageTimes() {
+    return store.list(DAMAGED).stream()
+        .collect(Collectors.toMap(StoredFile::shortName, StoredFile::written));
+  }
+
+  /**
+   * Makes the next backup store the file again instead of depending on the damaged copy. Given the
+   * name of a backup, it makes an archive replace that base.
+   */
   void markDamaged(String key) {
     writeMarker(DAMAGED + "/" + key);
   }
@@ -185,8 +203,18 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
   }
 
   static RejectedException broken(String backup, BadSnapshotException why) {
-    return new RejectedException(
-        new Rejection.BadInput("The backup " + backup + " cannot be used: " + why.getMessage()));
+    return new RejectedException(new Rejection.BadInput(unusable(backup) + why.getMessage()));
+  }
+
+  /** Recognizes a {@link #broken} error, also from another peer, which sends only its text. */
+  static boolean isBroken(String backup, Throwable failure) {
+    return failure instanceof RejectedException rejected
+        && rejected.rejection() instanceof Rejection.BadInput(var message)
+        && message.startsWith(unusable(backup));
+  }
+
+  private static String unusable(String backup) {
+    return "The backup " + backup + " cannot be used: ";
   }
 
   static String nameOf(StoredFile file) {

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(name = "list_archiving", value = BackupRequest.ListArchiving.class),
   @JsonSubTypes.Type(name = "has_chain", value = BackupRequest.HasChain.class),
   @JsonSubTypes.Type(name = "has_base", value = BackupRequest.HasBase.class),
+  @JsonSubTypes.Type(name = "inspect", value = BackupRequest.Inspect.class),
   @JsonSubTypes.Type(name = "flush", value = BackupRequest.Flush.class),
   @JsonSubTypes.Type(name = "delete_chain", value = BackupRequest.DeleteChain.class),
   @JsonSubTypes.Type(name = "restore_moment", value = BackupRequest.RestoreMoment.class),
@@ -187,8 +188,12 @@ public sealed interface BackupRequest<R> {
   sealed interface OfArchive<R> extends BackupRequest<R> {}
 
   /**
-   * The moments that one chain in a peer's store restores; none if {@code fromMillis} is later than
-   * {@code toMillis}.
+   * Moments that a chain in a peer's store restores; none if {@code fromMillis} is later than
+   * {@code toMillis}. A peer of 0.3.0 sends none of the last three components.
+   *
+   * @param damaged true if it ends at a missing or damaged file
+   * @param owner tells a cluster from its copies
+   * @param startedMillis when the chain began
    */
   record StoredRange(
       UUID collection,
@@ -198,8 +203,12 @@ public sealed interface BackupRequest<R> {
       long retainSec,
       long fromMillis,
       long toMillis,
-      @Nullable String endReason) {
-    public StoredRange until(long millis) {
+      @Nullable String endReason,
+      boolean damaged,
+      @Nullable UUID owner,
+      long startedMillis) {
+    /** Returns the range with another end. */
+    public StoredRange until(long millis, @Nullable String reason, boolean isDamaged) {
       return new StoredRange(
           collection,
           chain,
@@ -207,16 +216,27 @@ public sealed interface BackupRequest<R> {
           peer,
           retainSec,
           fromMillis,
-          Math.max(toMillis, millis),
-          endReason);
+          millis,
+          reason,
+          isDamaged,
+          owner,
+          startedMillis);
     }
   }
 
   record Ranges(List<StoredRange> ranges) {}
 
-  /** A collection that a peer archives, with the chain that it writes and its newest moment. */
+  /**
+   * A collection that a peer archives, with the chain that it writes and its newest moment.
+   *
+   * @param storedMillis the moment up to which its last chunk is complete
+   */
   record Archiving(
-      UUID collection, @Nullable UUID chain, long newestMillis, ArchivesApi.Status status) {}
+      UUID collection,
+      @Nullable UUID chain,
+      long newestMillis,
+      long storedMillis,
+      ArchivesApi.Status status) {}
 
   record ArchivingList(List<Archiving> collections) {}
 
@@ -241,6 +261,9 @@ public sealed interface BackupRequest<R> {
 
   /** Asks whether the chain that the peer writes has a base. */
   record HasBase(UUID collection) implements OfArchive<Boolean>, BooleanRequest {}
+
+  /** Has the archiver examine the collection's files now. Only for peers of 0.4.0 or later. */
+  record Inspect(UUID collection) implements OfArchive<Boolean>, BooleanRequest {}
 
   /** Archives all acknowledged writes; false if the peer does not archive the collection. */
   record Flush(UUID collection, long untilMillis) implements OfArchive<Boolean>, BooleanRequest {}

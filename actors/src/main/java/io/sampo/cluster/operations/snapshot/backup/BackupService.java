@@ -10,6 +10,7 @@ import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
 import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.operations.snapshot.restore.LocalForkReplicas;
 import io.sampo.cluster.operations.snapshot.restore.RestoreClient;
 import io.sampo.cluster.operations.snapshot.restore.RestoreService;
@@ -90,6 +91,16 @@ public final class BackupService implements BackupsApi {
   public interface Archives {
     /** Returns true if a collection's archive has the backup as a base. Blocks. */
     boolean needs(UUID collection, String backup);
+
+    /**
+     * Reads the chunks that continue a base, and throws if one is missing or damaged. Blocks.
+     *
+     * @return their number and size
+     */
+    Verification verify(UUID collection, String base);
+
+    /** Has the archives record which of their bases are damaged. Blocks, and never throws. */
+    void inspectBases();
 
     CompletionStage<?> handle(BackupRequest.OfArchive<?> request);
   }
@@ -202,8 +213,21 @@ public final class BackupService implements BackupsApi {
   }
 
   private BackupSource source(UUID job, RestoreEntry.Source.Backup backup) {
+    return source(job, backup, Optional.of(node.catalog()), null);
+  }
+
+  private BackupSource source(
+      UUID job,
+      RestoreEntry.Source.Backup backup,
+      Optional<Catalog> catalog,
+      @Nullable String target) {
     return new BackupSource(
-        job, backup, staging, Optional.of(node.catalog()), node.shortTasks(), null);
+        job, backup, staging, catalog, node.shortTasks(), target, this::inspectBases);
+  }
+
+  /** Any backup may share its files with bases. */
+  private void inspectBases() {
+    Objects.requireNonNull(archives).inspectBases();
   }
 
   /** Sets the archives. Call it before {@link #serve}. */
@@ -229,8 +253,7 @@ public final class BackupService implements BackupsApi {
   /** Opens a base for a restore into a new collection. Blocks. */
   public BackupSource openBase(UUID job, String backup, String target) {
     var all = new RestoreEntry.Source.Backup(backup, List.of());
-    return new BackupSource(
-        job, all, staging, Optional.of(node.catalog()), node.shortTasks(), target);
+    return source(job, all, Optional.of(node.catalog()), target);
   }
 
   /**
@@ -257,9 +280,26 @@ public final class BackupService implements BackupsApi {
     }
   }
 
-  /** Returns true if this peer's store has a valid descriptor of the backup. Blocks. */
-  public boolean isReadable(String backup) {
-    return repository.find(backup).flatMap(repository::readIfValid).isPresent();
+  /**
+   * Returns why a base in this peer's store cannot be restored. The store is examined once for all
+   * calls with the same {@code period}, unless {@link #forgetDamage} is called. Blocks.
+   */
+  public Optional<BaseDamage> damageOf(String base, long period) {
+    return bases.damageOf(base, period);
+  }
+
+  /** Makes the next {@link #damageOf} examine the store. Blocks. */
+  public void forgetDamage() {
+    bases.invalidate();
+  }
+
+  /** Returns the definition of the collection in a base, unless that cannot be read. Blocks. */
+  public Optional<SnapshotHeader.Content> definitionIn(String base) {
+    return repository
+        .find(base)
+        .flatMap(repository::readIfValid)
+        .flatMap(descriptor -> descriptor.collections().stream().findFirst())
+        .map(BackupDescriptor.CollectionBackup::content);
   }
 
   /** Returns the client with which this peer's supervisors drive restores. */
@@ -290,15 +330,20 @@ public final class BackupService implements BackupsApi {
 
   private Verification verifyHere(String backup) {
     var all = new RestoreEntry.Source.Backup(backup, List.of());
-    try (var source =
-        new BackupSource(
-            node.ids().get(), all, staging, Optional.empty(), node.shortTasks(), null)) {
+    try (var source = source(node.ids().get(), all, Optional.empty(), null)) {
       var verification = source.check();
       int validated = 0;
       while (validated < verification.shards()) {
         validated = source.validate(validated);
       }
-      return verification;
+      if (source.unmarkDamaged()) {
+        inspectBases();
+      }
+      return source
+          .archive()
+          .map(collection -> Objects.requireNonNull(archives).verify(collection, backup))
+          .map(verification::plus)
+          .orElse(verification);
     }
   }
 

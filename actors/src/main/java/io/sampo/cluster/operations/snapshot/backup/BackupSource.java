@@ -12,11 +12,13 @@ import io.sampo.cluster.operations.snapshot.restore.RestoreSource;
 import io.sampo.cluster.operations.snapshot.restore.RestoreTarget;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +29,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +50,8 @@ public final class BackupSource implements RestoreSource {
   private final Optional<Catalog> catalog;
   private final Executor waits;
   private final @Nullable String target;
+  private final Runnable onDamage;
+  private final AtomicBoolean hasReported = new AtomicBoolean();
   private final BackupDescriptor descriptor;
   private final List<RestorePlan> plans = new ArrayList<>();
   private final List<StoredShard> shards = new ArrayList<>();
@@ -56,6 +63,7 @@ public final class BackupSource implements RestoreSource {
    * @param catalog empty for a verification, whose shards are deleted once they are validated
    * @param waits runs tasks that wait for other peers
    * @param target the new collection that takes the only one of the backup
+   * @param onDamage runs before the first error that is due to the backup's files
    */
   BackupSource(
       UUID id,
@@ -63,7 +71,9 @@ public final class BackupSource implements RestoreSource {
       BackupStaging staging,
       Optional<Catalog> catalog,
       Executor waits,
-      @Nullable String target) {
+      @Nullable String target,
+      Runnable onDamage) {
+    this.onDamage = onDamage;
     this.target = target;
     this.id = id;
     this.backup = backup;
@@ -75,7 +85,7 @@ public final class BackupSource implements RestoreSource {
       descriptor = read(staging.repository(), backup.name(), backup.collections());
       SnapshotHeaderValidator.check(descriptor.header());
     } catch (BadSnapshotException e) {
-      throw BackupRepository.broken(backup.name(), e);
+      throw invalid(e);
     }
     for (var collection : descriptor.collections()) {
       var content = collection.content();
@@ -87,6 +97,25 @@ public final class BackupSource implements RestoreSource {
               content.shards());
       plans.add(plan);
       plan.shards().forEach(shard -> shards.add(stored(plan, shard)));
+    }
+  }
+
+  /** Records that the backup's own content is wrong, which a listing of its files does not show. */
+  private RejectedException invalid(BadSnapshotException cause) {
+    staging.repository().markDamaged(backup.name());
+    report();
+    return BackupRepository.broken(backup.name(), cause);
+  }
+
+  private RejectedException lacks(String key, String state) {
+    report();
+    return BackupRepository.broken(
+        backup.name(), new BadSnapshotException("its file " + key + " is " + state));
+  }
+
+  private void report() {
+    if (hasReported.compareAndSet(false, true)) {
+      onDamage.run();
     }
   }
 
@@ -110,17 +139,41 @@ public final class BackupSource implements RestoreSource {
       var state =
           catalog.filter(_ -> target == null).map(Catalog::state).orElse(CatalogState.EMPTY);
       RestorePlan.check(new ShardCollectionOrNodeRef.OfNode(), descriptor.header(), state, true);
-      var stored = staging.repository().keys(descriptor.pool());
-      var files = descriptor.files();
-      for (var file : files) {
-        if (!stored.contains(file.key())) {
-          throw new BadSnapshotException("its file " + file.key() + " is missing");
-        }
-      }
-      return new BackupsApi.Verification(shards.size(), files.size(), descriptor.sizeBytes());
     } catch (BadSnapshotException e) {
       throw BackupRepository.broken(backup.name(), e);
     }
+    var stored = staging.repository().keys(descriptor.pool());
+    var files = files();
+    for (var file : files) {
+      if (!stored.contains(file.key())) {
+        throw lacks(file.key(), "missing");
+      }
+    }
+    return new BackupsApi.Verification(shards.size(), files.size(), descriptor.sizeBytes());
+  }
+
+  private List<ShardSnapshotFileEntry> files() {
+    try {
+      return descriptor.files();
+    } catch (BadSnapshotException e) {
+      throw invalid(e);
+    }
+  }
+
+  /** Withdraws earlier findings after a verification has passed; false if there were none. */
+  boolean unmarkDamaged() {
+    var marked = staging.repository().damagedKeys();
+    var own =
+        Stream.concat(Stream.of(backup.name()), files().stream().map(ShardSnapshotFileEntry::key))
+            .filter(marked::contains)
+            .toList();
+    own.forEach(staging.repository()::unmarkDamaged);
+    return !own.isEmpty();
+  }
+
+  /** Returns the collection whose archive has taken the backup. */
+  Optional<UUID> archive() {
+    return Optional.ofNullable(descriptor.origin()).map(BackupsApi.Origin::archive);
   }
 
   @Override
@@ -219,11 +272,7 @@ public final class BackupSource implements RestoreSource {
 
   /** Returns the operations that each shard of the first collection has. */
   public Map<Integer, VersionVector> versionVectors() {
-    try {
-      descriptor.files(); // reports a damaged manifest
-    } catch (BadSnapshotException e) {
-      throw BackupRepository.broken(backup.name(), e);
-    }
+    files(); // reports a damaged manifest
     return descriptor.collections().getFirst().versionVectors();
   }
 
@@ -245,15 +294,21 @@ public final class BackupSource implements RestoreSource {
   private CompletableFuture<Void> stage(PeerId peer, StoredShard shard) {
     return peers
         .ask(peer, new BackupRequest.Stage(shard, catalog.isPresent()))
-        .thenAcceptAsync(
-            damaged -> {
+        .handleAsync(
+            (damaged, failure) -> {
+              if (failure != null) {
+                var cause = FutureExceptionUnwrapper.cause(failure);
+                if (BackupRepository.isBroken(backup.name(), cause)) {
+                  staging.repository().markDamaged(backup.name());
+                  report();
+                }
+                throw new CompletionException(cause);
+              }
               damaged.keys().forEach(staging.repository()::markDamaged);
               if (!damaged.keys().isEmpty()) {
-                throw BackupRepository.broken(
-                    backup.name(),
-                    new BadSnapshotException(
-                        "its file " + damaged.keys().getFirst() + " is damaged"));
+                throw lacks(damaged.keys().getFirst(), "damaged");
               }
+              return null;
             },
             waits);
   }

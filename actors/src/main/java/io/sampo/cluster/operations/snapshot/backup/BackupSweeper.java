@@ -94,6 +94,7 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
 
   private void removeDescriptor(StoredFile file) {
     repository.store().remove(file.name());
+    repository.unmarkDamaged(BackupRepository.nameOf(file));
     LOG.info("Deleted backup {}", BackupRepository.nameOf(file));
   }
 
@@ -171,6 +172,9 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
       } catch (BadSnapshotException _) {
         LOG.warn("Not deleting unreferenced backup files because {} is unreadable", file.name());
         sweep.unneeded().clear();
+        if (folder.equals(BackupRepository.ROOT)) {
+          repository.markDamaged(BackupRepository.nameOf(file)); // an archive deletes such a base
+        }
       }
     }
   }

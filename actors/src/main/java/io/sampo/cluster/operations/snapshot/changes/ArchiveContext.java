@@ -1,13 +1,16 @@
 package io.sampo.cluster.operations.snapshot.changes;
 
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.write.StampedWriter;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.operations.schedule.ArchiveClaims;
+import io.sampo.cluster.operations.schedule.ArchiveSession;
 import io.sampo.cluster.operations.snapshot.backup.BackupService;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -67,6 +70,37 @@ public record ArchiveContext(
     return ArchiveClaims.isHeld(state, collection, self)
         ? OptionalLong.of(state.index())
         : OptionalLong.empty();
+  }
+
+  Optional<Duration> retentionOf(UUID collection) {
+    return archived(collection).flatMap(entry -> entry.config().settings().changeRetention());
+  }
+
+  /** Returns why a collection is no longer archived. */
+  String reasonOfEnd(UUID collection) {
+    return catalog.state().collection(collection).isEmpty()
+        ? "the collection was deleted"
+        : "sampo_changes was switched off";
+  }
+
+  /** Returns the session that this cluster has begun last. */
+  Optional<ArchiveSession> session(UUID collection) {
+    return ArchiveClaims.session(catalog.state(), collection);
+  }
+
+  /** Returns true if a copy of this cluster has the chain, or had it before they parted. */
+  boolean isForeign(Chain chain) {
+    return session(chain.collection()).filter(chain::isForeignTo).isPresent();
+  }
+
+  /** Returns false while a peer may run release 0.3.0. */
+  boolean isUpgraded() {
+    return commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
+  }
+
+  /** Blocks. */
+  void commit(CatalogCommand command) {
+    commands.execute(command, null).toCompletableFuture().join();
   }
 
   /** Returns true while a restore reads the collection's archive. */

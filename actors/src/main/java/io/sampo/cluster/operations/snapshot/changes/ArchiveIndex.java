@@ -6,10 +6,15 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -23,12 +28,39 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
   /** Keeps an error short enough to read. */
   private static final int MAX_LISTED = 10;
 
+  private static final String PARTED = "gap: this cluster has another history from here on";
+
   ArchiveIndex {
     ranges =
         ranges.stream()
             .sorted(
                 Comparator.comparing(StoredRange::name).thenComparingLong(StoredRange::fromMillis))
             .toList();
+  }
+
+  /**
+   * Returns the index without the moments that a copy of this cluster has archived since this one
+   * began a chain under its present owner.
+   *
+   * @param owners returns this cluster's owner of a collection's archive, if it has one
+   */
+  ArchiveIndex withoutCopies(Function<UUID, Optional<UUID>> owners) {
+    var ownSince = new HashMap<UUID, Long>();
+    var copies = new ArrayList<StoredRange>();
+    var kept = new ArrayList<StoredRange>();
+    for (var range : ranges) {
+      var owner = owners.apply(range.collection()).filter(_ -> range.owner() != null).orElse(null);
+      if (owner != null && owner.equals(range.owner())) {
+        ownSince.merge(range.collection(), range.startedMillis(), Math::min);
+      }
+      (owner == null || owner.equals(range.owner()) ? kept : copies).add(range);
+    }
+    for (var copy : copies) {
+      long last = ownSince.getOrDefault(copy.collection(), Long.MAX_VALUE) - 1;
+      boolean hasEnded = copy.endReason() != null && copy.toMillis() <= last;
+      kept.add(hasEnded ? copy : copy.until(Math.min(copy.toMillis(), last), PARTED, false));
+    }
+    return new ArchiveIndex(kept, missing);
   }
 
   private static boolean isRestorable(StoredRange range) {
@@ -77,13 +109,15 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     return ranges.stream().filter(among).map(StoredRange::name).distinct().toList();
   }
 
-  /** Returns the part for a collection name or an id. */
+  /** Returns the part for a collection name, or for the id of a collection or owner. */
   ArchiveIndex only(String source) {
     var own =
         ranges.stream()
             .filter(
                 range ->
-                    source.equals(range.name()) || source.equals(range.collection().toString()))
+                    source.equals(range.name())
+                        || source.equals(range.collection().toString())
+                        || (range.owner() != null && source.equals(range.owner().toString())))
             .toList();
     if (own.isEmpty()) {
       throw notFound("Collection `" + source + "` has no archive");
@@ -111,13 +145,31 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     return range.fromMillis() <= millis && millis <= range.toMillis();
   }
 
-  /** Returns the newest restorable moment. */
+  /** Returns the newest restorable moment. Throws if later ones are lost, which nobody expects. */
   long latest() {
+    var newest =
+        ranges.stream()
+            .filter(ArchiveIndex::isRestorable)
+            .max(Comparator.comparingLong(StoredRange::toMillis))
+            .orElseThrow(() -> outside("its latest moment"));
+    if (ranges.stream()
+        .anyMatch(range -> range.damaged() && (range.equals(newest) || follows(range, newest)))) {
+      throw outside("its latest moment");
+    }
+    return newest.toMillis();
+  }
+
+  private static boolean follows(StoredRange range, StoredRange other) {
+    return range.startedMillis() >= other.startedMillis() && range.fromMillis() > other.toMillis();
+  }
+
+  /** Returns the collections that have a range which ends at damage. */
+  List<UUID> damaged() {
     return ranges.stream()
-        .filter(ArchiveIndex::isRestorable)
-        .mapToLong(StoredRange::toMillis)
-        .max()
-        .orElseThrow(() -> outside("its latest moment"));
+        .filter(StoredRange::damaged)
+        .map(StoredRange::collection)
+        .distinct()
+        .toList();
   }
 
   /** Returns a range with that moment, or throws an error that lists the ranges. */
@@ -127,7 +179,31 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
       throw outside(Instant.ofEpochMilli(millis).toString());
     }
     new ArchiveIndex(found, missing).requireOneCollection();
+    requireOneOwner(found.getLast(), millis);
     return found.getLast();
+  }
+
+  /** A third cluster cannot tell the original from a copy, even if only one has the moment. */
+  private void requireOneOwner(StoredRange found, long millis) {
+    var newestByOwner = new TreeMap<String, Long>();
+    ranges.stream()
+        .filter(range -> range.owner() != null && range.collection().equals(found.collection()))
+        .filter(range -> range.fromMillis() <= millis && range.toMillis() >= found.fromMillis())
+        .forEach(
+            range ->
+                newestByOwner.merge(String.valueOf(range.owner()), range.toMillis(), Math::max));
+    if (newestByOwner.size() > 1) {
+      var choices =
+          newestByOwner.entrySet().stream()
+              .map(
+                  owner ->
+                      owner.getKey() + " (up to " + Instant.ofEpochMilli(owner.getValue()) + ")")
+              .toList();
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "A cluster and its copy have both archived `%s`. Pass one of these ids instead, and check the result: %s"
+                  .formatted(found.name(), list(choices))));
+    }
   }
 
   /** Throws if the name has been reused, or is in use in two clusters that share a store. */
@@ -142,6 +218,7 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
   }
 
   private RejectedException outside(String moment) {
+    var damage = ranges.reversed().stream().filter(StoredRange::damaged).findFirst();
     var restorable =
         ranges.reversed().stream()
             .filter(ArchiveIndex::isRestorable)
@@ -153,10 +230,13 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
             .toList();
     return new RejectedException(
         new Rejection.BadInput(
-            "Collection `%s` cannot be restored to %s. %s%s"
+            "Collection `%s` cannot be restored to %s. %s%s%s"
                 .formatted(
                     ranges.getFirst().name(),
                     moment,
+                    damage
+                        .map(range -> "A range ends because " + range.endReason() + ". ")
+                        .orElse(""),
                     restorable.isEmpty()
                         ? "Its archive has no base backup yet"
                         : "Restorable are: " + list(restorable),

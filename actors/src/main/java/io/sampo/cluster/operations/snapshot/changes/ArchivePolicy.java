@@ -1,6 +1,10 @@
 package io.sampo.cluster.operations.snapshot.changes;
 
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 /**
  * Decides when a chain needs a new base, and what it may forget. Its pauses are multiples of the
@@ -10,15 +14,50 @@ record ArchivePolicy(Duration interval) {
   /** Replaying less than this takes seconds, however small the base is. */
   static final long MIN_REPLAY_BYTES = 64L << 20;
 
+  /** How often the writer of a chain shows that it is alive. */
+  static final Duration ALIVE_INTERVAL = Duration.ofDays(1);
+
   private static final Duration MAX_BASE_AGE = Duration.ofDays(1);
+
+  private static final Duration INSPECTION_INTERVAL = Duration.ofHours(1);
 
   /**
    * What a restore would have to add to the newest base.
    *
    * @param isReshaped true if shards, vectors or payload indexes differ, so that it could not use
    *     the base's files as they are
+   * @param hasRemoval true if the base may hold data that have left the collection without an
+   *     operation
    */
-  record Backlog(long bytes, boolean isReshaped) {}
+  record Backlog(long bytes, boolean isReshaped, boolean hasRemoval) {
+    /** Compares definitions. New settings of the optimizer may have vacuumed deleted points. */
+    static Backlog between(Content base, Content now) {
+      var keys = now.keys().stream().map(ShardKeyEntry::firstShard).collect(Collectors.toSet());
+      return new Backlog(
+          0,
+          !ReplayPlan.hasSameSchema(base, now)
+              || base.config().params().shardNumber() != now.config().params().shardNumber(),
+          !base.keys().stream().map(ShardKeyEntry::firstShard).allMatch(keys::contains)
+              || !Objects.equals(base.config().optimizers(), now.config().optimizers()));
+    }
+
+    Backlog withBytes(long written) {
+      return new Backlog(written, isReshaped, hasRemoval);
+    }
+  }
+
+  /**
+   * Numbers the hours, each of which has one inspection. They are the same for all collections, so
+   * that these share the listings of the backups.
+   */
+  static long period(long nowMillis) {
+    return nowMillis / INSPECTION_INTERVAL.toMillis();
+  }
+
+  /** Returns true if the present cannot be restored without a new base. */
+  static boolean lacksBase(Chain chain) {
+    return chain.bases().isEmpty() || chain.bases().getLast().problem().isPresent();
+  }
 
   /** One minute: between checks of the retention, and at least between bases. */
   Duration upkeepPause() {
@@ -31,10 +70,10 @@ record ArchivePolicy(Duration interval) {
   }
 
   boolean needsBase(Chain chain, Backlog backlog, long nowMillis) {
-    var base = chain.newestBase().orElse(null);
-    if (base == null) {
+    if (lacksBase(chain)) {
       return true;
     }
+    var base = chain.bases().getLast();
     long age = Math.abs(nowMillis - base.capturedMillis());
     if (backlog.bytes() >= Math.max(MIN_REPLAY_BYTES, base.sizeBytes() / 2)) {
       return age >= upkeepPause().toMillis();
@@ -42,7 +81,8 @@ record ArchivePolicy(Duration interval) {
     // Chunks expire only up to a base, so a short retention needs more of them.
     long maxAge = Math.min(chain.retainSec(), MAX_BASE_AGE.toSeconds()) * 1000;
     return age >= minBaseAge().toMillis()
-        && (backlog.isReshaped() || (backlog.bytes() > 0 && age >= maxAge));
+        && (backlog.isReshaped()
+            || ((backlog.bytes() > 0 || backlog.hasRemoval()) && age >= maxAge));
   }
 
   /** Returns the earliest moment that must stay restorable. */
@@ -55,8 +95,17 @@ record ArchivePolicy(Duration interval) {
     return end != null && end.millis() < horizon(chain, nowMillis);
   }
 
-  /** Returns the chain without what no moment since the horizon needs. */
-  static Chain trim(Chain chain, long nowMillis) {
+  /**
+   * Returns the chain without what no moment since the horizon needs. Damaged bases stay, because
+   * their files may return, except for unreadable ones.
+   */
+  static Chain trim(Chain stored, long nowMillis) {
+    var chain =
+        stored.retaining(
+            stored.firstChunk(),
+            stored.bases().stream()
+                .filter(base -> base.damage() == null || !base.damage().unreadable())
+                .toList());
     return chain
         .baseAt(horizon(chain, nowMillis))
         .map(

@@ -44,8 +44,10 @@ final class ArchiveReader implements FeedArchive {
         node.archived(collection).flatMap(entry -> entry.config().settings().changeRetention());
     if (retention.isPresent()) {
       for (var chain : node.repository().chainsOf(collection).reversed()) {
-        long horizon =
-            ArchivePolicy.horizon(chain.writtenBy(chain.peer(), retention.get()), node.nowMillis());
+        if (node.isForeign(chain)) {
+          continue; // a copy of this cluster gives the same stamps to other operations
+        }
+        long horizon = ArchivePolicy.horizon(chain.retainedFor(retention.get()), node.nowMillis());
         var found = read(chain, new Query(log, known, wanted, maxBytes, horizon));
         if (!found.isEmpty()) {
           return found;

@@ -13,13 +13,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,7 +48,13 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
 
   private static final String ROOT = "backups/archives";
   private static final String SUFFIX = ".json";
+
+  /** Follows the name of a chunk in that of an empty file, which hides it until it is replaced. */
+  private static final String DAMAGED_SUFFIX = ".damaged";
+
   private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+  private static final Pattern FOLDER = Pattern.compile("\\d{1,18}");
 
   /** Hides the latency of a bucket with the chains of many collections. */
   static final int MAX_CONCURRENT_READS = 16;
@@ -62,11 +76,20 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
   /** The file that describes a chain. */
   record Descriptor(UUID collection, UUID chain, StoredFile file) {}
 
-  /** A collection's valid chains, oldest first, and the descriptors that cannot be used. */
-  record Listing(List<Chain> chains, List<Descriptor> damaged) {
+  /** A collection's valid chains by their files, and the descriptors that cannot be used. */
+  record Listing(Map<StoredFile, Chain> valid, List<Descriptor> damaged) {
+    static final Listing EMPTY = new Listing(Map.of(), List.of());
+
+    /** Returns the valid chains, oldest first. */
+    List<Chain> chains() {
+      return valid.values().stream()
+          .sorted(Comparator.comparingLong(Chain::startedMillis))
+          .toList();
+    }
+
     /** Returns the backups that the valid chains need. */
     Set<String> bases() {
-      return chains.stream()
+      return valid.values().stream()
           .flatMap(chain -> chain.bases().stream())
           .map(Chain.Base::backup)
           .collect(Collectors.toSet());
@@ -90,23 +113,51 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
   }
 
   Listing list(UUID collection) {
-    var descriptors = descriptorsOf(collection);
-    var chains = read(descriptors);
-    var valid = chains.stream().map(Chain::id).collect(Collectors.toSet());
-    return new Listing(
-        chains,
-        descriptors.stream().filter(descriptor -> !valid.contains(descriptor.chain())).toList());
+    return list(collection, Listing.EMPTY);
+  }
+
+  /** Does not read the files again whose tags are those of an earlier listing. */
+  Listing list(UUID collection, Listing earlier) {
+    var valid = new LinkedHashMap<StoredFile, Chain>();
+    var damaged = new ArrayList<Descriptor>();
+    for (var descriptor : descriptorsOf(collection)) {
+      var file = descriptor.file();
+      Optional.ofNullable(file.tag() == null ? null : earlier.valid().get(file))
+          .or(() -> readIfValid(descriptor))
+          .ifPresentOrElse(chain -> valid.put(file, chain), () -> damaged.add(descriptor));
+    }
+    return new Listing(valid, damaged);
+  }
+
+  /**
+   * Gives each folder of chunks that has lost its descriptor an empty one, so that it expires like
+   * any damaged chain. Returns true if there was such a folder.
+   */
+  boolean describeOrphans(UUID collection, Listing listing) {
+    var described = new HashSet<UUID>();
+    listing.chains().forEach(chain -> described.add(chain.id()));
+    listing.damaged().forEach(descriptor -> described.add(descriptor.chain()));
+    var orphans =
+        store.listFolders(folderOf(collection)).stream()
+            .flatMap(name -> parseId(name).stream())
+            .filter(chain -> !described.contains(chain))
+            // In this order, because a descriptor is written first and deleted last.
+            .filter(chain -> findDescriptor(collection, chain).isEmpty())
+            .filter(chain -> !store.listFolders(prefix(collection, chain)).isEmpty())
+            .toList();
+    orphans.forEach(chain -> store.write(descriptor(collection, chain), new byte[0]));
+    return !orphans.isEmpty();
   }
 
   Optional<Chain> find(UUID collection, UUID chain) {
-    return store
-        .find(descriptor(collection, chain))
-        .flatMap(file -> readIfValid(new Descriptor(collection, chain, file)));
+    return findDescriptor(collection, chain).flatMap(this::readIfValid);
   }
 
-  /** Returns true if the chain has a descriptor, even a damaged one. */
-  boolean exists(UUID collection, UUID chain) {
-    return store.find(descriptor(collection, chain)).isPresent();
+  /** Finds a chain's descriptor, even a damaged one. */
+  Optional<Descriptor> findDescriptor(UUID collection, UUID chain) {
+    return store
+        .find(descriptor(collection, chain))
+        .map(file -> new Descriptor(collection, chain, file));
   }
 
   private List<Descriptor> descriptorsOf(UUID collection) {
@@ -133,7 +184,7 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
         .toList();
   }
 
-  private Optional<Chain> readIfValid(Descriptor descriptor) {
+  Optional<Chain> readIfValid(Descriptor descriptor) {
     var file = descriptor.file();
     try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
       reserved.grow(DECODED_FACTOR * file.sizeBytes());
@@ -164,6 +215,26 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     store.write(descriptor(chain.collection(), chain.id()), CatalogCodec.write(chain, Chain.class));
   }
 
+  /** Writes a chain, unless its descriptor has changed since it was found. */
+  boolean replace(Descriptor seen, Chain chain) {
+    return store.replace(seen.file(), CatalogCodec.write(chain, Chain.class));
+  }
+
+  /** Changes a chain that this peer is not appending to. Throws if it has changed meanwhile. */
+  void update(Chain before, Chain after) {
+    var seen =
+        findDescriptor(before.collection(), before.id())
+            .filter(descriptor -> readIfValid(descriptor).equals(Optional.of(before)));
+    if (seen.isEmpty() || !replace(seen.get(), after)) {
+      throw changedMeanwhile();
+    }
+  }
+
+  static RejectedException changedMeanwhile() {
+    return new RejectedException(
+        new Rejection.ShardUnavailable("another writer has changed the archive meanwhile"));
+  }
+
   /** Throws if so many more bytes could leave no room for the collections beside the store. */
   void requireRoom(long bytes) {
     if (roomBytes.getAsLong() <= bytes) {
@@ -172,44 +243,75 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     }
   }
 
-  /** Stores a chunk, and returns its size. */
-  long add(
-      Chain chain, long number, long term, long completeMillis, Chunk chunk, ChunkBuffer buffer) {
+  /**
+   * Stores a chunk.
+   *
+   * @param namer returns its name, given its checksum
+   */
+  StoredChunk add(Chain chain, Chunk chunk, IntFunction<ChunkName> namer, ChunkBuffer buffer) {
     var bytes = buffer.encode(chunk);
     int size = bytes.remaining();
     if (!chunk.sections().isEmpty()) {
       requireRoom(size); // a chain can always be ended, and then deleted
     }
-    var name = chunk.name(number, term, completeMillis, ChunkCodec.checksum(bytes));
-    store.write(folder(chain, number / CHUNKS_PER_FOLDER) + "/" + name.file(), bytes);
-    return size;
+    var name = namer.apply(ChunkCodec.checksum(bytes));
+    var path = folder(chain, name.number() / CHUNKS_PER_FOLDER) + "/" + name.file();
+    store.write(path, bytes);
+    return new StoredChunk(name, path, size);
   }
 
   /** Lists the chunks from a number on, in order. Each folder is listed when it is reached. */
   Iterator<StoredChunk> iterate(Chain chain, long from) {
-    return stream(chain, from).iterator();
+    return iterate(from, lister(chain, chain.lastChunk()));
+  }
+
+  private static Iterator<StoredChunk> iterate(long from, LongFunction<List<StoredChunk>> lister) {
+    return Stream.iterate(from / CHUNKS_PER_FOLDER, folder -> folder + 1)
+        .map(lister::apply)
+        .takeWhile(chunks -> !chunks.isEmpty())
+        .flatMap(List::stream)
+        .filter(chunk -> chunk.name().number() >= from)
+        .iterator();
+  }
+
+  /** Lists the chunks that continue a base, until they are complete up to a moment. */
+  ChunkLine line(Chain chain, long baseChunk, long untilMillis) {
+    return ChunkLine.follow(iterate(chain, baseChunk), baseChunk, untilMillis);
   }
 
   /**
-   * Lists the chunks that continue a base. Those of earlier writers do not: they follow other
-   * chunks than the base's, and may repeat operations of shards that it no longer knows.
+   * Returns a function that finds the first hole between a base and the next. Called for the bases
+   * in their order, it lists each folder once.
+   *
+   * @param last the last chunk that is known to have been stored
    */
-  Iterator<StoredChunk> iterateAfter(Chain chain, long baseChunk) {
-    long term =
-        chunksIn(chain, baseChunk / CHUNKS_PER_FOLDER).stream()
-            .filter(chunk -> chunk.name().number() == baseChunk)
-            .mapToLong(chunk -> chunk.name().term())
-            .max()
-            .orElse(0);
-    return stream(chain, baseChunk + 1).filter(chunk -> chunk.name().term() >= term).iterator();
+  Function<Chain.Base, Optional<Chain.Hole>> holes(Chain chain, Optional<ChunkName> last) {
+    var lister = lister(chain, last);
+    var listed = new TreeMap<Long, List<StoredChunk>>();
+    return base -> {
+      listed.headMap(base.chunk() / CHUNKS_PER_FOLDER).clear();
+      long until = chain.supersededMillis(base);
+      var chunks = iterate(base.chunk(), folder -> listed.computeIfAbsent(folder, lister::apply));
+      return ChunkLine.follow(chunks, base.chunk(), until).holeBefore(until, last);
+    };
   }
 
-  private Stream<StoredChunk> stream(Chain chain, long from) {
-    return Stream.iterate(from / CHUNKS_PER_FOLDER, folder -> folder + 1)
-        .map(folder -> chunksIn(chain, folder))
-        .takeWhile(chunks -> !chunks.isEmpty())
-        .flatMap(List::stream)
-        .filter(chunk -> chunk.name().number() >= from);
+  /** Returns a function that lists a folder, without what any writer has added after a chunk. */
+  private LongFunction<List<StoredChunk>> lister(Chain chain, Optional<ChunkName> lastChunk) {
+    var last = lastChunk.orElse(null);
+    if (last == null) {
+      return folder -> chunksIn(chain, folder);
+    }
+    return folder ->
+        folder > last.number() / CHUNKS_PER_FOLDER
+            ? List.of()
+            : chunksIn(chain, folder).stream()
+                .filter(chunk -> mayLeadTo(chunk.name(), last))
+                .toList();
+  }
+
+  private static boolean mayLeadTo(ChunkName name, ChunkName last) {
+    return name.equals(last) || (name.number() < last.number() && name.term() <= last.term());
   }
 
   /** Lists the chunks from {@link Chain#recentChunk} on. */
@@ -220,7 +322,13 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
   }
 
   private List<StoredChunk> chunksIn(Chain chain, long folder) {
-    return store.list(folder(chain, folder)).stream()
+    var files = store.list(folder(chain, folder));
+    var written = files.stream().collect(Collectors.toMap(StoredFile::name, StoredFile::written));
+    return files.stream()
+        .filter(
+            file ->
+                file.written()
+                    .isAfter(written.getOrDefault(file.name() + DAMAGED_SUFFIX, Instant.MIN)))
         .flatMap(
             file ->
                 ChunkName.parse(file.shortName())
@@ -279,25 +387,31 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     }
   }
 
-  private static RejectedException damaged(StoredChunk chunk, BadSnapshotException cause) {
+  /** Marks the chunk for all readers. That may fail, because they need no right to write. */
+  private RejectedException damaged(StoredChunk chunk, BadSnapshotException cause) {
+    try {
+      store.write(chunk.path() + DAMAGED_SUFFIX, new byte[0]);
+    } catch (StorageException | RejectedException e) {
+      LOG.warn("Cannot mark {} as damaged: {}", chunk.path(), e.getMessage());
+    }
     return new RejectedException(
         new Rejection.BadInput(
             "The archived file %s cannot be used: %s".formatted(chunk.path(), cause.getMessage())));
   }
 
-  /** Deletes the chunks before the first one, oldest first, so that a repetition finds the rest. */
+  /** Deletes the files of the chunks before the first one. */
   void removeExpiredChunks(Chain chain) {
     long last = chain.firstChunk() / CHUNKS_PER_FOLDER;
-    long first = last;
-    while (first > 0 && !chunksIn(chain, first - 1).isEmpty()) {
-      first--;
-    }
-    for (long folder = first; folder < last; folder++) {
-      removeFolder(folder(chain, folder));
-    }
-    chunksIn(chain, last).stream()
-        .filter(chunk -> chunk.name().number() < chain.firstChunk())
-        .forEach(chunk -> store.remove(chunk.path()));
+    store.listFolders(prefix(chain.collection(), chain.id())).stream()
+        .filter(FOLDER.asMatchPredicate())
+        .map(Long::valueOf)
+        .filter(folder -> folder < last)
+        .forEach(folder -> removeFolder(folder(chain, folder)));
+    // This also finds markers, and what a crash has left unfinished.
+    var first = ChunkName.prefix(chain.firstChunk());
+    store.list(folder(chain, last)).stream()
+        .filter(file -> file.shortName().compareTo(first) < 0)
+        .forEach(file -> store.remove(file.name()));
   }
 
   /** Deletes a chain with all its chunks. */

@@ -4,7 +4,9 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.cluster.operations.schedule.ArchiveSession;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.backup.BackupPeers;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
@@ -28,7 +30,9 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -97,7 +101,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   /** Opens the source of a restore that this peer takes up. Blocks. */
   public RestoreSource open(UUID job, RestoreEntry.Source.Archive source) {
-    return new ArchiveSource(node, job, source);
+    return new ArchiveSource(node, job, source, () -> inspect(source.collection()));
   }
 
   @Override
@@ -108,41 +112,57 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   /** Lists all stores. The range of an idle collection goes on beyond its last chunk. */
   private ArchiveIndex index(List<BackupRequest.Archiving> active) {
-    var byChain = new HashMap<UUID, StoredRange>();
-    storedRanges(Set.of()).forEach(range -> byChain.put(range.chain(), range));
+    var byChain = new HashMap<UUID, List<StoredRange>>();
+    addAll(storedRanges(Set.of()), byChain);
     var responses = peers.askOthers(new BackupRequest.ListRanges(Set.copyOf(byChain.keySet())));
-    for (var listing : responses.byPeer().values()) {
-      listing.ranges().forEach(range -> byChain.put(range.chain(), range));
-    }
+    responses.byPeer().values().forEach(listing -> addAll(listing.ranges(), byChain));
     for (var archiving : active) {
-      if (archiving.chain() != null) {
-        byChain.computeIfPresent(
-            archiving.chain(), (_, range) -> range.until(archiving.newestMillis()));
+      var ranges = byChain.get(archiving.chain());
+      if (ranges != null) {
+        ranges.add(extend(ranges.removeLast(), archiving));
+      } else if (archiving.chain() != null && responses.missing().isEmpty()) {
+        var _ = client.inspect(archiving.collection()); // its descriptor is lost
       }
     }
-    return new ArchiveIndex(List.copyOf(byChain.values()), responses.missing());
+    return new ArchiveIndex(
+            byChain.values().stream().flatMap(List::stream).toList(), responses.missing())
+        .withoutCopies(collection -> node.session(collection).map(ArchiveSession::owner));
+  }
+
+  private static void addAll(List<StoredRange> ranges, Map<UUID, List<StoredRange>> byChain) {
+    byChain.putAll(
+        ranges.stream()
+            .collect(
+                Collectors.groupingBy(
+                    StoredRange::chain, Collectors.toCollection(ArrayList::new))));
+  }
+
+  /** Goes on to the archiver's newest moment, unless the store lacks chunks that it has written. */
+  private StoredRange extend(StoredRange last, BackupRequest.Archiving archiving) {
+    if (last.fromMillis() == Long.MAX_VALUE || last.toMillis() >= archiving.newestMillis()) {
+      return last;
+    }
+    if (last.damaged() || last.toMillis() < archiving.storedMillis()) {
+      var _ = client.inspect(last.collection());
+      return last;
+    }
+    return last.until(archiving.newestMillis(), last.endReason(), false);
   }
 
   private List<StoredRange> storedRanges(Set<UUID> known) {
     return node.repository().chains(known).stream()
-        .gather(Gatherers.mapConcurrent(ArchiveRepository.MAX_CONCURRENT_READS, this::range))
+        .gather(Gatherers.mapConcurrent(ArchiveRepository.MAX_CONCURRENT_READS, this::ranges))
+        .flatMap(List::stream)
         .toList();
   }
 
-  private StoredRange range(Chain chain) {
-    var end = chain.end();
-    return new StoredRange(
-        chain.collection(),
-        chain.id(),
-        chain.name(),
+  private List<StoredRange> ranges(Chain chain) {
+    return ChainRanges.of(
+        chain,
         node.self(),
-        chain.retainSec(),
-        chain.bases().isEmpty() ? Long.MAX_VALUE : chain.bases().getFirst().capturedMillis(),
-        node.repository().recentChunks(chain).stream()
-            .mapToLong(chunk -> chunk.name().completeMillis())
-            .max()
-            .orElse(0),
-        end == null ? null : end.reason());
+        chain
+            .newestBase()
+            .map(base -> node.repository().line(chain, base.chunk(), Long.MAX_VALUE)));
   }
 
   private List<BackupRequest.Archiving> archiving() {
@@ -178,7 +198,8 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
         node.interval().toMillis(),
         peer == null
             ? "No peer archives it yet"
-            : "Peer " + peer + ", which archives it, does not respond");
+            : "Peer " + peer + ", which archives it, does not respond",
+        null);
   }
 
   @Override
@@ -239,17 +260,17 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   private record Selection(StoredRange range, BackupRequest.RestoreMoment request) {}
 
   private Selection select(@Nullable String source, OptionalLong moment, String target) {
-    var all = index(List.of());
+    var all = index(archiving());
     var name =
         source == null ? all.soleName(moment.orElse(Long.MAX_VALUE)) : resolve(source, moment, all);
     var index = all.only(name);
-    if (moment.isEmpty() || !index.covers(moment.getAsLong())) {
-      var own = index.ranges().stream().map(StoredRange::collection).distinct();
-      for (var entry : own.flatMap(collection -> node.archived(collection).stream()).toList()) {
-        client.flush(entry, moment.orElse(0), FLUSH_TIMEOUT).join();
-        index = index(List.of()).only(name);
-      }
+    // Even a listed moment needs that, because it may be from a copy that has taken the chain.
+    var own = index.ranges().stream().map(StoredRange::collection).distinct();
+    for (var entry : own.flatMap(collection -> node.archived(collection).stream()).toList()) {
+      client.flush(entry, moment.orElse(0), FLUSH_TIMEOUT).join();
+      index = index(List.of()).only(name);
     }
+    index.damaged().forEach(collection -> client.inspect(collection).join());
     long atMillis = moment.isPresent() ? moment.getAsLong() : index.latest();
     var range = index.at(atMillis);
     return new Selection(
@@ -331,6 +352,66 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   }
 
   @Override
+  public BackupsApi.Verification verify(UUID collection, String backup) {
+    var active = archiving();
+    for (var chain : node.repository().chainsOf(collection)) {
+      for (var base : chain.bases()) {
+        if (base.backup().equals(backup)) {
+          long storedMillis =
+              active.stream()
+                  .filter(archiving -> chain.id().equals(archiving.chain()))
+                  .mapToLong(BackupRequest.Archiving::storedMillis)
+                  .max()
+                  .orElse(0);
+          var verified =
+              ArchiveSource.reporting(
+                  () -> inspect(collection),
+                  () -> new ChainInspector(node).verify(chain, base, storedMillis));
+          if (base.problem().isPresent()) {
+            inspect(collection); // the files have returned
+          }
+          return verified;
+        }
+      }
+    }
+    return new BackupsApi.Verification(0, 0, 0);
+  }
+
+  @Override
+  public void inspectBases() {
+    try {
+      node.backups().forgetDamage();
+      node.repository().chains(Set.of()).stream()
+          .filter(new ChainInspector(node)::hasOutdatedBase)
+          .map(Chain::collection)
+          .distinct()
+          .forEach(this::inspect);
+    } catch (RejectedException | StorageException e) {
+      LOG.warn("Cannot inspect the bases of the archives: {}", e.getMessage());
+    }
+  }
+
+  /**
+   * Has damage recorded before its finder reports it, so that the ranges show it. This peer does
+   * that for the chains that no archiver of its cluster sees. Blocks, and never throws.
+   */
+  private void inspect(UUID collection) {
+    client.inspect(collection).join();
+    var archiver = archivers.peerOf(collection);
+    if (archiver.equals(Optional.of(node.self()))) {
+      return;
+    }
+    try {
+      node.backups().forgetDamage();
+      node.repository().chainsOf(collection).stream()
+          .filter(chain -> chain.end() != null || !archiver.equals(Optional.of(chain.peer())))
+          .forEach(new ChainInspector(node)::inspect);
+    } catch (RejectedException | StorageException e) {
+      LOG.warn("Cannot record the damage of archive {}: {}", collection, e.getMessage());
+    }
+  }
+
+  @Override
   public CompletionStage<?> handle(BackupRequest.OfArchive<?> request) {
     return node.async(
         () ->
@@ -343,11 +424,16 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
                   node.repository().find(collection, chain).isPresent();
               case BackupRequest.HasBase(var collection) ->
                   archivers.find(collection).filter(CollectionArchiver::hasBase).isPresent();
+              case BackupRequest.Inspect(var collection) -> {
+                archivers.find(collection).ifPresent(CollectionArchiver::inspect);
+                yield true;
+              }
               case BackupRequest.Flush(var collection, var until) -> flushHere(collection, until);
               case BackupRequest.DeleteChain(var collection, var chain) ->
                   deleteHere(collection, chain);
               case BackupRequest.RestoreMoment restore -> {
-                restores.restore(ArchiveSource.plan(node, restore));
+                restores.restore(
+                    ArchiveSource.plan(node, restore, () -> inspect(restore.collection())));
                 yield true;
               }
               case BackupRequest.ReadOperations read -> readHere(read);

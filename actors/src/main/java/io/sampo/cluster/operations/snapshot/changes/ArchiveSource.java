@@ -40,6 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,7 @@ final class ArchiveSource implements RestoreSource {
 
   private final ArchiveContext node;
   private final RestoreEntry.Source.Archive origin;
+  private final Runnable onDamage;
   private final BackupSource base;
   private final RestorePlan basePlan;
   private final Map<Integer, VersionVector> inBase;
@@ -73,18 +75,35 @@ final class ArchiveSource implements RestoreSource {
   /** The lowest shard of each key. A key that is created again gets higher ones. */
   private final Map<ShardKey, Integer> firstShards = new HashMap<>();
 
-  ArchiveSource(ArchiveContext node, UUID job, RestoreEntry.Source.Archive origin) {
+  /** Opens the source; {@code onDamage} runs before the error for a damaged chunk. */
+  ArchiveSource(
+      ArchiveContext node, UUID job, RestoreEntry.Source.Archive origin, Runnable onDamage) {
+    this.onDamage = onDamage;
     this.node = node;
     this.origin = origin;
     var chain = chain(node, origin.collection(), origin.chain());
-    base = node.backups().openBase(job, origin.backup(), origin.target());
+    base =
+        reporting(onDamage, () -> node.backups().openBase(job, origin.backup(), origin.target()));
     basePlan = base.plans().getFirst();
     inBase = base.versionVectors();
-    replay = ReplayPlan.read(node.repository(), chain, origin, basePlan.content());
+    var ofBase = basePlan.content();
+    replay = reporting(onDamage, () -> ReplayPlan.read(node.repository(), chain, origin, ofBase));
     var content = fitted(replay.content(), node.members().known().size());
     plan = new RestorePlan(origin.target(), content, 0, content.shards());
     converter = new OperationConverter(content.config().params());
     content.keys().forEach(key -> firstShards.put(key.key(), key.firstShard()));
+  }
+
+  /** Reads from the store. An error that no repetition would cure is a sign of damage. */
+  static <T> T reporting(Runnable onDamage, Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (RejectedException e) {
+      if (!e.rejection().isTransient()) {
+        onDamage.run();
+      }
+      throw e;
+    }
   }
 
   /**
@@ -133,7 +152,8 @@ final class ArchiveSource implements RestoreSource {
   }
 
   /** Selects the base and the chunks for a request, and makes the checks that need no download. */
-  static ArchiveSource plan(ArchiveContext node, BackupRequest.RestoreMoment request) {
+  static ArchiveSource plan(
+      ArchiveContext node, BackupRequest.RestoreMoment request, Runnable onDamage) {
     var chain = chain(node, request.collection(), request.chain());
     var base =
         chain
@@ -152,8 +172,10 @@ final class ArchiveSource implements RestoreSource {
             base.startedMillis(),
             base.index(),
             base.chunk(),
-            ReplayPlan.lastChunk(node.repository(), chain, base, request.atMillis()));
-    var source = new ArchiveSource(node, node.ids().get(), origin);
+            reporting(
+                onDamage,
+                () -> ReplayPlan.lastChunk(node.repository(), chain, base, request.atMillis())));
+    var source = new ArchiveSource(node, node.ids().get(), origin, onDamage);
     source.base.check();
     try {
       SnapshotHeaderValidator.check(
@@ -315,7 +337,7 @@ final class ArchiveSource implements RestoreSource {
   private void apply(List<ArchiveRepository.StoredChunk> batch, UUID target) {
     var byKey = new HashMap<Optional<ShardKey>, List<ReplicatedPoint>>();
     try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
-      for (var chunk : node.repository().read(batch, reserved)) {
+      for (var chunk : reporting(onDamage, () -> node.repository().read(batch, reserved))) {
         for (var section : chunk.sections()) {
           var key = section.log().key();
           if (key == null

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits for the peer that archives a collection: for its last chunk, or for its first base. */
+/** Keeps the peer that archives a collection in step with commands and with findings. */
 record ArchiverClient(ArchiveContext node, Archivers archivers, BackupPeers peers) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiverClient.class);
 
@@ -24,6 +24,12 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, BackupPeers peer
 
   /** How long the request that switches archiving on waits for the first base. */
   private static final Duration FIRST_BASE_TIMEOUT = Duration.ofSeconds(3);
+
+  /** Without a leader, the command that follows an announcement waits and fails by itself. */
+  private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(2);
+
+  /** How long the finder of damage waits until the ranges show it. */
+  private static final Duration INSPECTION_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration BASE_POLL = Duration.ofMillis(20);
 
@@ -38,9 +44,52 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, BackupPeers peer
     if (command instanceof CatalogCommand.CreateCollection create) {
       return awaitBaseAfter(create.name(), send);
     }
-    return command instanceof CatalogCommand.UpdateCollection(var name, _)
-        ? awaitBaseAfter(name, send)
-        : send.get();
+    if (command instanceof CatalogCommand.UpdateCollection(var name, _)) {
+      return awaitBaseAfter(name, () -> announceBefore(name, send));
+    }
+    return schemaTarget(command).map(name -> announceBefore(name, send)).orElseGet(send);
+  }
+
+  private static Optional<String> schemaTarget(CatalogCommand command) {
+    if (command instanceof CatalogCommand.CreateIndex create) {
+      return Optional.of(create.collection());
+    }
+    if (command instanceof CatalogCommand.DropIndex drop) {
+      return Optional.of(drop.collection());
+    }
+    if (command instanceof CatalogCommand.CreateVector create) {
+      return Optional.of(create.collection());
+    }
+    return command instanceof CatalogCommand.DropVector drop
+        ? Optional.of(drop.collection())
+        : Optional.empty();
+  }
+
+  /** The catalog has no times, and an archiver may learn a change much later. */
+  private CompletionStage<Boolean> announceBefore(
+      String name, Supplier<CompletionStage<Boolean>> send) {
+    var entry = archived(name).filter(_ -> node.isUpgraded()).orElse(null);
+    if (entry == null) {
+      return send.get();
+    }
+    // A moment in the same millisecond may precede the request.
+    var announcement =
+        ArchiveClaims.announce(node.catalog().state(), entry.uuid(), node.nowMillis() + 1);
+    return node.commands()
+        .execute(announcement, ANNOUNCEMENT_TIMEOUT)
+        .exceptionally(_ -> false)
+        .thenCompose(_ -> send.get());
+  }
+
+  /** Has the archiver examine its files. Never fails: it then does so within the hour. */
+  CompletableFuture<Boolean> inspect(UUID collection) {
+    var inspected =
+        archivers
+            .peerOf(collection)
+            .filter(peer -> peer.equals(node.self()) || (peers.canAsk(peer) && node.isUpgraded()))
+            .map(peer -> peers.ask(peer, new BackupRequest.Inspect(collection)))
+            .orElseGet(() -> CompletableFuture.completedFuture(false));
+    return node.scheduler().within(INSPECTION_TIMEOUT, inspected).exceptionally(_ -> false);
   }
 
   private Optional<CollectionEntry> archived(String name) {

@@ -46,15 +46,20 @@ final class Archivers {
   private final RepeatedTask claiming;
 
   private final Map<UUID, PeerId> claims = new ConcurrentHashMap<>();
+
+  /** The collections that may have chains which only this peer's store has. */
+  private final Set<UUID> handedOver = ConcurrentHashMap.newKeySet();
+
   private volatile boolean isStarted;
   private CatalogState seen = CatalogState.EMPTY;
   private boolean isTicking;
   private boolean isStopped;
 
-  /** When each peer was first seen down. Only the claiming task uses it and the next field. */
+  /** When each peer was first seen down. Only the claiming task uses it and the next fields. */
   private final Map<PeerId, Long> downSinceNanos = new HashMap<>();
 
   private long searchDueNanos;
+  private boolean hasSearchedStore;
 
   Archivers(ArchiveContext node) {
     this.node = node;
@@ -129,7 +134,8 @@ final class Archivers {
       } else {
         archived.remove(entry.uuid());
       }
-      find(entry.uuid()).ifPresent(archiver -> archiver.changed(change));
+      find(entry.uuid())
+          .ifPresent(archiver -> archiver.changed(change, announced(entry.uuid(), state)));
     }
     var claimed = ArchiveClaims.changes(seen, state);
     claimed.forEach(this::assign);
@@ -141,12 +147,25 @@ final class Archivers {
     }
   }
 
+  /** Returns the announcements since the last state that this peer saw, or else the last one. */
+  private List<Long> announced(UUID collection, CatalogState state) {
+    var all = ArchiveClaims.announcements(state, collection);
+    var known = ArchiveClaims.announcements(seen, collection);
+    return all.stream()
+        .filter(millis -> !known.contains(millis) || millis.equals(all.getLast()))
+        .toList();
+  }
+
   private void assign(UUID collection, Optional<PeerId> peer) {
     if (peer.equals(Optional.of(node.self()))) {
       own.computeIfAbsent(
           collection, _ -> new CollectionArchiver(node, collection, permits, this::follow));
     } else {
-      Optional.ofNullable(own.remove(collection)).ifPresent(CollectionArchiver::close);
+      var former = own.remove(collection);
+      if (former != null) {
+        former.close();
+        handedOver.add(collection);
+      }
     }
     claims.compute(collection, (_, _) -> peer.orElse(null));
   }
@@ -185,10 +204,7 @@ final class Archivers {
     for (var collection : all) {
       if (ArchiveClaims.successor(collection, candidates).equals(Optional.of(node.self()))
           && isVacant(collection)) {
-        node.commands()
-            .execute(ArchiveClaims.set(collection, node.self()), null)
-            .toCompletableFuture()
-            .join();
+        node.commit(ArchiveClaims.set(collection, node.self()));
       }
     }
     if (node.scheduler().nanoTime() - searchDueNanos >= 0 && claims.size() > own.size()) {
@@ -222,19 +238,40 @@ final class Archivers {
 
   /** Applies the retention to chains that the peer which has taken over may be unable to see. */
   private void retireAbandonedChains() {
-    for (var chain : node.repository().chains(Set.of())) {
-      var peer = claims.get(chain.collection());
-      if (chain.peer().equals(node.self())
-          && peer != null
-          && !peer.equals(node.self())
-          && !node.isBeingRestored(chain.collection())
-          && !node.backups()
-              .peers()
-              .ask(peer, new BackupRequest.HasChain(chain.collection(), chain.id()))
-              .exceptionally(_ -> true)
-              .join()) {
-        new ChainExpirer(node).retire(chain, "a peer with another store took over");
+    if (!hasSearchedStore) {
+      node.repository().chains(Set.of()).stream()
+          .filter(chain -> chain.peer().equals(node.self()))
+          .forEach(chain -> handedOver.add(chain.collection()));
+      hasSearchedStore = true;
+    }
+    for (var collection : List.copyOf(handedOver)) {
+      var peer = claims.get(collection);
+      if (peer == null || peer.equals(node.self()) || !retireAbandonedChains(collection, peer)) {
+        handedOver.remove(collection);
       }
     }
+  }
+
+  /** Returns true if the collection has to be visited again. */
+  private boolean retireAbandonedChains(UUID collection, PeerId archiver) {
+    boolean hasMore = false;
+    for (var chain : node.repository().chainsOf(collection)) {
+      if (chain.peer().equals(node.self())) {
+        var isShared =
+            node.backups()
+                .peers()
+                .ask(archiver, new BackupRequest.HasChain(collection, chain.id()))
+                .handle((has, _) -> Optional.ofNullable(has))
+                .join();
+        hasMore |= !isShared.orElse(false);
+        if (!isShared.orElse(true) && !node.isBeingRestored(collection)) {
+          new ChainExpirer(node).retire(chain, "a peer with another store took over");
+          node.repository()
+              .find(collection, chain.id())
+              .ifPresent(new ChainInspector(node)::inspect);
+        }
+      }
+    }
+    return hasMore;
   }
 }

@@ -1,7 +1,10 @@
 package io.sampo.cluster.operations.snapshot.changes;
 
+import io.sampo.cluster.operations.schedule.ArchiveSession;
+import io.sampo.cluster.operations.snapshot.backup.BaseDamage;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,12 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored description of a series of chunks without a gap, and of the backups to which they
- * apply. Times are epoch milliseconds.
+ * apply. Times are epoch milliseconds. Release 0.3.0 ignores and drops the last three components.
  *
  * @param name the collection's name
  * @param peer the peer that wrote to it last
  * @param firstChunk the lowest number of a chunk that has not expired
  * @param bases oldest first
+ * @param session that of the last writer
+ * @param aliveMillis renewed daily by the writer, also while the collection is idle
+ * @param incident the last damage that was found
  */
 record Chain(
     int format,
@@ -28,13 +34,18 @@ record Chain(
     long startedMillis,
     long firstChunk,
     List<Base> bases,
-    @Nullable End end) {
+    @Nullable End end,
+    @Nullable ArchiveSession session,
+    long aliveMillis,
+    @Nullable Incident incident) {
   static final int FORMAT = 1;
 
   /**
    * A backup that has every operation of the chunks up to {@code chunk}.
    *
    * @param index a catalog index from which its shards kept their incarnations
+   * @param damage why the backup could not be restored at the last inspection
+   * @param hole where its chunks broke off at the last inspection, before the next base
    */
   record Base(
       String backup,
@@ -42,14 +53,54 @@ record Chain(
       long capturedMillis,
       long sizeBytes,
       long chunk,
-      long index) {
+      long index,
+      @Nullable BaseDamage damage,
+      @Nullable Hole hole) {
     Base {
       Objects.requireNonNull(backup);
     }
+
+    Base(
+        String backup,
+        long startedMillis,
+        long capturedMillis,
+        long sizeBytes,
+        long chunk,
+        long index) {
+      this(backup, startedMillis, capturedMillis, sizeBytes, chunk, index, null, null);
+    }
+
+    Base with(@Nullable BaseDamage newDamage, @Nullable Hole newHole) {
+      return new Base(
+          backup, startedMillis, capturedMillis, sizeBytes, chunk, index, newDamage, newHole);
+    }
+
+    /** Describes its damage or its hole. */
+    Optional<String> problem() {
+      return Optional.ofNullable(damage)
+          .map(BaseDamage::reason)
+          .or(() -> Optional.ofNullable(hole).map(Hole::reason));
+    }
   }
 
-  /** When the chain was closed, which starts its retention. */
-  record End(long millis, String reason) {}
+  /**
+   * A chunk that is missing or damaged, and the moment up to which those before it are complete.
+   */
+  record Hole(long chunk, long completeMillis) {
+    String reason() {
+      return "the archive lacks its chunk " + chunk + ", which is missing or damaged";
+    }
+  }
+
+  /**
+   * When the chain was closed, which starts its retention.
+   *
+   * @param lastChunk the file of the last chunk, if its writer has closed it
+   */
+  record End(long millis, String reason, @Nullable String lastChunk) {}
+
+  /** Damage that an operator should know of, also after a new base. */
+  record Incident(long millis, String description) {}
 
   Chain {
     Objects.requireNonNull(collection);
@@ -59,47 +110,185 @@ record Chain(
     bases = List.copyOf(bases);
   }
 
+  /** Creates a chain as release 0.3.0 has it. */
+  Chain(
+      int format,
+      UUID collection,
+      UUID id,
+      String name,
+      PeerId peer,
+      long retainSec,
+      long startedMillis,
+      long firstChunk,
+      List<Base> bases,
+      @Nullable End end) {
+    this(
+        format,
+        collection,
+        id,
+        name,
+        peer,
+        retainSec,
+        startedMillis,
+        firstChunk,
+        bases,
+        end,
+        null,
+        0,
+        null);
+  }
+
+  /** Returns the bases without known damage, oldest first. */
+  List<Base> usableBases() {
+    return bases.stream().filter(base -> base.damage() == null).toList();
+  }
+
   Optional<Base> newestBase() {
     return baseAt(Long.MAX_VALUE);
   }
 
-  /** Returns the newest base that has no write of a later time. */
+  /** Returns the newest usable base that has no write of a later time. */
   Optional<Base> baseAt(long millis) {
-    return bases.reversed().stream().filter(base -> base.capturedMillis() <= millis).findFirst();
+    return usableBases().reversed().stream()
+        .filter(base -> base.capturedMillis() <= millis)
+        .findFirst();
+  }
+
+  /** Returns the first moment that a later base than this one restores. */
+  long supersededMillis(Base base) {
+    return bases.subList(bases.indexOf(base) + 1, bases.size()).stream()
+        .filter(later -> later.damage() == null)
+        .mapToLong(Base::capturedMillis)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
   /** Returns the number of a chunk that exists and is followed by few others. */
   long recentChunk() {
-    return newestBase().map(Base::chunk).orElse(firstChunk);
+    return bases.isEmpty() ? firstChunk : bases.getLast().chunk();
   }
 
+  Optional<ChunkName> lastChunk() {
+    return Optional.ofNullable(end).map(End::lastChunk).flatMap(ChunkName::parse);
+  }
+
+  /** Returns true if it is known to be of another owner than the session. */
+  boolean isForeignTo(ArchiveSession own) {
+    return session != null && !session.owner().equals(own.owner());
+  }
+
+  /** Adds a base, whose name may be that of a missing one. */
   Chain with(Base base) {
-    return retaining(firstChunk, Stream.concat(bases.stream(), Stream.of(base)).toList());
+    var others = bases.stream().filter(other -> !other.backup().equals(base.backup()));
+    return retaining(firstChunk, Stream.concat(others, Stream.of(base)).toList());
   }
 
   Chain retaining(long first, List<Base> kept) {
     return new Chain(
-        format, collection, id, name, peer, retainSec, startedMillis, first, kept, end);
+        format,
+        collection,
+        id,
+        name,
+        peer,
+        retainSec,
+        startedMillis,
+        first,
+        kept,
+        end,
+        session,
+        aliveMillis,
+        incident);
   }
 
-  Chain writtenBy(PeerId writer, Duration retention) {
+  Chain retainedFor(Duration retention) {
+    return new Chain(
+        format,
+        collection,
+        id,
+        name,
+        peer,
+        retention.toSeconds(),
+        startedMillis,
+        firstChunk,
+        bases,
+        end,
+        session,
+        aliveMillis,
+        incident);
+  }
+
+  Chain writtenBy(PeerId writer, ArchiveSession current, long nowMillis) {
     return new Chain(
         format,
         collection,
         id,
         name,
         writer,
-        retention.toSeconds(),
+        retainSec,
         startedMillis,
         firstChunk,
         bases,
-        end);
+        end,
+        current,
+        nowMillis,
+        incident);
+  }
+
+  Chain after(@Nullable Incident latest) {
+    return new Chain(
+        format,
+        collection,
+        id,
+        name,
+        peer,
+        retainSec,
+        startedMillis,
+        firstChunk,
+        bases,
+        end,
+        session,
+        aliveMillis,
+        latest);
   }
 
   /** Keeps an earlier end. */
   Chain ended(long millis, String reason) {
-    var first = Objects.requireNonNullElse(end, new End(millis, reason));
+    return ended(new End(millis, reason, null));
+  }
+
+  Chain ended(End next) {
+    var first = Objects.requireNonNullElse(end, next);
     return new Chain(
-        format, collection, id, name, peer, retainSec, startedMillis, firstChunk, bases, first);
+        format,
+        collection,
+        id,
+        name,
+        peer,
+        retainSec,
+        startedMillis,
+        firstChunk,
+        bases,
+        first,
+        session,
+        aliveMillis,
+        incident);
+  }
+
+  /** Takes over the findings for the bases that it still has. A new one is an incident. */
+  Chain inspected(List<Base> found, long nowMillis) {
+    var latest = incident;
+    var updated = new ArrayList<Base>();
+    for (var base : bases) {
+      var now =
+          found.stream()
+              .filter(other -> other.with(null, null).equals(base.with(null, null)))
+              .findAny()
+              .orElse(base);
+      if (now.problem().isPresent() && !now.problem().equals(base.problem())) {
+        latest = new Incident(nowMillis, now.problem().get());
+      }
+      updated.add(now);
+    }
+    return retaining(firstChunk, updated).after(latest);
   }
 }

@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +14,18 @@ record ChainExpirer(ArchiveContext node) {
   /** The retention of a damaged chain whose collection no longer has one. */
   private static final Duration DAMAGED_RETENTION = Duration.ofDays(7);
 
-  /** Returns what is to be kept of a chain that has not expired as a whole. */
+  /** A writer that has given no sign of life for so long is gone. */
+  private static final Duration ABANDONED_AFTER = ArchivePolicy.ALIVE_INTERVAL.multipliedBy(3);
+
+  /** Returns true if {@link #trim} has something to do. Does not block. */
+  boolean needsTrim(Chain open) {
+    long now = node.nowMillis();
+    return open.bases().isEmpty()
+        ? open.startedMillis() < ArchivePolicy.horizon(open, now)
+        : !ArchivePolicy.trim(open, now).equals(open);
+  }
+
+  /** Returns what is to be kept of the open chain. */
   Chain trim(Chain stored) {
     var chain = withCurrentRetention(stored);
     long now = node.nowMillis();
@@ -35,15 +44,15 @@ record ChainExpirer(ArchiveContext node) {
     return chain.retaining(first, List.of());
   }
 
-  /** A change of {@code retain_sec} applies to all chains, also to those that have ended. */
+  /**
+   * A change of {@code retain_sec} applies to all chains, also to those that have ended. It never
+   * shortens one that another cluster may count on.
+   */
   private Chain withCurrentRetention(Chain chain) {
-    return retentionOf(chain.collection())
-        .map(retention -> chain.writtenBy(chain.peer(), retention))
+    return node.retentionOf(chain.collection())
+        .filter(retention -> retention.toSeconds() > chain.retainSec() || !node.isForeign(chain))
+        .map(chain::retainedFor)
         .orElse(chain);
-  }
-
-  private Optional<Duration> retentionOf(UUID collection) {
-    return node.archived(collection).flatMap(entry -> entry.config().settings().changeRetention());
   }
 
   /** Deletes the chunks and backups that a stored chain no longer lists. */
@@ -52,27 +61,39 @@ record ChainExpirer(ArchiveContext node) {
     removeUnusedBases(before);
   }
 
+  /** Returns true if {@link #retire(Chain, String)} has something to do. Does not block. */
+  boolean needsRetiring(Chain stored) {
+    long now = node.nowMillis();
+    if (stored.end() == null) {
+      return !node.isForeign(stored) || now - stored.aliveMillis() > ABANDONED_AFTER.toMillis();
+    }
+    var chain = withCurrentRetention(stored);
+    return ArchivePolicy.isExpired(chain, now) || !ArchivePolicy.trim(chain, now).equals(stored);
+  }
+
   /** Ends a chain that no peer writes, and deletes it once its retention has passed. */
   void retire(Chain stored, String reason) {
+    if (!needsRetiring(stored)) {
+      return;
+    }
     var chain = withCurrentRetention(stored);
     long now = node.nowMillis();
     if (chain.end() == null) {
-      node.repository().write(chain.ended(now, reason));
+      node.repository()
+          .update(stored, chain.ended(now, node.isForeign(chain) ? "its writer is gone" : reason));
     } else if (ArchivePolicy.isExpired(chain, now)) {
       remove(chain);
-    } else if (!ArchivePolicy.trim(chain, now).equals(stored)) {
+    } else {
       var trimmed = ArchivePolicy.trim(chain, now);
-      node.repository().write(trimmed);
+      node.repository().update(stored, trimmed);
       removeTrimmed(stored, trimmed);
     }
   }
 
-  /** Deletes a damaged chain once an operator has had the time of its retention to replace it. */
-  void retire(ArchiveRepository.Descriptor damaged) {
+  /** Returns true once an operator has had the time of the retention to replace the file. */
+  boolean isExpired(ArchiveRepository.Descriptor damaged) {
     var age = Duration.between(damaged.file().written(), Instant.ofEpochMilli(node.nowMillis()));
-    if (age.compareTo(retentionOf(damaged.collection()).orElse(DAMAGED_RETENTION)) > 0) {
-      remove(damaged);
-    }
+    return age.compareTo(node.retentionOf(damaged.collection()).orElse(DAMAGED_RETENTION)) > 0;
   }
 
   void remove(ArchiveRepository.Descriptor damaged) {
@@ -88,7 +109,7 @@ record ChainExpirer(ArchiveContext node) {
             0,
             0,
             List.of(),
-            new Chain.End(0, "its descriptor was damaged")));
+            new Chain.End(0, "its descriptor was damaged", null)));
   }
 
   /** First takes the range away, so that a crash leaves no range that cannot be restored. */

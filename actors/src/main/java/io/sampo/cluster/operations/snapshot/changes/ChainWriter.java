@@ -36,7 +36,7 @@ final class ChainWriter {
   private static final Duration PAUSE = Duration.ofMillis(25);
 
   private static final String UNDATED =
-      "gap: a vector was deleted after other changes of the definition that were not archived";
+      "gap: several changes of the definition were not archived, and their moments are unknown";
 
   private static final UpdateOperation NOTHING = new UpdateOperation.MergePoints(List.of());
 
@@ -45,10 +45,8 @@ final class ChainWriter {
    *
    * @param entry the collection as it was before that round
    * @param bytes the operations written so far, in bytes
-   * @param reshapings how often shards, vectors or payload indexes have changed so far
    */
-  record Checkpoint(
-      FeedCursor cursor, long chunk, CollectionEntry entry, long bytes, long reshapings) {}
+  record Checkpoint(FeedCursor cursor, long chunk, CollectionEntry entry, long bytes) {}
 
   private final ArchiveContext node;
   private final DefinitionLog definitions;
@@ -60,10 +58,7 @@ final class ChainWriter {
   private final DefinitionDates dates;
 
   private FeedCursor cursor;
-  private long chunk;
   private long bytes;
-  private long reshapings;
-  private long storedCompleteMillis;
 
   /** The last definition whose date is final. */
   private @Nullable Content definition;
@@ -71,63 +66,63 @@ final class ChainWriter {
   /** The later ones, as they are stored. */
   private List<Chunk.Definition> provisional = List.of();
 
+  private volatile ChunkName last;
   private volatile long completeMillis;
   private volatile @Nullable String obstacle;
   private volatile @Nullable Checkpoint checkpoint;
+
+  /** Returns false while chunks must have the names of release 0.3.0. */
+  private final BooleanSupplier linksChunks;
 
   private ChainWriter(
       ArchiveContext node,
       DefinitionLog definitions,
       Chain chain,
       long term,
+      BooleanSupplier linksChunks,
       FeedCursor cursor,
-      long chunk,
-      long completeMillis) {
+      ChunkName last) {
     this.node = node;
     this.definitions = definitions;
     this.chain = chain;
     this.term = term;
+    this.linksChunks = linksChunks;
     this.dates = new DefinitionDates(cursor);
     this.cursor = cursor;
-    this.chunk = chunk;
-    this.completeMillis = completeMillis;
-    this.storedCompleteMillis = completeMillis;
+    this.last = last;
+    this.completeMillis = last.completeMillis();
   }
 
-  /** Starts a chain after the operations that the collection has now. */
+  /** Stores a new chain, which begins after the operations that the collection has now. */
   static ChainWriter start(
       ArchiveContext node,
       DefinitionLog definitions,
-      CollectionEntry entry,
-      Duration retention,
-      long term) {
-    node.repository().requireRoom(0);
+      Chain chain,
+      long term,
+      BooleanSupplier linksChunks) {
     definitions.restart();
-    long now = node.nowMillis();
-    var head = node.feed().head(entry.uuid(), null);
-    var chain =
-        new Chain(
-            Chain.FORMAT,
-            entry.uuid(),
-            node.ids().get(),
-            entry.name(),
-            node.self(),
-            retention.toSeconds(),
-            now,
-            0,
-            List.of(),
-            null);
+    var head = node.feed().head(chain.collection(), null);
     node.repository().write(chain);
     try (var buffer = new ChunkBuffer()) {
-      node.repository()
-          .add(chain, 0, term, now, new Chunk(head.encode(), List.of(), List.of()), buffer);
+      var first = new Chunk(head.encode(), List.of(), List.of());
+      var stored =
+          node.repository()
+              .add(
+                  chain,
+                  first,
+                  sum -> first.name(0, term, chain.startedMillis(), sum, null),
+                  buffer);
+      return new ChainWriter(node, definitions, chain, term, linksChunks, head, stored.name());
     }
-    return new ChainWriter(node, definitions, chain, term, head, 0, now);
   }
 
   /** Continues after the last chunk of the latest writer, unless that is missing or damaged. */
   static Optional<ChainWriter> resume(
-      ArchiveContext node, DefinitionLog definitions, Chain chain, long term) {
+      ArchiveContext node,
+      DefinitionLog definitions,
+      Chain chain,
+      long term,
+      BooleanSupplier linksChunks) {
     var chunks = node.repository().recentChunks(chain);
     if (chunks.isEmpty()) {
       return Optional.empty();
@@ -136,14 +131,7 @@ final class ChainWriter {
     try {
       var cursor = FeedCursor.decode(node.repository().readHeader(last).cursor());
       var writer =
-          new ChainWriter(
-              node,
-              definitions,
-              chain,
-              term,
-              cursor,
-              last.name().number(),
-              last.name().completeMillis());
+          new ChainWriter(node, definitions, chain, term, linksChunks, cursor, last.name());
       writer.bytes =
           chunks.stream()
               .filter(one -> one.name().number() > chain.recentChunk())
@@ -166,6 +154,11 @@ final class ChainWriter {
   /** Returns the time before which all acknowledged writes are stored. Thread-safe. */
   long completeMillis() {
     return completeMillis;
+  }
+
+  /** Returns the last chunk that it has stored or continues. Thread-safe. */
+  ChunkName lastChunk() {
+    return last;
   }
 
   /** Returns why the last round was not complete. Thread-safe. */
@@ -193,7 +186,7 @@ final class ChainWriter {
       var round = new Round(buffer);
       var gap = round.run(confirm);
       if (gap.isEmpty() && round.isComplete) {
-        checkpoint = new Checkpoint(cursor, chunk, entry, bytes, reshapings);
+        checkpoint = new Checkpoint(cursor, last.number(), entry, bytes);
       }
       return gap;
     }
@@ -201,18 +194,38 @@ final class ChainWriter {
 
   /** Records in the store how long an idle collection has stayed unchanged. */
   void seal() {
-    if (storedCompleteMillis < completeMillis) {
-      try (var buffer = new ChunkBuffer()) {
-        add(new Chunk(cursor.encode(), List.of(), List.of()), completeMillis, buffer);
-      }
+    if (last.completeMillis() < completeMillis) {
+      addEmpty();
+    }
+  }
+
+  /**
+   * Moves the checkpoint to an empty chunk if it can. The chunk of a base stays as long as the base
+   * does, so it should hold nothing that may have been deleted.
+   */
+  void prepareBase() {
+    var current = checkpoint;
+    if (current != null && current.chunk() == last.number() && !last.parts().isEmpty()) {
+      addEmpty();
+      checkpoint =
+          new Checkpoint(current.cursor(), last.number(), current.entry(), current.bytes());
+    }
+  }
+
+  private void addEmpty() {
+    try (var buffer = new ChunkBuffer()) {
+      add(new Chunk(cursor.encode(), List.of(), List.of()), completeMillis, buffer);
     }
   }
 
   private long add(Chunk next, long complete, ChunkBuffer buffer) {
-    long size = node.repository().add(chain, chunk + 1, term, complete, next, buffer);
-    chunk++;
-    storedCompleteMillis = complete;
-    return size;
+    long number = last.number() + 1;
+    var parent = linksChunks.getAsBoolean() ? Integer.valueOf(last.id()) : null;
+    var stored =
+        node.repository()
+            .add(chain, next, sum -> next.name(number, term, complete, sum, parent), buffer);
+    last = stored.name();
+    return stored.sizeBytes();
   }
 
   /** One pass over the feed. A failure leaves the writer at its last stored chunk. */
@@ -331,7 +344,7 @@ final class ChainWriter {
       var versions = definitions.pending();
       dates.note(sections);
       var dated = dates.date(definition, changedDefinitions(versions), completeMillis).orElse(null);
-      if (dated == null) {
+      if (dated == null || hidesSettings(versions)) {
         return false;
       }
       // A restore takes the last definition that is old enough, so an earlier date can follow.
@@ -344,7 +357,7 @@ final class ChainWriter {
       if (isComplete) {
         var settled = known.subList(0, countEqual(known, versions));
         var defined = changedDefinitions(settled);
-        defined.forEach(version -> define(version.content()));
+        defined.forEach(version -> definition = version.content());
         provisional = List.copyOf(dated.subList(defined.size(), dated.size()));
         definitions.remove(settled);
         dates.forget(complete);
@@ -368,25 +381,32 @@ final class ChainWriter {
 
     private List<Chunk.Definition> changedDefinitions(List<DefinitionLog.Version> versions) {
       var changed = new ArrayList<Chunk.Definition>();
-      var last = definition;
+      var previous = definition;
       for (var version : versions) {
         var content = version.content();
-        if (!content.equals(last)) {
-          changed.add(new Chunk.Definition(version.sinceMillis(), content));
-          last = content;
+        if (!content.equals(previous)) {
+          long since =
+              hasOtherSettings(previous, content)
+                  ? version.settingsMillis(completeMillis)
+                  : version.sinceMillis();
+          changed.add(new Chunk.Definition(since, content));
+          previous = content;
         }
       }
       return changed;
     }
-  }
 
-  private void define(Content next) {
-    var last = definition;
-    if (last != null
-        && !(ReplayPlan.hasSameSchema(last, next)
-            && last.config().params().shardNumber() == next.config().params().shardNumber())) {
-      reshapings++;
+    /** Even equal settings may hide others, such as an index that was created and dropped. */
+    private boolean hidesSettings(List<DefinitionLog.Version> versions) {
+      return versions.stream().anyMatch(version -> version.hidesSettings(completeMillis));
     }
-    definition = next;
+
+    private static boolean hasOtherSettings(@Nullable Content before, Content after) {
+      return before == null
+          || !before.indexes().equals(after.indexes())
+          || !before
+              .config()
+              .equals(after.config().withShardNumber(before.config().params().shardNumber()));
+    }
   }
 }

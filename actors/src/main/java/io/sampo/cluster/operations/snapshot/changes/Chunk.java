@@ -7,6 +7,7 @@ import io.sampo.storage.model.UpdateOperation;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One piece of a chain.
@@ -37,7 +38,8 @@ record Chunk(String cursor, List<Definition> definitions, List<Section> sections
             });
   }
 
-  ChunkName name(long number, long term, long completeMillis, int checksum) {
+  ChunkName name(
+      long number, long term, long completeMillis, int checksum, @Nullable Integer parent) {
     long oldest =
         LongStream.concat(
                 operations().mapToLong(one -> one.time().toEpochMilli()),
@@ -48,6 +50,7 @@ record Chunk(String cursor, List<Definition> definitions, List<Section> sections
         (sections.isEmpty() ? "" : ChunkName.OPERATIONS)
             + (definitions.isEmpty() ? "" : ChunkName.DEFINITIONS)
             + (vectorDrops().findAny().isEmpty() ? "" : ChunkName.VECTOR_DROPS);
-    return new ChunkName(number, term, completeMillis, Math.max(0, oldest), parts, checksum);
+    return new ChunkName(
+        number, term, completeMillis, Math.max(0, oldest), parts, checksum, parent);
   }
 }

@@ -8,12 +8,12 @@ import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
 import io.sampo.storage.model.RejectedException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Archives one collection that this peer has claimed. Rounds append chunks. Upkeep takes bases and
- * applies the retention; it runs beside them, because it can take hours. Thread-safe.
+ * applies the retention, which can take hours, so rounds and inspections run beside it.
+ * Thread-safe.
  */
 final class CollectionArchiver {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionArchiver.class);
@@ -31,10 +32,13 @@ final class CollectionArchiver {
   private final Semaphore permits;
   private final Runnable followCatalog;
   private final DefinitionLog definitions = new DefinitionLog();
+  private final ChainOpener opener;
+  private final ArchiveWatch watch;
+  private final ArchiveRetention retention;
   private final RepeatedTask rounds;
   private final RepeatedTask upkeep;
+  private final RepeatedTask inspections;
   private final Object roundLock = new Object();
-  private final Object chainLock = new Object();
 
   private volatile @Nullable OpenChain open;
   private volatile boolean isClosed;
@@ -42,27 +46,11 @@ final class CollectionArchiver {
   /** The newest moment that an earlier chain restores, or when this archiver started. */
   private volatile long coveredMillis;
 
+  /** The announced changes that the stored chunks are known to cover. Guarded by the round lock. */
+  private List<Long> sealedAnnouncements = List.of();
+
   /** Only the upkeep uses it. */
-  private long expiryDueNanos;
-
-  /** The chain that rounds append to. */
-  private static final class OpenChain {
-    final ChainWriter writer;
-    volatile Chain stored;
-
-    /** The writer's counts that the newest base includes. Only the upkeep uses them. */
-    long baseBytes;
-
-    long baseReshapings;
-
-    /** The chain before a trim, until the files that it gave up are deleted. Also the upkeep's. */
-    @Nullable Chain untrimmed;
-
-    OpenChain(ChainWriter writer, Chain stored) {
-      this.writer = writer;
-      this.stored = stored;
-    }
-  }
+  private @Nullable BaseTaker bases;
 
   /**
    * Creates an archiver.
@@ -76,11 +64,22 @@ final class CollectionArchiver {
     this.collection = collection;
     this.permits = permits;
     this.followCatalog = followCatalog;
+    opener = new ChainOpener(node, collection, definitions, () -> isClosed);
+    watch = new ArchiveWatch(node, collection, () -> Optional.ofNullable(open));
+    retention = new ArchiveRetention(node, collection, () -> Optional.ofNullable(open), watch);
     rounds = new RepeatedTask(node, node.interval(), () -> archive(false), this::warn);
     upkeep = new RepeatedTask(node, node.policy().minBaseAge(), this::maintain, this::warn);
+    inspections =
+        new RepeatedTask(node, node.policy().minBaseAge(), this::inspectIfDue, this::warn);
     coveredMillis = node.nowMillis();
-    expiryDueNanos = node.scheduler().nanoTime();
-    node.archived(collection).ifPresent(entry -> definitions.add(coveredMillis, entry));
+    var state = node.catalog().state();
+    state
+        .collection(collection)
+        .filter(ArchiveClaims::isArchived)
+        .ifPresent(
+            entry ->
+                definitions.add(
+                    coveredMillis, entry, ArchiveClaims.announcements(state, collection)));
   }
 
   private void warn(String error) {
@@ -94,19 +93,23 @@ final class CollectionArchiver {
   void tick() {
     rounds.startIfDue();
     upkeep.startIfDue();
+    inspections.startIfDue();
   }
 
-  /** Notes a change of the collection. Does not block. */
-  void changed(CollectionChange change) {
-    var before = change.before();
+  /**
+   * Notes a change of the collection. Does not block.
+   *
+   * @param announced as in {@link DefinitionLog.Version}
+   */
+  void changed(CollectionChange change, List<Long> announced) {
     var after = change.after();
     if (after != null) {
-      definitions.add(node.nowMillis(), after);
+      definitions.add(node.nowMillis(), after, announced);
     }
-    if (after == null
-        || before == null
-        || !after.config().settings().equals(before.config().settings())
-        || !Objects.equals(after.restore(), before.restore())) {
+    // A crash before the next round would leave the order of several changes unknown.
+    if (change.affects(CollectionEntry::config)
+        || change.affects(CollectionEntry::indexes)
+        || change.affects(entry -> Optional.ofNullable(entry.restore()))) {
       rounds.hurry();
     }
   }
@@ -121,11 +124,24 @@ final class CollectionArchiver {
     archive(true);
   }
 
+  /** Examines the archive's files now, and starts a base if it needs one. Blocks. */
+  void inspect() {
+    watch.suspect();
+    inspectIfDue();
+    upkeep.wake();
+  }
+
+  private void inspectIfDue() {
+    if (!isClosed && node.members().isUpToDate()) {
+      watch.inspectIfDue();
+    }
+  }
+
   private void archive(boolean seals) {
     synchronized (roundLock) {
       permits.acquireUninterruptibly();
       try {
-        if (!isClosed) {
+        if (!isClosed && !round(seals)) {
           round(seals);
         }
       } finally {
@@ -134,41 +150,60 @@ final class CollectionArchiver {
     }
   }
 
-  private void round(boolean seals) {
-    var entry = node.catalog().state().collection(collection).orElse(null);
+  /** Returns false if it has left the chain to another writer. */
+  private boolean round(boolean seals) {
+    var state = node.catalog().state();
+    var entry = state.collection(collection).orElse(null);
     var chain = open;
     if (entry == null || !ArchiveClaims.isArchived(entry)) {
-      if (chain != null) {
-        if (entry != null) {
-          appendLast(chain, entry);
-        }
-        end(chain, reasonOfEnd());
+      if (chain != null && entry != null) {
+        appendLast(chain, entry);
       }
-      return;
+      return chain == null || end(chain, node.reasonOfEnd(collection));
     }
     if (chain == null) {
-      var term =
-          node.members().isUpToDate() && RestoreRules.unfinished(entry).isEmpty()
-              ? node.confirmClaim(collection)
-              : OptionalLong.empty();
-      if (term.isEmpty()) {
+      chain = tryOpen(entry);
+      if (chain == null) {
         rounds.hurry();
-        return;
+        return true;
       }
-      chain = openChain(entry, term.getAsLong());
-      open = chain;
     }
-    var gap = chain.writer.append(entry, this::confirm);
+    var writer = chain.writer();
+    var last = writer.lastChunk();
+    var gap = writer.append(entry, this::confirm);
     if (gap.isPresent()) {
       LOG.warn("The archive of collection {} has a {}", entry.name(), gap.get());
-      end(chain, gap.get());
       rounds.hurry();
-      return;
+      return end(chain, gap.get());
     }
-    if (seals) {
-      chain.writer.seal();
+    // An announcement without a change must not look like a missed one to a successor.
+    var announced = ArchiveClaims.announcements(state, collection);
+    if (seals || !announced.equals(sealedAnnouncements)) {
+      writer.seal();
+      sealedAnnouncements = writer.obstacle().isEmpty() ? announced : sealedAnnouncements;
+    }
+    boolean checksWriter = seals || !last.equals(writer.lastChunk()) || chain.rival().isPresent();
+    if (checksWriter && !update(chain, UnaryOperator.identity())) {
+      return false;
     }
     upkeep.wake();
+    return true;
+  }
+
+  private @Nullable OpenChain tryOpen(CollectionEntry entry) {
+    var term =
+        node.members().isUpToDate() && RestoreRules.unfinished(entry).isEmpty()
+            ? node.confirmClaim(collection)
+            : OptionalLong.empty();
+    if (term.isEmpty()) {
+      return null;
+    }
+    if (definitions.pending().isEmpty()) {
+      definitions.add(node.nowMillis(), entry);
+    }
+    var chain = opener.open(entry, term.getAsLong());
+    open = chain;
+    return chain;
   }
 
   private boolean confirm() {
@@ -179,59 +214,38 @@ final class CollectionArchiver {
 
   private void appendLast(OpenChain chain, CollectionEntry entry) {
     try {
-      chain.writer.append(entry, this::confirm);
+      chain.writer().append(entry, this::confirm);
     } catch (RejectedException e) {
       LOG.warn("Cannot archive the last writes to collection {}: {}", entry.name(), e.getMessage());
     }
   }
 
-  private String reasonOfEnd() {
-    return node.catalog().state().collection(collection).isEmpty()
-        ? "the collection was deleted"
-        : "sampo_changes was switched off";
+  private boolean end(OpenChain chain, String reason) {
+    chain.writer().seal();
+    var end = chain.endHere(reason);
+    boolean isOwn = update(chain, stored -> stored.ended(end));
+    release(chain);
+    return isOwn;
   }
 
-  private OpenChain openChain(CollectionEntry entry, long term) {
-    var retention = entry.config().settings().changeRetention().orElseThrow();
-    var repository = node.repository();
-    var chains = repository.chainsOf(collection);
-    if (definitions.pending().isEmpty()) {
-      definitions.add(node.nowMillis(), entry);
+  /** Changes the descriptor. If another writer has it, leaves the chain and returns false. */
+  private boolean update(OpenChain chain, UnaryOperator<Chain> change) {
+    var incident = chain.stored().incident();
+    if (!chain.tryUpdate(change)) {
+      opener.leave(chain, chain.rival().orElseThrow(ArchiveRepository::changedMeanwhile));
+      release(chain);
+      return false;
     }
-    if (!chains.isEmpty() && chains.getLast().end() == null) {
-      var last = chains.getLast();
-      var resumed = ChainWriter.resume(node, definitions, last, term);
-      if (resumed.isPresent()) {
-        var taken = last.writtenBy(node.self(), retention);
-        repository.write(taken);
-        return new OpenChain(resumed.get(), taken);
-      }
-      repository.write(last.ended(node.nowMillis(), "gap: the last chunk is missing or damaged"));
+    if (!Objects.equals(incident, chain.stored().incident())) {
+      watch.suspect(); // more than the descriptor may be lost
     }
-    var writer = ChainWriter.start(node, definitions, entry, retention, term);
-    return new OpenChain(writer, repository.find(collection, writer.id()).orElseThrow());
+    return true;
   }
 
-  private void end(OpenChain chain, String reason) {
-    chain.writer.seal();
-    update(chain, stored -> stored.ended(node.nowMillis(), reason));
-    coveredMillis = restorableMillis(chain);
+  private void release(OpenChain chain) {
+    coveredMillis = chain.restorableMillis().orElse(coveredMillis);
     open = null;
-  }
-
-  /** Changes the stored chain, unless it has been deleted. Replaces a damaged descriptor. */
-  private void update(OpenChain chain, UnaryOperator<Chain> change) {
-    synchronized (chainLock) {
-      var stored = node.repository().find(collection, chain.writer.id());
-      if ((stored.isPresent() || node.repository().exists(collection, chain.writer.id()))
-          && !isClosed) {
-        var changed = change.apply(stored.orElse(chain.stored));
-        if (!stored.equals(Optional.of(changed))) {
-          node.repository().write(changed);
-        }
-        chain.stored = changed;
-      }
-    }
+    retention.invalidate();
   }
 
   private void maintain() {
@@ -241,158 +255,78 @@ final class CollectionArchiver {
     try {
       var chain = open;
       if (chain != null) {
-        node.archived(collection)
-            .flatMap(entry -> entry.config().settings().changeRetention())
-            .filter(retention -> retention.toSeconds() != chain.stored.retainSec())
-            .ifPresent(
-                retention -> {
-                  update(chain, stored -> stored.writtenBy(node.self(), retention));
-                  expiryDueNanos = node.scheduler().nanoTime(); // for the other chains
-                });
-        chain.writer.checkpoint().ifPresent(checkpoint -> takeBaseIfDue(chain, checkpoint));
+        repairSession(chain);
+        takeBaseIfDue(chain);
       }
     } finally {
-      // Also after a failure, which may be a full disk.
-      if (node.scheduler().nanoTime() - expiryDueNanos >= 0 && !node.isBeingRestored(collection)) {
-        expiryDueNanos = node.scheduler().nanoTime() + node.policy().upkeepPause().toNanos();
-        expire();
-      }
+      retention.applyIfDue(); // also after a failure, which may be a full disk
     }
   }
 
-  private void takeBaseIfDue(OpenChain chain, ChainWriter.Checkpoint checkpoint) {
-    var backlog =
-        new ArchivePolicy.Backlog(
-            checkpoint.bytes() - chain.baseBytes, checkpoint.reshapings() > chain.baseReshapings);
-    // Without a base, the chunks after an old checkpoint may have expired.
-    if (checkpoint.chunk() < chain.stored.firstChunk()
-        || !BaseCheck.isSettled(checkpoint.entry())
-        || !node.policy().needsBase(chain.stored, backlog, node.nowMillis())
-        // Otherwise a successor may have continued from before the checkpoint.
-        || node.confirmClaim(collection).isEmpty()) {
-      return;
-    }
-    node.repository().requireRoom(0);
-    long correctionMillis = node.nowMillis() - node.clock().millis();
-    var backup =
-        node.backups()
-            .createBase(
-                checkpoint.entry(),
-                new BaseCheck(node.catalog(), checkpoint)::require,
-                node.repository()::requireRoom);
-    var origin = Objects.requireNonNull(backup.origin());
-    var base =
-        new Chain.Base(
-            backup.name(),
-            origin.startedMillis() + correctionMillis,
-            origin.capturedMillis() + Math.max(0, correctionMillis) + 1,
-            backup.sizeBytes(),
-            checkpoint.chunk(),
-            checkpoint.cursor().index());
-    update(chain, stored -> stored.with(base));
-    chain.baseBytes = checkpoint.bytes();
-    chain.baseReshapings = checkpoint.reshapings();
-    flush();
-  }
-
-  private void expire() {
-    var expirer = new ChainExpirer(node);
-    var listing = node.repository().list(collection);
-    // Read after the listing, so that a chain that has just been opened is not taken for abandoned.
-    var current = open;
-    boolean isArchived = node.archived(collection).isPresent();
-    Predicate<UUID> isOpen = id -> current != null && id.equals(current.writer.id());
-    for (var chain : listing.chains()) {
-      if (!isOpen.test(chain.id()) && (chain.end() != null || current != null || !isArchived)) {
-        expirer.retire(chain, isArchived ? "another range took over" : reasonOfEnd());
-      }
-    }
-    listing.damaged().stream()
-        .filter(damaged -> !isOpen.test(damaged.chain()))
-        .forEach(expirer::retire);
-    if (current != null) {
-      trim(current, expirer);
-      abandonIfDeleted(current);
-    } else if (!isArchived && listing.chains().isEmpty() && listing.damaged().isEmpty()) {
-      node.commands()
-          .execute(ArchiveClaims.set(collection, null), null)
-          .toCompletableFuture()
-          .join();
+  /** A former archiver's commit may have come late. A successor would take this one for a copy. */
+  private void repairSession(OpenChain chain) {
+    var own = chain.session();
+    if (node.session(collection)
+        .filter(
+            other ->
+                !other.equals(own)
+                    && other.owner().equals(own.owner())
+                    && other.term() <= own.term())
+        .isPresent()) {
+      node.commit(ArchiveClaims.begin(collection, own));
     }
   }
 
-  private void trim(OpenChain chain, ChainExpirer expirer) {
-    var before = chain.stored;
-    // No later base would replace it while the collection is idle, and a damaged one stops sweeps.
-    var unusable = before.newestBase().filter(base -> !node.backups().isReadable(base.backup()));
-    if (unusable.isPresent()) {
-      chain.baseBytes = 0;
-    }
-    update(
-        chain,
-        stored ->
-            expirer.trim(
-                stored.retaining(
-                    stored.firstChunk(),
-                    stored.bases().stream()
-                        .filter(base -> !unusable.equals(Optional.of(base)))
-                        .toList())));
-    if (chain.untrimmed == null && !chain.stored.equals(before)) {
-      chain.untrimmed = before;
-    }
-    if (chain.untrimmed != null) {
-      expirer.removeTrimmed(chain.untrimmed, chain.stored);
-      chain.untrimmed = null;
-    }
-  }
-
-  /** Starts over if somebody has emptied the store, or another peer has ended the chain. */
-  private void abandonIfDeleted(OpenChain chain) {
-    if (node.repository()
-        .find(collection, chain.writer.id())
-        .filter(found -> found.end() == null)
-        .isEmpty()) {
+  private void takeBaseIfDue(OpenChain chain) {
+    var taker = bases != null && bases.chain().equals(chain) ? bases : new BaseTaker(node, chain);
+    bases = taker;
+    if (taker.isDue()) {
       synchronized (roundLock) {
-        if (chain.equals(open)) {
-          open = null;
+        if (isClosed || !chain.equals(open)) {
+          return;
         }
+        chain.writer().prepareBase();
+      }
+      if (taker.take()) {
+        flush();
       }
     }
   }
 
   boolean hasBase() {
     var chain = open;
-    return chain != null && !chain.stored.bases().isEmpty();
-  }
-
-  private long restorableMillis(OpenChain chain) {
-    return chain.stored.bases().isEmpty() ? coveredMillis : chain.writer.completeMillis();
+    return chain != null && chain.restorableMillis().isPresent();
   }
 
   /** Returns the time from which this peer's WAL must keep the operations. */
   Instant unarchivedSince() {
     var chain = open;
-    return chain == null ? Instant.EPOCH : Instant.ofEpochMilli(chain.writer.completeMillis());
+    return chain == null ? Instant.EPOCH : Instant.ofEpochMilli(chain.writer().completeMillis());
   }
 
   /** Describes the archive of the collection, which has {@code sampo_changes}. */
   BackupRequest.Archiving describe(CollectionEntry entry) {
     var chain = open;
-    long newest = chain == null ? coveredMillis : restorableMillis(chain);
+    long newest = chain == null ? coveredMillis : chain.restorableMillis().orElse(coveredMillis);
+    var damage = watch.damage();
     var error =
         rounds
             .error()
-            .or(() -> Optional.ofNullable(chain).flatMap(known -> known.writer.obstacle()))
-            .or(upkeep::error);
+            .or(() -> Optional.ofNullable(chain).flatMap(known -> known.writer().obstacle()))
+            .or(upkeep::error)
+            .or(inspections::error)
+            .or(() -> damage);
     return new BackupRequest.Archiving(
         collection,
-        chain == null ? null : chain.writer.id(),
+        chain == null ? null : chain.writer().id(),
         newest,
+        chain == null ? 0 : chain.writer().lastChunk().completeMillis(),
         new ArchivesApi.Status(
             entry.name(),
             node.self(),
             Math.max(0, node.nowMillis() - newest),
             node.interval().toMillis(),
-            error.orElse(null)));
+            error.orElse(null),
+            damage.orElse(null)));
   }
 }

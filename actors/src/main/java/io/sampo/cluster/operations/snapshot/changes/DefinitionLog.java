@@ -5,6 +5,7 @@ import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * The versions of a collection's catalog entry whose dates in the archive are not final yet.
@@ -17,7 +18,37 @@ final class DefinitionLog {
   /** Each version lists all shards. Beyond so many in total, versions are combined if possible. */
   private static final int MAX_LISTED_SHARDS = 4096;
 
-  record Version(long sinceMillis, CollectionEntry entry) {
+  /** Changes that were announced so close together may share a date. */
+  private static final long MAX_COMBINED_MILLIS = 1000;
+
+  /**
+   * A catalog entry, from when this peer learned it.
+   *
+   * @param announced when the last change of its settings was sent, preceded by the times of any
+   *     earlier ones whose results this peer has not seen
+   */
+  record Version(long sinceMillis, CollectionEntry entry, List<Long> announced) {
+    Version(long sinceMillis, CollectionEntry entry) {
+      this(sinceMillis, entry, List.of());
+    }
+
+    /** Returns the date of its settings, given a time up to which all are archived. */
+    long settingsMillis(long completeMillis) {
+      return announcedAfter(completeMillis).max().orElse(sinceMillis);
+    }
+
+    /** Returns true if it hides other settings, which were in force after that time. */
+    boolean hidesSettings(long completeMillis) {
+      long first = announcedAfter(completeMillis).min().orElse(sinceMillis);
+      return settingsMillis(completeMillis) - first > MAX_COMBINED_MILLIS;
+    }
+
+    private LongStream announcedAfter(long completeMillis) {
+      return announced.stream()
+          .mapToLong(Long::longValue)
+          .filter(millis -> completeMillis < millis && millis <= sinceMillis);
+    }
+
     /** Describes the shards that serve reads, which is how a restore creates the collection. */
     Content content() {
       var content = Content.of(entry, List.of());
@@ -41,16 +72,21 @@ final class DefinitionLog {
 
   private boolean hasOverflowed;
 
-  synchronized void add(long nowMillis, CollectionEntry entry) {
-    long since = nowMillis;
+  void add(long nowMillis, CollectionEntry entry) {
+    add(nowMillis, entry, List.of());
+  }
+
+  synchronized void add(long nowMillis, CollectionEntry entry, List<Long> announced) {
+    var version = new Version(nowMillis, entry, announced);
     if (isCrowded(entry) && onlyAdds(versions.getLast().entry(), entry)) {
       // A key that appears too early is empty. One that appeared too late would lack its points.
-      since = versions.removeLast().sinceMillis();
+      var last = versions.removeLast();
+      version = new Version(last.sinceMillis(), entry, last.announced());
     } else if (versions.size() > MAX_VERSIONS) {
       versions.removeLast();
       hasOverflowed = true;
     }
-    versions.add(new Version(since, entry));
+    versions.add(version);
   }
 
   private boolean isCrowded(CollectionEntry entry) {
@@ -75,6 +111,7 @@ final class DefinitionLog {
   /** Forgets all but the newest version, for a new chain. */
   synchronized void restart() {
     versions.subList(0, Math.max(0, versions.size() - 1)).clear();
+    versions.replaceAll(version -> new Version(version.sinceMillis(), version.entry()));
     hasOverflowed = false;
   }
 

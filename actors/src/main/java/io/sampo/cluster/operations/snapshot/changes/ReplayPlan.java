@@ -29,28 +29,29 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
 
   /** Returns the number of the last chunk that a moment needs, or throws if one is missing. */
   static long lastChunk(ArchiveRepository repository, Chain chain, Chain.Base base, long atMillis) {
-    long previous = base.chunk();
-    long last = previous;
+    var line = line(repository, chain, base.chunk(), atMillis);
+    if (line.completeMillis() < atMillis) {
+      throw lacks(
+          chain, line.end().chunk(), Math.max(line.completeMillis(), base.capturedMillis()));
+    }
+    long last = base.chunk();
     long completeMillis = 0;
-    var chunks = repository.iterateAfter(chain, base.chunk());
-    while (chunks.hasNext() && completeMillis - atMillis < MAX_LATENESS.toMillis()) {
-      var name = chunks.next().name();
-      if (name.number() > previous + 1) {
-        break;
-      }
+    for (var chunk : line.chunks()) {
+      var name = chunk.name();
       if (completeMillis < atMillis || name.oldestMillis() <= atMillis) {
         last = name.number();
       }
-      previous = name.number();
       completeMillis = Math.max(completeMillis, name.completeMillis());
-    }
-    if (completeMillis < atMillis) {
-      throw lacks(chain, previous + 1, Math.max(completeMillis, base.capturedMillis()));
     }
     return last;
   }
 
-  private static RejectedException lacks(Chain chain, long chunk, long sinceMillis) {
+  private static ChunkLine line(
+      ArchiveRepository repository, Chain chain, long baseChunk, long atMillis) {
+    return repository.line(chain, baseChunk, atMillis + MAX_LATENESS.toMillis());
+  }
+
+  static RejectedException lacks(Chain chain, long chunk, long sinceMillis) {
     return new RejectedException(
         new Rejection.BadInput(
             "The archive of collection `%s` lacks its chunk %s, with the writes after %s"
@@ -60,21 +61,15 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
   /** Reads the plan. Blocks. */
   static ReplayPlan read(
       ArchiveRepository repository, Chain chain, RestoreEntry.Source.Archive source, Content base) {
-    var needed = new ArrayList<ArchiveRepository.StoredChunk>();
-    long previous = source.baseChunk();
-    for (var all = repository.iterateAfter(chain, previous); all.hasNext(); ) {
-      var chunk = all.next();
-      if (chunk.name().number() > Math.min(source.lastChunk(), previous + 1)) {
-        break;
-      }
-      previous = chunk.name().number();
-      if (chunk.name().oldestMillis() <= source.atMillis()) {
-        needed.add(chunk);
-      }
+    var line = line(repository, chain, source.baseChunk(), source.atMillis());
+    if (line.end().chunk() <= source.lastChunk()) {
+      throw lacks(chain, line.end().chunk(), source.baseMillis());
     }
-    if (previous < source.lastChunk()) {
-      throw lacks(chain, previous + 1, source.baseMillis());
-    }
+    var needed =
+        line.chunks().stream()
+            .filter(chunk -> chunk.name().number() <= source.lastChunk())
+            .filter(chunk -> chunk.name().oldestMillis() <= source.atMillis())
+            .toList();
     var byWriter = needed.stream().sorted(ArchiveRepository.StoredChunk.BY_WRITER).toList();
     var content = definition(repository, byWriter, source).orElse(base);
     return new ReplayPlan(

@@ -152,6 +152,22 @@ class BackupSweeperTest {
     assertThat(store.reads).as("one sweep").isEqualTo(10 + 8);
   }
 
+  @Test
+  void aDescriptorThatStopsASweepBecomesADamagedBase() {
+    store.write("backups/base.json", EMPTY.toBytes());
+    var index = new BaseIndex(repository);
+    assertThat(index.damageOf("base", 0)).isEmpty();
+    // Neither its size nor its time shows the damage.
+    store.write("backups/base.json", new byte[EMPTY.toBytes().length]);
+
+    sweep("a");
+    assertThat(repository.keys(0)).containsExactly("a");
+    assertThat(index.damageOf("base", 1).orElseThrow().unreadable()).isTrue();
+
+    sweeper.deleteBases(List.of("base"));
+    assertThat(store.files).isEmpty();
+  }
+
   private record Entry(SnapshotStore.StoredFile file, String content) {}
 
   private final class Store implements SnapshotStore {

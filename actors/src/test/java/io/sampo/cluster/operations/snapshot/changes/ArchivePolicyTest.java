@@ -2,8 +2,10 @@ package io.sampo.cluster.operations.snapshot.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.operations.snapshot.backup.BaseDamage;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -43,7 +45,7 @@ class ArchivePolicyTest {
   })
   void takesABaseToBoundTheReplayAndTheAge(
       long retainSec, long ageSec, long mebibytes, boolean isReshaped, boolean expected) {
-    var backlog = new ArchivePolicy.Backlog(mebibytes << 20, isReshaped);
+    var backlog = new ArchivePolicy.Backlog(mebibytes << 20, isReshaped, false);
 
     assertThat(POLICY.needsBase(chain(retainSec, ageSec * 1000), backlog, NOW)).isEqualTo(expected);
     assertThat(POLICY.needsBase(chain(retainSec), backlog, NOW)).isTrue();
@@ -69,5 +71,24 @@ class ArchivePolicyTest {
     assertThat(ArchivePolicy.isExpired(chain, NOW)).isFalse();
     assertThat(ArchivePolicy.isExpired(chain.ended(NOW - HOUR, "deleted"), NOW)).isFalse();
     assertThat(ArchivePolicy.isExpired(chain.ended(NOW - 3 * HOUR, "deleted"), NOW)).isTrue();
+  }
+
+  @Test
+  void aRemovedShardKeyCountsAsAChange() {
+    var removal = new ArchivePolicy.Backlog(0, false, true);
+
+    assertThat(POLICY.needsBase(chain(3600, HOUR - 1), removal, NOW)).isFalse();
+    assertThat(POLICY.needsBase(chain(3600, HOUR), removal, NOW)).isTrue();
+  }
+
+  @Test
+  void aDamagedBaseIsReplacedAtOnceAndExpiresNoEarlierOne() {
+    var intact = chain(60, 2 * HOUR, HOUR);
+    var lost = intact.bases().getLast().with(new BaseDamage("lost", false), null);
+    var chain = intact.inspected(List.of(lost), NOW);
+
+    assertThat(POLICY.needsBase(chain, new ArchivePolicy.Backlog(0, false, false), NOW)).isTrue();
+    assertThat(ArchivePolicy.trim(chain, NOW).bases())
+        .containsExactly(intact.bases().getFirst(), lost);
   }
 }

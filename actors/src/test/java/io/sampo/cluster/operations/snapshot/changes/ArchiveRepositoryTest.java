@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.snapshot.changes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.operations.snapshot.store.FolderSnapshotStore;
@@ -36,7 +37,8 @@ class ArchiveRepositoryTest {
     try (var buffer = new ChunkBuffer()) {
       // Chunks without operations need no room. A folder holds a thousand.
       for (long number : List.of(0L, 999L, 1000L, 1999L, 2000L, 2001L, 3000L)) {
-        repository.add(CHAIN, number, 1, number, new Chunk("", List.of(), List.of()), buffer);
+        var chunk = new Chunk("", List.of(), List.of());
+        repository.add(CHAIN, chunk, sum -> chunk.name(number, 1, number, sum, null), buffer);
       }
     }
     assertThat(numbers(repository, 999)).containsExactly(999L, 1000L, 1999L, 2000L, 2001L, 3000L);
@@ -115,5 +117,48 @@ class ArchiveRepositoryTest {
     var numbers = new ArrayList<Long>();
     repository.iterate(CHAIN, from).forEachRemaining(chunk -> numbers.add(chunk.name().number()));
     return numbers;
+  }
+
+  @Test
+  void readsTheDescriptorOfAnEarlierRelease() {
+    var store = FolderSnapshotStore.open(folder);
+    var json =
+        """
+        {"format": 1, "collection": "%s", "id": "%s", "name": "c", "peer": 1, "retainSec": 60,
+         "startedMillis": 0, "firstChunk": 0, "end": {"millis": 9, "reason": "off"}, "bases": [
+          {"backup": "b", "startedMillis": 1, "capturedMillis": 2, "sizeBytes": 3, "chunk": 4, "index": 5}]}
+        """
+            .formatted(ID, ID);
+    store.write("backups/archives/%s/%s.json".formatted(ID, ID), json.getBytes(UTF_8));
+
+    assertThat(new ArchiveRepository(store, MemoryBudget.unlimited(), () -> 0).chainsOf(ID))
+        .containsExactly(CHAIN.with(new Chain.Base("b", 1, 2, 3, 4, 5)).ended(9, "off"));
+  }
+
+  @Test
+  void chunksWithoutADescriptorBecomeADamagedChain() {
+    var repository =
+        new ArchiveRepository(FolderSnapshotStore.open(folder), MemoryBudget.unlimited(), () -> 0);
+    try (var buffer = new ChunkBuffer()) {
+      var chunk = new Chunk("", List.of(), List.of());
+      repository.add(CHAIN, chunk, sum -> chunk.name(0, 1, 0, sum, null), buffer);
+    }
+
+    assertThat(repository.describeOrphans(ID, repository.list(ID))).isTrue();
+
+    assertThat(repository.list(ID).damaged()).hasSize(1);
+    assertThat(repository.describeOrphans(ID, repository.list(ID))).isFalse();
+  }
+
+  @Test
+  void anUpdateFromAnOutdatedDescriptorChangesNothing() {
+    var repository =
+        new ArchiveRepository(FolderSnapshotStore.open(folder), MemoryBudget.unlimited(), () -> 0);
+    var newer = CHAIN.with(new Chain.Base("b", 1, 2, 3, 4, 5));
+    repository.write(newer);
+
+    assertThatThrownBy(() -> repository.update(CHAIN, CHAIN.ended(9, "late")))
+        .hasMessageContaining("another writer");
+    assertThat(repository.chainsOf(ID)).containsExactly(newer);
   }
 }

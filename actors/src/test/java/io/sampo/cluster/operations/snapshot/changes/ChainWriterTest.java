@@ -27,6 +27,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
@@ -35,6 +36,7 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.VectorVersions;
 import java.nio.file.Path;
@@ -70,6 +72,7 @@ class ChainWriterTest {
   @TempDir Path folder;
   private long nowMillis = 1000;
   private int writers;
+  private boolean links = true;
 
   /** A peer that archives, with its own view of the operations. */
   private final class Peer implements OperationFeed {
@@ -103,9 +106,8 @@ class ChainWriterTest {
       writer =
           repository()
               .find(COLLECTION, COLLECTION)
-              .flatMap(chain -> ChainWriter.resume(node, definitions, chain, term))
-              .orElseGet(
-                  () -> ChainWriter.start(node, definitions, entry, Duration.ofDays(1), term));
+              .flatMap(chain -> ChainWriter.resume(node, definitions, chain, term, () -> links))
+              .orElseGet(() -> ChainWriter.start(node, definitions, newChain(), term, () -> links));
     }
 
     Chunk.Section log(ShardLog log, long millis, UpdateOperation update) {
@@ -171,6 +173,11 @@ class ChainWriterTest {
 
     @Override
     public void holdHistory(Function<ReplicaId, Optional<Instant>> since) {}
+  }
+
+  private Chain newChain() {
+    return new Chain(
+        Chain.FORMAT, COLLECTION, COLLECTION, "c", SELF, 86_400, nowMillis, 0, List.of(), null);
   }
 
   private ArchiveRepository repository() {
@@ -387,5 +394,103 @@ class ChainWriterTest {
     peer.definitions.add(9000, withVersions(PLAIN, new VectorVersions(8, 8, Map.of())));
 
     assertThat(peer.round(9100, true)).get().asString().startsWith("gap");
+  }
+
+  @Test
+  void replaysOnlyTheLatestOfTwoWritersWithTheSameParent() {
+    var former = new Peer(1, PLAIN);
+    var latest = new Peer(2, PLAIN);
+    former.log(LOG, 1500, WRITE);
+    former.round(2000, true);
+    var write = latest.log(LOG, 1600, WRITE);
+    latest.round(2000, true);
+    latest.round(3000, true);
+    latest.writer.seal();
+
+    assertThat(replayed(plan(0, PLAIN, 3000))).containsExactly(stampOf(write));
+  }
+
+  @Test
+  void aChunkOfAnotherBranchDoesNotFillAHole() {
+    var former = new Peer(1, PLAIN);
+    var latest = new Peer(2, PLAIN);
+    former.round(2000, true);
+    latest.log(LOG, 1600, WRITE);
+    latest.round(2000, true);
+    var lost = latest.writer.lastChunk().file();
+    latest.round(3000, true);
+    latest.writer.seal();
+
+    FolderSnapshotStore.open(folder)
+        .remove("backups/archives/%s/%s/0/%s".formatted(COLLECTION, COLLECTION, lost));
+
+    assertThatThrownBy(() -> plan(0, PLAIN, 3000)).hasMessageContaining("lacks its chunk");
+  }
+
+  @Test
+  void continuesTheChunksOfAnEarlierRelease() {
+    links = false;
+    var old = new Peer(1, PLAIN);
+    var first = old.log(LOG, 1500, WRITE);
+    old.round(2000, true);
+    assertThat(old.writer.lastChunk().file())
+        .matches("0000000001_1_2000_1000_od_[0-9a-f]{8}\\.chunk");
+
+    links = true;
+    var upgraded = new Peer(2, PLAIN);
+    var second = upgraded.log(LOG, 2500, WRITE);
+    upgraded.round(3000, true);
+
+    assertThat(upgraded.writer.lastChunk().parent()).isEqualTo(old.writer.lastChunk().id());
+    assertThat(replayed(plan(0, PLAIN, 3000))).containsExactly(stampOf(first), stampOf(second));
+  }
+
+  @Test
+  void theChunkOfABaseHoldsNoOperations() {
+    var peer = new Peer(1, PLAIN);
+    peer.log(LOG, 1500, WRITE);
+    peer.round(2000, true);
+
+    peer.writer.prepareBase();
+
+    assertThat(peer.writer.checkpoint().orElseThrow().chunk())
+        .isEqualTo(peer.writer.lastChunk().number());
+    assertThat(peer.writer.lastChunk().parts()).isEmpty();
+  }
+
+  @Test
+  void anIndexThatIsLearnedLateDatesFromItsAnnouncement() {
+    var index =
+        new CatalogCommand.CreateIndex(
+            "c", JsonPath.of("a"), FieldSchema.of(FieldSchema.FieldType.KEYWORD));
+    var peer = new Peer(1, PLAIN);
+    peer.round(2000, true);
+    peer.definitions.add(
+        9000,
+        CatalogFixtures.entry(CatalogFixtures.after(CatalogFixtures.withShards(1), index)),
+        List.of(1500L, 3000L));
+    peer.round(9100, true);
+
+    assertThat(definitionAt(2999).indexes()).isEmpty();
+    assertThat(definitionAt(3000).indexes()).containsOnlyKeys("a");
+  }
+
+  @Test
+  void reportsGapIfAVectorWithoutWritesCameAndWentUnseen() {
+    var peer = new Peer(1, PLAIN);
+    peer.round(2000, true);
+    peer.definitions.add(
+        9000, withVersions(PLAIN, new VectorVersions(8, 8, Map.of())), List.of(3000L, 6000L));
+
+    assertThat(peer.round(9100, true)).get().asString().startsWith("gap");
+  }
+
+  @Test
+  void onlyTheDeletionOfAShardKeyIsARemoval() {
+    var with = Content.of(withKey(), List.of());
+    var without = Content.of(PLAIN, List.of());
+
+    assertThat(ArchivePolicy.Backlog.between(with, without).hasRemoval()).isTrue();
+    assertThat(ArchivePolicy.Backlog.between(without, with).hasRemoval()).isFalse();
   }
 }

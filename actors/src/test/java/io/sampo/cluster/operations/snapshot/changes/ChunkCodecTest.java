@@ -56,7 +56,7 @@ class ChunkCodecTest {
 
   @Test
   void namesAChunkAfterItsContent() {
-    var name = CHUNK.name(12, 7, 3000, -1);
+    var name = CHUNK.name(12, 7, 3000, -1, null);
 
     assertThat(name.file()).isEqualTo("0000000012_7_3000_1000_ov_ffffffff.chunk");
     assertThat(ChunkName.parse(name.file())).contains(name);
