@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
@@ -32,7 +35,7 @@ public final class LifetimeMain {
     }
     var folder = Files.createTempDirectory("sampo-lifetime");
     System.out.println("The servers' files and the failures' requests are in " + folder);
-    boolean passed = run(folder, options);
+    boolean passed = options.sites() == 1 ? run(folder, options) : runOnSites(folder, options);
     if (passed) {
       LocalCluster.delete(folder);
     }
@@ -58,23 +61,50 @@ public final class LifetimeMain {
       System.out.printf(
           "%n%d of %d seeds failed, with %d restarts in %d s%n",
           failures.size(), options.seeds(), runner.restarts(), secondsSince(began));
-      var kinds =
-          failures.stream()
-              .collect(Collectors.groupingBy(Failure::kind, TreeMap::new, Collectors.toList()));
-      kinds.forEach(
-          (kind, same) ->
-              System.out.println(
-                  cut(kind + ": seeds " + same.stream().map(one -> one.plan().seed()).toList())));
       var errors = runner.loggedErrors();
-      errors.stream()
-          .limit(MAX_PRINTED_LINES)
-          .forEach(line -> System.out.println("Logged: " + cut(line)));
+      var kinds = printKinds(failures, errors);
       kinds.values().stream()
           .map(same -> Collections.min(same, Comparator.comparingInt(f -> f.requests().size())))
           .limit(options.shrinkRounds() == 0 ? 0 : MAX_SHRUNK)
           .forEach(failure -> shrink(folder, options, runner, failure));
       return failures.isEmpty() && errors.isEmpty();
     }
+  }
+
+  /** A seed shares the steps of its sites with others, so it cannot be shrunk alone. */
+  private static boolean runOnSites(Path folder, Options options) {
+    long began = System.nanoTime();
+    var failures = new CopyOnWriteArrayList<Failure>();
+    var errors =
+        new SiteRunner(
+                folder,
+                options,
+                failure -> {
+                  System.out.println(cut(failure.summary()));
+                  write(folder, "", failure);
+                  failures.add(failure);
+                })
+            .run();
+    System.out.printf(
+        "%n%d of %d seeds failed in %d s%n", failures.size(), options.seeds(), secondsSince(began));
+    printKinds(failures, errors);
+    return failures.isEmpty() && errors.isEmpty();
+  }
+
+  /** Prints the failures by kind, which it returns, and the errors in the servers' logs. */
+  private static Map<String, List<Failure>> printKinds(
+      List<Failure> failures, List<String> errors) {
+    var kinds =
+        failures.stream()
+            .collect(Collectors.groupingBy(Failure::kind, TreeMap::new, Collectors.toList()));
+    kinds.forEach(
+        (kind, same) ->
+            System.out.println(
+                cut(kind + ": seeds " + same.stream().map(one -> one.plan().seed()).toList())));
+    errors.stream()
+        .limit(MAX_PRINTED_LINES)
+        .forEach(line -> System.out.println("Logged: " + cut(line)));
+    return kinds;
   }
 
   private static void shrink(Path folder, Options options, Runner runner, Failure failure) {

@@ -1,5 +1,6 @@
 package io.sampo.lifetime;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.stream.LongStream;
  *
  * @param parallel the number of seeds that run side by side
  * @param shrinkRounds the most rounds that shrinking may take for one failure
+ * @param siteSteps what happens if there are two sites
  */
 record Options(
     int seeds,
@@ -26,10 +28,12 @@ record Options(
     int shrinkRounds,
     boolean kills,
     boolean standalone,
-    Set<Step> without) {
+    Set<Step> without,
+    int sites,
+    List<SiteStep> siteSteps) {
   static final String USAGE =
-      "dev lifetime [--seeds N] [--from S] [--steps N] [--peers 1|3] [--parallel N]"
-          + " [--shrink ROUNDS] [--without kills,cluster,STEP...]";
+      "dev lifetime [--seeds N] [--from S] [--steps N] [--peers 1|3] [--sites 1|2]"
+          + " [--parallel N] [--shrink ROUNDS] [--without kills,cluster,STEP...]";
 
   static Options parse(String... arguments) {
     var given = new HashMap<String, String>();
@@ -44,17 +48,25 @@ record Options(
         Objects.requireNonNullElse(given.remove("--without"), "").toUpperCase(Locale.ROOT);
     var names = new HashSet<>(List.of(omitted.split(",")));
     names.remove("");
+    int sites = number(given, "--sites", 1, 1);
+    var siteSteps = new ArrayList<>(List.of(SiteStep.values()));
+    siteSteps.removeIf(step -> names.remove(step.name()));
     var options =
         new Options(
             number(given, "--seeds", 100, 1),
             number(given, "--from", 1, 0),
             number(given, "--steps", 100, 1),
             peers,
-            number(given, "--parallel", peers == 1 ? 100 : 50, 1),
+            number(given, "--parallel", sites > 1 ? 30 : peers == 1 ? 100 : 50, 1),
             number(given, "--shrink", 8, 0),
             !names.remove("KILLS"),
             names.remove("CLUSTER"),
-            names.stream().map(Step::valueOf).collect(Collectors.toSet()));
+            names.stream().map(Step::valueOf).collect(Collectors.toSet()),
+            sites,
+            siteSteps);
+    if (sites > 2 || (sites == 2 && (peers > 1 || options.standalone()))) {
+      throw new IllegalArgumentException("there are one or two sites, and two have one peer each");
+    }
     if (options.standalone() && peers > 1) {
       throw new IllegalArgumentException("several peers need a cluster");
     }

@@ -55,6 +55,11 @@ final class Servers implements AutoCloseable {
     }
   }
 
+  /** Sets a configuration key of all peers for later starts. */
+  void set(String key, String value) {
+    peers.forEach(peer -> peer.set(key, value));
+  }
+
   /** Starts the peers that are down, and waits until they all follow one leader. */
   void start() {
     peers.stream()
@@ -96,6 +101,16 @@ final class Servers implements AutoCloseable {
 
   void stop(int peer) {
     peers.get(peer).terminate();
+  }
+
+  /** Runs an action while a peer's process is frozen. */
+  void whilePaused(int peer, Runnable action) {
+    peers.get(peer).pause();
+    try {
+      action.run();
+    } finally {
+      peers.get(peer).resume();
+    }
   }
 
   int count() {

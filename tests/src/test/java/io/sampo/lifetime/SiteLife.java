@@ -1,0 +1,155 @@
+package io.sampo.lifetime;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** One seed on two sites: its life on the primary, and its copies. One thread uses it at a time. */
+final class SiteLife {
+  /** The steps of a life that both sites treat alike. */
+  private static final Set<Step> STEPS =
+      EnumSet.of(
+          Step.UPSERT,
+          Step.DELETE,
+          Step.UPDATE_VECTORS,
+          Step.DELETE_VECTORS,
+          Step.SET_PAYLOAD,
+          Step.OVERWRITE_PAYLOAD,
+          Step.DELETE_PAYLOAD,
+          Step.CLEAR_PAYLOAD,
+          Step.BATCH,
+          Step.SPARSE_SETTINGS,
+          Step.ADD_VECTOR,
+          Step.DROP_VECTOR,
+          Step.REPLACE_VECTOR,
+          Step.CREATE_INDEX,
+          Step.DROP_INDEX,
+          Step.CREATE_KEY,
+          Step.DROP_KEY,
+          Step.RESHARD);
+
+  final Dice dice;
+  final StreamCopy reader = new StreamCopy();
+
+  private final Plan plan;
+  private final List<String> log = new ArrayList<>();
+  private Life life;
+  private int taken;
+
+  SiteLife(Plan drawn, Site primary) {
+    // Deferred points would hide on each copy for another time.
+    var given = drawn.traits();
+    var traits = new Traits(1, false, given.keyed(), given.repeatsIds(), false);
+    var entries = drawn.entries().stream().filter(entry -> STEPS.contains(entry.step())).toList();
+    plan = new Plan(drawn.seed(), traits, entries);
+    dice = new Dice(~plan.seed());
+    life = primary.newLife("s" + plan.seed(), traits);
+  }
+
+  Life life() {
+    return life;
+  }
+
+  void create() {
+    DefinitionSteps.create(life, dice.fork());
+    DefinitionSteps.patch(life, dice, Map.of(Setting.CHANGES, Json.object("retain_sec", 3_600)));
+    life.check();
+  }
+
+  /** Takes the next of about so many equal parts of the plan. */
+  void advance(int parts) {
+    var entries = plan.entries();
+    int end = Math.min(entries.size(), taken + Math.ceilDiv(entries.size(), parts));
+    for (var entry : entries.subList(taken, end)) {
+      life.client.note("# " + entry.step());
+      life.overlaps = entry.overlaps();
+      taken++;
+      entry.step().action.accept(life, new Dice(entry.seed()));
+    }
+    life.overlaps = false;
+    life.shards.awaitQuiet();
+    life.check();
+  }
+
+  /** Returns a life that expects this state under this life's names on a site. */
+  Life lifeOn(Site site, Model model) {
+    var other = site.newLife("s" + plan.seed(), plan.traits());
+    other.collection = life.collection;
+    other.alias = life.alias;
+    other.model = model;
+    return other;
+  }
+
+  /** Goes on from a state that a site must have, with a history that the reader may not share. */
+  void goOn(Site site, Model model) {
+    log.addAll(life.client.log());
+    life = lifeOn(site, model);
+    reader.allowGap();
+    life.check();
+  }
+
+  /** Deletes points, and undoes that as the manual says: restore, delete, alias. */
+  void undoMistake(Site primary) {
+    var moment = ArchivedMoment.mark(primary, life);
+    var name = life.address();
+    life.writer.write(dice.fork(), Route.DELETE);
+    var target = life.newName();
+    Restores.run(life, target, moment.restoreAs(target));
+    Copies.goOnIn(life, target, new Original(name, List.of(moment.model()), null, null));
+    AccessSteps.pointAlias(life, name);
+    reader.allowGap();
+  }
+
+  /** Requires the files that {@code sampo follow --export} has written to have these points. */
+  void checkExport(Path folder, List<Place> places) {
+    var missing = new ArrayList<>(places);
+    var file = folder.resolve(life.collection + "-1.jsonl");
+    try {
+      for (var line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+        var point = Json.parse(line);
+        if (point.has("id") && !point.path("op").asText().equals("delete")) {
+          missing.remove(life.placeOf(point));
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    Violation.requireEqual("an export lacks points that were discarded", missing, List.of());
+  }
+
+  /** Returns the points of a later state that are new, or have another payload. */
+  static List<Place> writtenSince(Model earlier, Model later) {
+    return later.points.keySet().stream()
+        .filter(
+            place ->
+                !earlier.points.containsKey(place)
+                    || !earlier.point(place).payload().equals(later.point(place).payload()))
+        .toList();
+  }
+
+  /** Runs a comparison, and names the copy in its violation. */
+  static void checking(String copy, Runnable comparison) {
+    try {
+      comparison.run();
+    } catch (Violation e) {
+      throw new Violation(copy + " differs", String.valueOf(e.getMessage()));
+    }
+  }
+
+  Failure failure(String during, RuntimeException e) {
+    var kind = e instanceof Violation violation ? violation.kind() : "the test broke";
+    var message = e instanceof Violation ? e.getMessage() : e + " " + List.of(e.getStackTrace());
+    return new Failure(
+        plan.with(plan.entries().subList(0, taken)),
+        kind,
+        "in " + during + ": " + message,
+        Stream.concat(log.stream(), life.client.log().stream()).toList());
+  }
+}
