@@ -22,7 +22,7 @@ const CANDIDATES = 50;
 export function textSearchOf(config, maxLimit) {
   const recorded = config.metadata?.text_search;
   if (!isObject(recorded)) return undefined;
-  const { field, vectors: documents } = recorded;
+  const { field, vectors: documents, sources } = recorded;
   if (typeof field !== "string" || !isObject(documents)) return undefined;
   /** @type {TextSearch["vectors"]} */
   const vectors = [];
@@ -31,7 +31,10 @@ export function textSearchOf(config, maxLimit) {
     if (isObject(document) && typeof document.model === "string") vectors.push([name, document]);
   }
   const candidates = Math.min(CANDIDATES, maxLimit);
-  return vectors.length > 0 ? { field: quoteKey(field), vectors, candidates } : undefined;
+  if (!vectors[0]) return undefined;
+  const keys = isObject(sources) ? sources[vectors[0][0]] : undefined;
+  const path = Array.isArray(keys) && typeof keys[0] === "string" ? keys[0] : quoteKey(field);
+  return { field: path, vectors, candidates };
 }
 
 /**

@@ -281,7 +281,7 @@ class LoadCommandTest {
     assertThat(run("load @a.jsonl --collection c --rejects @r --json").assertExit(0).json())
         .isEqualTo(
             json(
-                "{'collection': 'c', 'created': true, 'loaded': 2, 'rejected': 4, 'resumed_at': 0}"));
+                "{'collection': 'c', 'created': true, 'rows': 6, 'points': 2, 'repeated': 0, 'loaded': 2, 'rejected': 4, 'resumed_at': 0}"));
 
     assertThat(points("c").findValuesAsText("id")).containsExactly("0", "5");
     var rejects =

@@ -28,6 +28,9 @@ public record TextSearch(
    */
   private static final int MIN_CANDIDATES = 50;
 
+  /** A text of lower characters is always normalized. */
+  private static final char FIRST_COMBINING_MARK = '\u0300';
+
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   /** Returns the settings of a collection's first vector of a text. */
@@ -108,7 +111,12 @@ public record TextSearch(
    * separate character.
    */
   public static String normalize(String text) {
-    return Normalizer.normalize(text, Normalizer.Form.NFC);
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) >= FIRST_COMBINING_MARK) {
+        return Normalizer.normalize(text, Normalizer.Form.NFC);
+      }
+    }
+    return text;
   }
 
   /** Returns the payload path that names a top-level key. */

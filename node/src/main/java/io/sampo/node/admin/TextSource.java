@@ -2,10 +2,10 @@ package io.sampo.node.admin;
 
 import io.sampo.node.rows.BadValueException;
 import io.sampo.node.rows.JsonValues;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ public record TextSource(List<PayloadKey> keys) {
    */
   public Optional<String> join(Function<PayloadKey, @Nullable Object> values)
       throws BadValueException {
-    var lines = new StringJoiner("\n");
+    var lines = new ArrayList<String>();
     for (var key : keys) {
       var value = values.apply(key);
       if (value instanceof List<?> list) {
@@ -46,12 +46,13 @@ public record TextSource(List<PayloadKey> keys) {
         add(value, lines);
       }
     }
-    return lines.length() == 0
+    return lines.isEmpty()
         ? Optional.empty()
-        : Optional.of(TextSearch.normalize(lines.toString()));
+        : Optional.of(
+            TextSearch.normalize(lines.size() == 1 ? lines.getFirst() : String.join("\n", lines)));
   }
 
-  private static void add(@Nullable Object value, StringJoiner lines) throws BadValueException {
+  private static void add(@Nullable Object value, List<String> lines) throws BadValueException {
     if (value instanceof List || value instanceof Map || value instanceof float[]) {
       throw new BadValueException(JsonValues.quote(value) + " is not a text");
     }

@@ -47,6 +47,10 @@ public final class CursorFile {
     try (var channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
+    if (Files.exists(file)
+        && !Files.getPosixFilePermissions(file).equals(Files.getPosixFilePermissions(partial))) {
+      Files.setPosixFilePermissions(partial, Files.getPosixFilePermissions(file));
+    }
     Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
   }
 }

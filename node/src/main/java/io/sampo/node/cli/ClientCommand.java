@@ -1,9 +1,13 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.admin.AdminException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The base class of CLI commands that connect to a server. */
 @Command(sortOptions = false, abbreviateSynopsis = true)
@@ -13,6 +17,18 @@ abstract class ClientCommand {
 
   @ArgGroup(validate = false, heading = "%nConnection:%n")
   private ConnectionOptions connection = new ConnectionOptions();
+
+  @Spec private @Nullable CommandSpec spec;
+
+  /** Warns of each of these options that was given, although it has no effect for this cause. */
+  final void warnUnused(Session session, String cause, String... options) {
+    var parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
+    for (var option : options) {
+      if (parsed.hasMatchedOption(option)) {
+        session.terminal().note("warning: " + option + " has no effect " + cause);
+      }
+    }
+  }
 
   abstract CommandExitCode run(Session session)
       throws CommandFailure, AdminException, InterruptedException;

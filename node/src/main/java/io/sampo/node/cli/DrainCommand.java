@@ -43,6 +43,7 @@ final class DrainCommand extends ClientCommand {
     var cluster = ClusterInspector.inspect(session.client(), List.of());
     var peer = find(cluster.peers());
     if (cancel) {
+      warnUnused(session, "with --cancel", "--no-wait");
       return cancel(session, peer);
     }
     if (!peer.draining()) {

@@ -1,6 +1,7 @@
 package io.sampo.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.node.admin.PayloadKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,8 +80,14 @@ final class HitTable {
     return hits.valueStream().map(hit -> cell(hit, key)).toList();
   }
 
+  /** Returns the value of a top-level key, or else of the nested key that has this path. */
+  static JsonNode find(JsonNode hit, String key) {
+    var payload = hit.path("payload");
+    return payload.has(key) ? payload.path(key) : PayloadKey.parse(key).find(payload);
+  }
+
   private static String cell(JsonNode hit, String key) {
-    var value = hit.path("payload").path(key);
+    var value = find(hit, key);
     return TerminalTextFormatter.escape(
         (value.isContainerNode() ? value.toString() : value.asText("")).replaceAll("\\s+", " "));
   }

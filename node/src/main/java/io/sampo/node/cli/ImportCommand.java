@@ -97,6 +97,19 @@ final class ImportCommand extends ClientCommand {
           "--consistency needs a server as SOURCE",
           "Snapshots and folders hold one replica of a shard.");
     }
+    if (verify) {
+      warnUnused(session, "with --verify", "--passes");
+    }
+    if (!isFromServer()) {
+      warnUnused(
+          session,
+          "unless SOURCE is a server",
+          "--source-api-key",
+          "--source-api-key-file",
+          "--source-ca-cert",
+          "--source-client-cert",
+          "--source-client-key");
+    }
     var report =
         operation.awaitWithDisplay(
             session,

@@ -31,7 +31,7 @@ final class LoadCommand extends ClientCommand {
       arity = "1..*",
       paramLabel = "FILE",
       converter = NonEmptyNameConverter.class,
-      description = "Files, also compressed ones, or - for standard input.")
+      description = "Files, also compressed ones, folders, or - for standard input.")
   private List<String> files = new ArrayList<>();
 
   @Option(
@@ -41,6 +41,12 @@ final class LoadCommand extends ClientCommand {
       converter = NonEmptyNameConverter.class,
       description = "The collection, which is created if it is missing.")
   private String collection = "";
+
+  @Option(names = "--merge", description = "Keep the payload keys of stored points that rows lack.")
+  private boolean merge;
+
+  @Option(names = "--limit", paramLabel = "N", description = "Load only the first N rows.")
+  private long limit = Long.MAX_VALUE;
 
   @Option(names = "--dry-run", description = "Check all rows and show the plan; change nothing.")
   private boolean dryRun;
@@ -78,7 +84,13 @@ final class LoadCommand extends ClientCommand {
           "Standard input is named twice, or --rejects names an input file",
           "Name each only once.");
     }
-    var options = mapping.parse(collection);
+    if (limit < 1) {
+      throw CommandFailure.usage("--limit must be at least 1", "--dry-run loads nothing.");
+    }
+    if (dryRun && rejects != null) {
+      session.terminal().note("warning: a dry run only counts the rows for --rejects");
+    }
+    var options = mapping.parse(collection, merge);
     var format = reading.parse();
     var temporary =
         Path.of(session.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
@@ -92,12 +104,13 @@ final class LoadCommand extends ClientCommand {
                 display.hide();
                 session.terminal().note("warning: " + warning);
               };
-          try (var input = Input.open(files, System.in, temporary, format, warnings)) {
+          try (var input =
+              Input.open(files, this::isRejectsFile, System.in, temporary, format, warnings)) {
             var loader =
                 new Loader(
                     input,
                     options,
-                    new Loader.Settings(dryRun, restart, parallel, rejects),
+                    new Loader.Settings(dryRun, restart, parallel, rejects, limit, temporary),
                     new Loader.Context(session.client(), poller, session.ticker(), warnings));
             return load(loader, session, display);
           } catch (DataException e) {
@@ -120,7 +133,7 @@ final class LoadCommand extends ClientCommand {
 
   private CommandExitCode load(Loader loader, Session session, ProgressDisplay display)
       throws DataException, AdminException, CommandFailure, InterruptedException {
-    var preview = loader.check(dryRun ? Long.MAX_VALUE : Loader.CHECKED_ROWS);
+    var preview = loader.check();
     display.hide();
     if (dryRun) {
       session.result(preview, describe(preview));
@@ -143,7 +156,10 @@ final class LoadCommand extends ClientCommand {
         new ArrayList<>(
             List.of(
                 "Loaded %s into '%s'."
-                    .formatted(TerminalTextFormatter.count(report.loaded(), "point"), collection)));
+                    .formatted(TerminalTextFormatter.count(report.points(), "point"), collection)));
+    if (report.points() != report.rows()) {
+      lines.add(sum(report.rows(), report.repeated(), report.rejected()));
+    }
     if (report.rejected() > 0) {
       lines.add(
           "Rejected %s%s."
@@ -153,6 +169,15 @@ final class LoadCommand extends ClientCommand {
     }
     session.result(report, lines);
     return CommandExitCode.OK;
+  }
+
+  private static String sum(long rows, long repeated, long rejected) {
+    return "Read %s = %s + %s + %s."
+        .formatted(
+            TerminalTextFormatter.count(rows, "row"),
+            TerminalTextFormatter.count(rows - repeated - rejected, "point"),
+            TerminalTextFormatter.count(repeated, "repeat"),
+            TerminalTextFormatter.count(rejected, "reject"));
   }
 
   private static List<String> columns(LoadPreview preview) {
@@ -177,6 +202,9 @@ final class LoadCommand extends ClientCommand {
                 preview.rejected() == 0
                     ? ""
                     : ", and reject " + TerminalTextFormatter.number(preview.rejected())));
+    if (preview.repeated() + preview.rejected() > 0) {
+      lines.add(sum(preview.rows(), preview.repeated(), preview.rejected()));
+    }
     lines.add("");
     lines.addAll(columns(preview));
     lines.add("");

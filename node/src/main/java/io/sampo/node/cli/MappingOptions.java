@@ -14,8 +14,8 @@ final class MappingOptions {
   @Option(
       names = "--text",
       paramLabel = "COLUMN",
-      description = "Make this column searchable with 'sampo search'.")
-  private @Nullable String text;
+      description = "Make this column searchable with 'sampo search'. Repeat it for several.")
+  private List<String> texts = new ArrayList<>();
 
   @Option(
       names = "--model",
@@ -88,7 +88,7 @@ final class MappingOptions {
       description = "Create a payload index for this column.")
   private List<String> indexes = new ArrayList<>();
 
-  LoadOptions parse(String collection) throws CommandFailure {
+  LoadOptions parse(String collection, boolean merge) throws CommandFailure {
     if (id != null && firstId != null) {
       throw CommandFailure.usage(
           "--id and --first-id exclude each other", "--first-id is for rows without ids.");
@@ -98,7 +98,7 @@ final class MappingOptions {
           "--first-id cannot be negative, and --dimensions must be positive",
           "Run 'sampo load --help'.");
     }
-    if (text == null && (model != null || language != null || dimensions != null)) {
+    if (texts.isEmpty() && (model != null || language != null || dimensions != null)) {
       throw CommandFailure.usage(
           "--model, --language and --dimensions need --text",
           "Name the column to embed with --text COLUMN.");
@@ -116,13 +116,14 @@ final class MappingOptions {
         vectors,
         known.orElse(null),
         shardKey,
-        text,
+        texts,
         model,
         dimensions,
         language,
         types,
         decimal,
         skip,
-        indexes);
+        indexes,
+        merge);
   }
 }

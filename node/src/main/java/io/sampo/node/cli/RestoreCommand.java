@@ -85,6 +85,9 @@ final class RestoreCommand extends ClientCommand {
         != 1) {
       throw CommandFailure.usage("Pass one of BACKUP, --at, --ranges, --status and --abort", HELP);
     }
+    if (ranges || status || aborted != null) {
+      warnUnused(session, "here, because the command does not wait", "--timeout");
+    }
     if (usesArchive) {
       return useArchive(session);
     }

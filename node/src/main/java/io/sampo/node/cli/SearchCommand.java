@@ -3,6 +3,7 @@ package io.sampo.node.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.PayloadKey;
 import io.sampo.node.admin.RestClient;
 import io.sampo.node.admin.TextSearch;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ final class SearchCommand extends ClientCommand {
       names = "--fields",
       paramLabel = "KEY",
       split = ",",
-      description = "The payload keys to show.")
+      description = "The payload keys to show, with dots between levels.")
   private List<String> fields = new ArrayList<>();
 
   @Override
@@ -82,15 +83,35 @@ final class SearchCommand extends ClientCommand {
     var search = settings(TextSearch.of(config(session, path)));
     var query = new LinkedHashMap<String, Object>();
     search.query(text, limit, condition, Optional.ofNullable(reranker)).forEachEntry(query::put);
-    query.put(
-        "with_payload", fields.isEmpty() ? true : fields.stream().map(TextSearch::path).toList());
+    query.put("with_payload", fields.isEmpty() ? true : selection());
     var hits = send(session, path, query, search);
     session.result(
-        hits, HitTable.lines(hits, search.field(), fields, session.terminal().columns()));
+        hits,
+        HitTable.lines(
+            hits,
+            search.field().isEmpty() ? "" : String.join(".", search.mainKey().parts()),
+            fields,
+            session.terminal().columns()));
     if (hits.isEmpty()) {
       session.terminal().note("No point matches.");
     }
+    for (var field : fields) {
+      if (!hits.isEmpty()
+          && hits.valueStream().allMatch(hit -> HitTable.find(hit, field).isMissingNode())) {
+        session.terminal().note("warning: no hit has the key '" + field + "' of --fields");
+      }
+    }
     return CommandExitCode.OK;
+  }
+
+  /** Returns the paths for --fields. A dot is either part of a key or leads into an object. */
+  private List<String> selection() {
+    return fields.stream()
+        .flatMap(field -> Stream.of(PayloadKey.of(field), PayloadKey.parse(field)))
+        .map(PayloadKey::path)
+        .filter(path -> !path.contains("\"\""))
+        .distinct()
+        .toList();
   }
 
   private static JsonNode config(Session session, String path)

@@ -8,11 +8,16 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
@@ -60,9 +65,19 @@ public final class ExportFile {
           complete.resolveSibling(".sampo-export-" + ProcessHandle.current().pid() + ".tmp");
       partial.toFile().deleteOnExit();
       try {
+        var replaced = attributes(complete);
+        if (replaced.isPresent()) {
+          Files.deleteIfExists(partial);
+          Files.createFile(
+              partial,
+              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        }
         long points = write(content, name, Files.newOutputStream(partial));
         try (var channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
           channel.force(true);
+        }
+        if (replaced.isPresent()) {
+          copyAccess(replaced.get(), partial);
         }
         Files.move(partial, complete, StandardCopyOption.ATOMIC_MOVE);
         return points;
@@ -74,6 +89,32 @@ public final class ExportFile {
           "Cannot write " + (name.equals("-") ? "to standard output" : name),
           e,
           "Check the folder, its permissions and its free space.");
+    }
+  }
+
+  private static Optional<PosixFileAttributes> attributes(Path file) throws IOException {
+    var view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+    return view != null && Files.exists(file)
+        ? Optional.of(view.readAttributes())
+        : Optional.empty();
+  }
+
+  /**
+   * Gives a file the permissions, group and owner of the one that it replaces, as far as allowed.
+   */
+  private static void copyAccess(PosixFileAttributes replaced, Path file) throws IOException {
+    var view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+    var permissions = new HashSet<>(replaced.permissions());
+    try {
+      view.setGroup(replaced.group());
+    } catch (FileSystemException _) {
+      permissions.removeAll(PosixFilePermissions.fromString("---rwx---"));
+    }
+    try {
+      view.setPermissions(permissions);
+      view.setOwner(replaced.owner());
+    } catch (FileSystemException _) {
+      // Only root may give a file away, and some file systems have no permissions.
     }
   }
 

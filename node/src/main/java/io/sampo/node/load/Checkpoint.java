@@ -36,6 +36,11 @@ record Checkpoint(String input, long rows, long rejected, long rejectsBytes) {
         : Optional.empty();
   }
 
+  /** Returns true if a load that numbered its rows has filled the collection. */
+  static boolean hasNumberedRows(CollectionDefinition collection) {
+    return collection.config().path("metadata").path(METADATA_KEY).path("rows").asLong(-1) == 0;
+  }
+
   JsonNode toJson() {
     return JsonNodeFactory.instance
         .objectNode()

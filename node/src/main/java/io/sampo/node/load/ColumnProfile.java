@@ -1,105 +1,133 @@
 package io.sampo.node.load;
 
 import io.sampo.node.rows.BadValueException;
-import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.JsonValues;
 import io.sampo.node.rows.Row;
-import io.sampo.node.rows.RowVector;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Statistics of the values of one column. */
 final class ColumnProfile {
-  private static final int MAX_SHAPES = 16;
+  private static final Pattern WHOLE = Pattern.compile("-?\\d{1,15}\\.0+");
+
+  /** Thai, the first script without spaces, starts here. */
+  private static final char FIRST_UNSPACED = '\u0e00';
+
+  private static final Set<Character.UnicodeScript> UNSPACED =
+      EnumSet.of(
+          Character.UnicodeScript.HAN,
+          Character.UnicodeScript.HIRAGANA,
+          Character.UnicodeScript.KATAKANA,
+          Character.UnicodeScript.THAI,
+          Character.UnicodeScript.LAO,
+          Character.UnicodeScript.KHMER,
+          Character.UnicodeScript.MYANMAR);
 
   private final Map<ValueKind, Long> counts = new EnumMap<>(ValueKind.class);
 
   /** The first value of each kind and its location, in the order of the rows. */
   private final Map<ValueKind, String> examples = new LinkedHashMap<>();
 
-  private final Map<ColumnShape, Long> shapes = new LinkedHashMap<>();
+  /** The kinds of the values that have a type, and of those inside JSON text. */
+  private final Set<PayloadKind> typedKinds = EnumSet.noneOf(PayloadKind.class);
+
+  private final Set<PayloadKind> parsedKinds = EnumSet.noneOf(PayloadKind.class);
+  private final VectorProfile vectors;
+  private final boolean isText;
   private long values;
   private long chars;
+  private long unspacedTexts;
   private boolean hasPointFraction;
-  private boolean hasVectorFraction;
-  private boolean hasNumberList;
-  private boolean hasObjectList;
+  private boolean isWhole = true;
+  private boolean hasJsonText;
   private char delimiter;
 
-  void add(Object value, Row row) {
+  /**
+   * Creates an empty profile.
+   *
+   * @param isVector true if its name or an option says that it holds vectors
+   * @param isText true if it will be searched as text
+   */
+  ColumnProfile(boolean isVector, boolean isText) {
+    this.vectors = new VectorProfile(isVector);
+    this.isText = isText;
+  }
+
+  /** Adds a value. Returns its structure if it is a text that holds JSON, and else the value. */
+  Object add(Object value, Row row, boolean isUntyped) {
     values++;
     var structure = value;
     ValueKind kind;
     if (value instanceof String text) {
-      chars += text.length();
       var cell = text.strip();
-      structure = cell.startsWith("[") || cell.startsWith("{") ? parse(cell) : text;
-      if (row.origin().isUntyped()) {
-        delimiter = row.origin().delimiter();
-        kind = structure instanceof String ? ValueKind.ofCell(cell, delimiter) : ValueKind.JSON;
-        hasPointFraction |= kind == ValueKind.POINT && cell.indexOf('.') >= 0;
-      } else {
-        kind = ValueKind.ofString(text);
+      structure = cell.startsWith("[") || cell.startsWith("{") ? parse(cell) : cell;
+      if (!(structure instanceof String)) {
+        hasJsonText = true;
+        PayloadKind.collect(structure, parsedKinds);
       }
+      kind = isUntyped ? addCell(cell, structure, row) : ValueKind.ofString(text);
     } else {
       kind = ValueKind.ofTyped(value);
+      isWhole &= kind != ValueKind.FLOAT || isWhole(((Number) value).doubleValue());
+    }
+    if (!isUntyped) {
+      PayloadKind.collect(value, typedKinds);
+    }
+    if (isText) {
+      addText(value.toString());
     }
     if (counts.merge(kind, 1L, Long::sum) == 1) {
-      examples.put(
-          kind,
-          (kind == ValueKind.JSON ? "a list or object" : JsonValues.quote(value))
-              + " ("
-              + row.location()
-              + ")");
+      var shown = kind == ValueKind.JSON ? "a list or object" : JsonValues.quote(value);
+      examples.put(kind, shown + " (" + row.location() + ")");
     }
-    hasObjectList |=
-        value instanceof List<?> list && !list.isEmpty() && list.getFirst() instanceof Map;
-    if (mayBeVector(structure)) {
-      addVector(structure);
+    if (kind != ValueKind.MISSING) {
+      vectors.add(structure, row);
+    }
+    return structure;
+  }
+
+  private ValueKind addCell(String cell, Object structure, Row row) {
+    delimiter = row.origin().delimiter();
+    var kind = structure instanceof String ? ValueKind.ofCell(cell, delimiter) : ValueKind.JSON;
+    hasPointFraction |= kind == ValueKind.POINT && cell.indexOf('.') >= 0;
+    if (isWhole && kind != ValueKind.INTEGER && kind != ValueKind.MISSING) {
+      isWhole = WHOLE.matcher(cell).matches();
+    }
+    return kind;
+  }
+
+  private static boolean isWhole(double number) {
+    return number == Math.rint(number) && Math.abs(number) < 0x1p53;
+  }
+
+  private void addText(String text) {
+    chars += text.length();
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) >= FIRST_UNSPACED
+          && UNSPACED.contains(Character.UnicodeScript.of(text.codePointAt(i)))) {
+        unspacedTexts++;
+        return;
+      }
     }
   }
 
   private static Object parse(String text) {
     try {
-      return Objects.requireNonNull(JsonValues.parse(text));
+      return Objects.requireNonNull(JsonValues.parseCell(text));
     } catch (BadValueException _) {
       return text;
     }
   }
 
-  private static boolean mayBeVector(Object value) {
-    return switch (value) {
-      case String text -> text.startsWith("[");
-      case List<?> list ->
-          !list.isEmpty()
-              && !(list.getFirst() instanceof Map)
-              && !(list.getFirst() instanceof String first
-                  && ValueKind.ofCell(first, ',') == ValueKind.TEXT);
-      case Map<?, ?> map -> map.containsKey("indices");
-      default -> value instanceof float[];
-    };
-  }
-
-  private void addVector(Object value) {
-    try {
-      var vector = RowVector.of(value);
-      if (shapes.size() < MAX_SHAPES || shapes.containsKey(vector.shape())) {
-        shapes.merge(vector.shape(), 1L, Long::sum);
-      }
-      hasNumberList |= !(value instanceof List<?> list && list.getFirst() instanceof String);
-      var numbers = vector.parts().getFirst();
-      for (int i = 0; i < numbers.length && !hasVectorFraction; i++) {
-        hasVectorFraction = numbers[i] != Math.rint(numbers[i]);
-      }
-    } catch (BadValueException _) {
-      // It is payload, or the upload reports it.
-    }
+  VectorProfile vectors() {
+    return vectors;
   }
 
   long values() {
@@ -128,27 +156,37 @@ final class ColumnProfile {
         .orElse("its values");
   }
 
-  /** Returns the most frequent shape of its vectors. */
-  Optional<ColumnShape> shape() {
-    return shapes.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+  /** Returns the kinds of values that the payload gets with a type, or without any conversion. */
+  Set<PayloadKind> kinds(@Nullable ColumnType type) {
+    var kinds = EnumSet.noneOf(PayloadKind.class);
+    if (type == null || !type.chosen() || type.kind() == ColumnType.Kind.JSON) {
+      kinds.addAll(typedKinds);
+    }
+    if (type != null && (type.chosen() || delimiter != 0)) {
+      switch (type.kind()) {
+        case TEXT -> kinds.add(PayloadKind.TEXT);
+        case INTEGER -> kinds.add(PayloadKind.INTEGER);
+        case FLOAT -> kinds.add(PayloadKind.FLOAT);
+        case BOOLEAN -> kinds.add(PayloadKind.BOOLEAN);
+        case DATE -> kinds.add(PayloadKind.DATE);
+        case JSON -> {
+          if (hasJsonText && type.chosen()) {
+            kinds.remove(PayloadKind.TEXT);
+          }
+          kinds.addAll(parsedKinds);
+        }
+      }
+    }
+    return kinds;
   }
 
-  /** Returns true if most values are vectors of one shape, and not just lists of integers. */
-  boolean holdsEmbeddings() {
-    return shape()
-        .filter(
-            shape ->
-                2 * shapes.getOrDefault(shape, 0L) > values
-                    && (hasVectorFraction || shape.equals(ColumnShape.SPARSE)))
-        .isPresent();
+  boolean hasJsonText() {
+    return hasJsonText;
   }
 
-  boolean hasObjectList() {
-    return hasObjectList;
-  }
-
-  boolean hasNumberList() {
-    return hasNumberList;
+  /** Returns true if all values are numbers without a fraction, even if they are written as 2.0. */
+  boolean isWhole() {
+    return isWhole && isAll(ValueKind.NUMBERS);
   }
 
   /** Returns true if some number has a fraction when read in this style. */
@@ -164,7 +202,16 @@ final class ColumnProfile {
     return delimiter;
   }
 
+  boolean isText() {
+    return isText;
+  }
+
   long meanChars() {
     return chars / Math.max(1, values);
+  }
+
+  /** Returns the number of texts with a script that has no spaces between words. */
+  long unspacedTexts() {
+    return unspacedTexts;
   }
 }

@@ -24,24 +24,14 @@ import org.jspecify.annotations.Nullable;
 record ColumnType(Kind kind, NumberStyle style, @Nullable DateTimeFormatter dates, boolean chosen) {
   private static final String DATE_PREFIX = "date:";
 
-  /** The types, each with the payload index that suits it. */
+  /** The types. */
   enum Kind {
-    TEXT("keyword"),
-    INTEGER("integer"),
-    FLOAT("float"),
-    BOOLEAN("bool"),
-    DATE("datetime"),
-    JSON("keyword");
-
-    private final String index;
-
-    Kind(String index) {
-      this.index = index;
-    }
-
-    String index() {
-      return index;
-    }
+    TEXT,
+    INTEGER,
+    FLOAT,
+    BOOLEAN,
+    DATE,
+    JSON
   }
 
   static ColumnType inferred(Kind kind) {
@@ -89,7 +79,7 @@ record ColumnType(Kind kind, NumberStyle style, @Nullable DateTimeFormatter date
                 throw new BadValueException(JsonValues.quote(text) + " is neither true nor false");
           };
       case DATE -> date(text);
-      case JSON -> value instanceof String ? JsonValues.parse(text) : value;
+      case JSON -> value instanceof String ? JsonValues.parseCell(text) : value;
     };
   }
 

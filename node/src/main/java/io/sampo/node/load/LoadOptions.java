@@ -8,9 +8,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param firstId numbers the rows from this id, even if they have an id column
  * @param vectors each COLUMN or NAME=COLUMN
+ * @param texts each a column, or several with commas between them
  * @param model the embedding model for the text, or {@link #NO_MODEL}
  * @param types each COLUMN=TYPE
  * @param indexes each COLUMN or COLUMN=TYPE
+ * @param merge keeps the payload keys of stored points that their rows lack
  */
 public record LoadOptions(
     String collection,
@@ -19,13 +21,36 @@ public record LoadOptions(
     List<String> vectors,
     @Nullable String distance,
     @Nullable String shardKey,
-    @Nullable String text,
+    List<String> texts,
     @Nullable String model,
     @Nullable Integer dimensions,
     @Nullable String language,
     List<String> types,
     @Nullable NumberStyle decimal,
     List<String> skip,
-    List<String> indexes) {
+    List<String> indexes,
+    boolean merge) {
   public static final String NO_MODEL = "none";
+
+  /** Returns the text that checkpoints hash. Those of 0.3.0 must still match. */
+  String identity() {
+    return ("LoadOptions[collection=%s, id=%s, firstId=%s, vectors=%s, distance=%s, shardKey=%s, text=%s, "
+            + "model=%s, dimensions=%s, language=%s, types=%s, decimal=%s, skip=%s, indexes=%s]%s")
+        .formatted(
+            collection,
+            id,
+            firstId,
+            vectors,
+            distance,
+            shardKey,
+            texts.isEmpty() ? "null" : String.join(",", texts),
+            model,
+            dimensions,
+            language,
+            types,
+            decimal,
+            skip,
+            indexes,
+            merge ? " merge" : "");
+  }
 }

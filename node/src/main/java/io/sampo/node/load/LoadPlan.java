@@ -1,7 +1,9 @@
 package io.sampo.node.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.node.admin.PayloadKey;
 import io.sampo.node.admin.TextSearch;
+import io.sampo.node.admin.TextSource;
 import io.sampo.node.importer.CollectionDefinition;
 import io.sampo.node.rows.ColumnShape;
 import java.util.ArrayList;
@@ -9,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param present the collection as it is, if it exists
  * @param idColumn null if the rows are numbered from {@code firstId}
  * @param vectors by column
- * @param text the column that the server embeds, and the vectors that it makes of it
+ * @param texts the vectors that the server makes from columns
  * @param types by column. Other columns are loaded as they are, unless they are {@code skipped}.
+ * @param hasPoints true if rows may meet stored points
+ * @param merge keeps the payload keys of stored points that their rows lack
  */
 record LoadPlan(
     Survey survey,
@@ -29,17 +35,37 @@ record LoadPlan(
     long firstId,
     @Nullable String shardKeyColumn,
     Map<String, Vector> vectors,
-    Optional<Text> text,
+    List<Text> texts,
     Map<String, ColumnType> types,
-    Set<String> skipped) {
+    Set<String> skipped,
+    boolean hasPoints,
+    boolean merge) {
   /** A vector of the collection. The unnamed one has the empty name. */
   record Vector(String name, ColumnShape shape) {}
 
-  /** A text column, with the model and options of each vector. */
-  record Text(String column, Map<String, JsonNode> documents) {
+  /**
+   * A vector that the server makes from text.
+   *
+   * @param document its model and options
+   * @param columns for those keys of the source that the input has
+   */
+  record Text(
+      String vector, JsonNode document, TextSource source, Map<PayloadKey, String> columns) {
     boolean needsModel() {
-      return documents.values().stream().anyMatch(document -> !TextSearch.isBm25(document));
+      return !TextSearch.isBm25(document);
     }
+  }
+
+  /** Returns the names of the vectors that the input has a column or a text for. */
+  Set<String> filledVectors() {
+    return Stream.concat(
+            vectors.values().stream().map(Vector::name), texts.stream().map(Text::vector))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the names of the vectors that the collection had before the load. */
+  Set<String> presentVectors() {
+    return present.map(found -> ColumnShape.ofCollection(found.config()).keySet()).orElse(Set.of());
   }
 
   /** Describes what becomes of each column. */
@@ -48,7 +74,7 @@ record LoadPlan(
     if (idColumn == null) {
       columns.add(new LoadPreview.Column("(row number)", "integer", "id, from " + firstId));
     }
-    for (var name : survey.columns().keySet()) {
+    for (var name : survey.names()) {
       var vector = vectors.get(name);
       var type = vector != null ? vector.shape() : types.get(name);
       columns.add(
@@ -66,19 +92,15 @@ record LoadPlan(
     var uses = new ArrayList<String>();
     uses.add(
         column.equals(idColumn) ? "id" : column.equals(shardKeyColumn) ? "shard key" : "payload");
-    if (collection.indexes().containsKey(TextSearch.path(survey.key(column)))) {
+    if (collection.indexes().containsKey(survey.payloadKey(column).path())) {
       uses.add("index");
     }
-    text.filter(chosen -> chosen.column().equals(column))
-        .ifPresent(
-            chosen ->
-                chosen
-                    .documents()
-                    .forEach(
-                        (name, document) ->
-                            uses.add(
-                                "vector '%s' by %s"
-                                    .formatted(name, document.path("model").asText()))));
+    for (var text : texts) {
+      if (text.columns().containsValue(column)) {
+        uses.add(
+            "vector '%s' by %s".formatted(text.vector(), text.document().path("model").asText()));
+      }
+    }
     return String.join(", ", uses);
   }
 

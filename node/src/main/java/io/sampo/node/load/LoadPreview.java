@@ -8,6 +8,7 @@ import java.util.List;
  *
  * @param creates true if the collection does not exist yet
  * @param rejected the rows that cannot be loaded, among those that were checked
+ * @param repeated the rows with the id of an earlier one, if all were checked
  * @param sample the first points, as in an upsert
  */
 public record LoadPreview(
@@ -15,6 +16,7 @@ public record LoadPreview(
     boolean creates,
     long rows,
     long rejected,
+    long repeated,
     List<Column> columns,
     List<JsonNode> sample) {
   /** A column of the input, and what becomes of it. */

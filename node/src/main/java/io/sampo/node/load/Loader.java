@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +36,7 @@ public final class Loader {
   /**
    * The rows that are converted before the first write, so that a general mistake changes nothing.
    */
-  public static final long CHECKED_ROWS = 10_000;
+  private static final long CHECKED_ROWS = 10_000;
 
   private static final int SAMPLE_POINTS = 3;
   private static final int MAX_BATCH_ROWS = 1000;
@@ -52,8 +55,15 @@ public final class Loader {
    * The options that do not affect which points result.
    *
    * @param restart ignores the checkpoint
+   * @param limit the number of leading rows to load
    */
-  public record Settings(boolean dryRun, boolean restart, int parallel, @Nullable Path rejects) {}
+  public record Settings(
+      boolean dryRun,
+      boolean restart,
+      int parallel,
+      @Nullable Path rejects,
+      long limit,
+      Path temporaryFolder) {}
 
   private final Input input;
   private final LoadOptions options;
@@ -64,6 +74,12 @@ public final class Loader {
   private final PointMapper mapper;
   private final Checkpoint start;
   private final Optional<Checkpoint> stored;
+
+  /** The rows to load. */
+  private final long total;
+
+  /** True if only a part of the input is loaded, which neither resumes nor can be resumed. */
+  private final boolean isTrial;
 
   private Checkpoint reached;
   private long savedNanos;
@@ -84,34 +100,45 @@ public final class Loader {
             options.collection(),
             settings.dryRun(),
             context.warnings());
-    var survey = Survey.of(input, settings.rejects() != null, context.poller());
-    plan = new LoadPlanner(survey, options, target, context.warnings()).plan();
+    var survey =
+        new Surveyor(
+                input,
+                SurveyFocus.of(options, target.find()),
+                settings.rejects() == null ? settings.limit() : 0,
+                context.poller())
+            .run(context.warnings());
+    plan = LoadPlanner.plan(survey, options, target, context.warnings());
     mapper = new PointMapper(plan);
-    start = Checkpoint.start(input.identity() + options);
+    total = Math.min(survey.rows(), settings.limit());
+    isTrial = total < survey.rows();
+    start = Checkpoint.start(input.identity() + options.identity());
     stored = plan.present().flatMap(start::findIn);
-    reached = stored.filter(_ -> !settings.restart()).orElse(start);
+    reached = stored.filter(_ -> !settings.restart() && !isTrial).orElse(start);
   }
 
   /**
-   * Converts up to {@code maxRows} rows without sending them. A bad row is an error unless rejects
-   * are collected.
+   * Converts the first rows, or all for a dry run, without sending them. A bad row is an error
+   * unless rejects are collected.
    */
-  public LoadPreview check(long maxRows) throws DataException, AdminException {
+  public LoadPreview check() throws DataException, AdminException {
+    long maxRows = settings.dryRun() ? total : Math.min(total, CHECKED_ROWS);
     var sample = new ArrayList<JsonNode>();
-
     long rejected = 0;
-    try (var cursor = input.read()) {
-      long position = 0;
-      for (var row = cursor.next(); row != null && position < maxRows; row = cursor.next()) {
+    try (var cursor = input.read();
+        var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
+      for (long position = 0; position < maxRows; position++) {
         try {
-          var point = mapper.map(row, position++);
+          var point = mapper.map(next(cursor), position);
+          if (settings.dryRun()) {
+            count(point, repeats);
+          }
           if (sample.size() < SAMPLE_POINTS) {
             sample.add(toTree(point));
           }
         } catch (PointMapper.BadRowException e) {
           if (settings.rejects() == null) {
             throw e.row().error();
-          } else if (++rejected == Math.min(maxRows, plan.survey().rows())) {
+          } else if (++rejected == maxRows) {
             throw new DataException(
                 e.row().error().getMessage(),
                 "None of the first " + rejected + " rows can be loaded. Check the options.");
@@ -119,14 +146,54 @@ public final class Loader {
         }
         context.poller().checkTimeout();
       }
+      return new LoadPreview(
+          options.collection(),
+          plan.present().isEmpty(),
+          total,
+          rejected,
+          reportRepeats(repeats),
+          plan.describe(),
+          sample);
     }
-    return new LoadPreview(
-        options.collection(),
-        plan.present().isEmpty(),
-        plan.survey().rows(),
-        rejected,
-        plan.describe(),
-        sample);
+  }
+
+  /** Returns a row that the survey has counted. */
+  private static Row next(Input.Cursor cursor) throws DataException {
+    var row = cursor.next();
+    if (row == null) {
+      throw changedInput();
+    }
+    return row;
+  }
+
+  private static DataException changedInput() {
+    return new DataException(
+        "The number of rows changed while the input was read",
+        "Wait until its files are complete, and run the command again.");
+  }
+
+  private void count(LoadPoint point, RepeatCounter repeats) {
+    if (plan.idColumn() != null) {
+      repeats.add(point.id(), point.shardKey());
+    }
+  }
+
+  private long reportRepeats(RepeatCounter repeats) {
+    long repeated = repeats.count();
+    if (repeated > 0) {
+      warn(
+          repeated,
+          "of the rows %s an earlier row with the same '%s'; --first-id 0 numbers the rows instead"
+              .formatted(
+                  settings.dryRun() ? "would replace" : plan.merge() ? "changed" : "replaced",
+                  plan.idColumn()));
+    }
+    return repeated;
+  }
+
+  /** Warns with a text that follows a number. */
+  private void warn(long count, String text) {
+    context.warnings().accept(String.format(Locale.ROOT, "%,d %s", count, text));
   }
 
   private static JsonNode toTree(LoadPoint point) {
@@ -156,24 +223,34 @@ public final class Loader {
               Progress.indeterminate(
                   String.format(Locale.ROOT, "Resuming after row %,d", resumedAt)));
     }
+    var updater = new PointUpdater(plan, mapper, target);
+    long repeated;
     try (var rejects =
-        settings.rejects() == null
-            ? null
-            : new RejectsFile(settings.rejects(), reached.rejectsBytes())) {
+            settings.rejects() == null
+                ? null
+                : new RejectsFile(settings.rejects(), reached.rejectsBytes());
+        var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
       var collection = target.prepare(plan);
       savedNanos = context.ticker().nanoTime();
-      if (plan.idColumn() == null || stored.isPresent()) {
+      if (isTrial
+          ? plan.idColumn() == null && stored.isEmpty()
+          : plan.idColumn() == null || stored.isPresent()) {
         save(reached.toJson());
       }
+      maySave &= !isTrial;
       try (var uploader =
           new Uploader(
               target,
+              updater,
               collection.shardKeys().keySet(),
               settings.parallel(),
               batchRows(collection),
               rejects != null,
-              (rows, rejected) -> advance(rows, rejected, rejects))) {
-        upload(uploader, resumedAt);
+              (written, rejected) -> {
+                written.forEach(point -> count(point, repeats));
+                advance(written.size() + rejected.size(), rejected, rejects);
+              })) {
+        upload(uploader, resumedAt, repeats);
       } catch (DataException e) {
         save(reached.toJson());
         throw new DataException(
@@ -181,73 +258,105 @@ public final class Loader {
             String.format(
                 Locale.ROOT, "%s The first %,d rows are done.", e.hint(), reached.rows()));
       }
+      repeated = reportRepeats(repeats);
     }
     // Numbered rows leave the hash of their input, by which mayOverwrite recognizes a repetition.
     if (saved) {
       save(plan.idColumn() == null ? start.toJson() : NullNode.getInstance());
     }
     long loaded = reached.rows() - reached.rejected();
-    if (plan.idColumn() != null
-        && plan.present().filter(collection -> collection.points() > 0).isEmpty()) {
-      long repeated = loaded - target.count().orElse(loaded);
-      if (repeated > 0 && plan.shardKeyColumn() == null && plan.survey().export().isEmpty()) {
-        context
-            .warnings()
-            .accept(
-                String.format(
-                    Locale.ROOT,
-                    "%,d of the rows replaced an earlier row with the same '%s'; --first-id 0 numbers the rows instead",
-                    repeated,
-                    plan.idColumn()));
+    warnOfMissingVectors(updater, loaded - repeated - resumedAt);
+    return new LoadReport(
+        options.collection(),
+        plan.present().isEmpty(),
+        reached.rows(),
+        loaded - repeated,
+        repeated,
+        loaded,
+        reached.rejected(),
+        resumedAt);
+  }
+
+  private void warnOfMissingVectors(PointUpdater updater, long written)
+      throws InterruptedException {
+    if (!plan.merge() && !updater.keptVectors().isEmpty()) {
+      warn(
+          updater.updated(),
+          "of the points keep %s that the input lacks; their payloads are replaced, which --merge avoids"
+              .formatted(describe(updater.keptVectors())));
+    }
+    var absent = new TreeSet<>(plan.presentVectors());
+    absent.removeAll(plan.filledVectors());
+    if (!absent.isEmpty() && written > updater.updated()) {
+      warn(
+          written - updater.updated(),
+          "new points lack %s, for which the input has no column".formatted(describe(absent)));
+    }
+    for (var text : plan.texts()) {
+      long lacking =
+          plan.hasPoints() && !plan.presentVectors().contains(text.vector())
+              ? target.countWithout(text.vector()).orElse(0)
+              : 0;
+      if (lacking > 0) {
+        warn(
+            lacking,
+            "of the collection's points lack the new vector '%s'; load their rows too, or run 'sampo embed'"
+                .formatted(text.vector()));
       }
     }
-    return new LoadReport(
-        options.collection(), plan.present().isEmpty(), loaded, reached.rejected(), resumedAt);
+  }
+
+  private static String describe(Set<String> vectors) {
+    return vectors.stream()
+        .map(name -> name.isEmpty() ? "the unnamed vector" : "the vector '" + name + "'")
+        .collect(Collectors.joining(" and "));
   }
 
   private int batchRows(CollectionDefinition collection) {
     int usual =
-        plan.text().filter(LoadPlan.Text::needsModel).isPresent()
+        plan.texts().stream().anyMatch(LoadPlan.Text::needsModel)
             ? MAX_MODEL_BATCH_ROWS
             : MAX_BATCH_ROWS;
     return Math.clamp(collection.strictLimit("upsert_max_batchsize").asLong(usual), 1, usual);
   }
 
-  private void upload(Uploader uploader, long skipped)
+  private void upload(Uploader uploader, long skipped, RepeatCounter repeats)
       throws DataException, AdminException, InterruptedException {
+    int vectors = plan.filledVectors().size();
     long incomplete = 0;
     var firstIncomplete = "";
     try (var cursor = input.read()) {
-      long position = 0;
-      for (var row = cursor.next(); row != null; row = cursor.next(), position++) {
-        if (position < skipped) {
-          continue;
-        }
+      for (long position = 0; position < total; position++) {
+        var row = next(cursor);
         try {
           var point = mapper.map(row, position);
-          if (!point.complete() && incomplete++ == 0) {
+          if (position < skipped) {
+            count(point, repeats);
+            continue;
+          }
+          if (point.vectors().size() < vectors && incomplete++ == 0) {
             firstIncomplete = row.location();
           }
           uploader.add(point);
         } catch (PointMapper.BadRowException e) {
-          if (settings.rejects() == null) {
+          if (position < skipped) {
+            continue;
+          } else if (settings.rejects() == null) {
             uploader.flush();
             throw e.row().error();
           }
           uploader.reject(e.row());
         }
       }
+      uploader.flush();
+      if (!isTrial && cursor.next() != null) {
+        throw changedInput();
+      }
     }
-    uploader.flush();
-    if (incomplete > 0 && !plan.survey().points()) {
-      context
-          .warnings()
-          .accept(
-              String.format(
-                  Locale.ROOT,
-                  "%,d of the points lack a vector, because a cell is empty (first in %s)",
-                  incomplete,
-                  firstIncomplete));
+    if (incomplete > 0 && !plan.survey().points() && !plan.merge()) {
+      warn(
+          incomplete,
+          "of the rows lack a vector, because a cell is empty (first in " + firstIncomplete + ")");
     }
   }
 
@@ -262,7 +371,6 @@ public final class Loader {
             reached.rows() + rows,
             reached.rejected() + rejected.size(),
             rejects == null ? reached.rejectsBytes() : rejects.size());
-    long total = Math.max(plan.survey().rows(), reached.rows());
     int step = (int) (PROGRESS_STEPS * reached.rows() / total);
     if (reached.rows() < total) {
       context

@@ -38,6 +38,9 @@ public enum NumberStyle {
 
   /** Returns a Long, a BigInteger or a finite Double, or null if the text is none of them. */
   @Nullable Number parse(String text) {
+    if (isShortInteger(text)) {
+      return Long.valueOf(text);
+    }
     if (text.length() > MAX_CHARS || !pattern.matcher(text).matches()) {
       return null;
     }
@@ -58,5 +61,15 @@ public enum NumberStyle {
     }
     double number = Double.parseDouble(plain.toString());
     return Double.isFinite(number) ? number : null;
+  }
+
+  /** The most common case needs no pattern. */
+  private static boolean isShortInteger(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return !text.isEmpty() && text.length() <= 18;
   }
 }

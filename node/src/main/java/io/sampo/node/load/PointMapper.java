@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
-import io.sampo.node.admin.TextSearch;
 import io.sampo.node.rows.BadValueException;
+import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.JsonValues;
 import io.sampo.node.rows.Row;
 import io.sampo.node.rows.RowVector;
@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts rows to points, as a plan says. */
@@ -55,8 +55,13 @@ final class PointMapper {
   }
 
   private final LoadPlan plan;
-  private final Map<String, Map<String, @Nullable Object>> documents = new LinkedHashMap<>();
-  private final long vectorCount;
+  private final Map<String, Map<String, @Nullable Object>> documents = new HashMap<>();
+
+  /** The collection's shard keys by their text. */
+  private final Map<String, List<JsonNode>> shardKeys;
+
+  /** The nested keys that are vectors or skipped, and so leave the payload. */
+  private final List<String> extracted;
 
   /** The cosine vectors that an export holds as the collection stores them. */
   private final Map<String, DenseVectorEncoding> stored = new HashMap<>();
@@ -68,22 +73,20 @@ final class PointMapper {
         .ifPresent(header -> stored.putAll(header.collection().cosineEncodings()));
     stored.entrySet().retainAll(plan.collection().cosineEncodings().entrySet());
     var json = new ObjectMapper();
-    plan.text()
-        .ifPresent(
-            text ->
-                text.documents()
-                    .forEach(
-                        (name, document) ->
-                            documents.put(
-                                name,
-                                Objects.requireNonNull(
-                                    JsonValues.asObject(json.convertValue(document, Map.class))))));
-    vectorCount =
-        Stream.concat(
-                documents.keySet().stream(),
-                plan.vectors().values().stream().map(LoadPlan.Vector::name))
-            .distinct()
-            .count();
+    for (var text : plan.texts()) {
+      documents.put(
+          text.vector(),
+          Objects.requireNonNull(
+              JsonValues.asObject(json.convertValue(text.document(), Map.class))));
+    }
+    shardKeys =
+        plan.present().filter(_ -> plan.survey().export().isEmpty()).stream()
+            .flatMap(collection -> collection.shardKeys().keySet().stream())
+            .collect(Collectors.groupingBy(JsonNode::asText));
+    extracted =
+        plan.survey().nested().keySet().stream()
+            .filter(column -> plan.vectors().containsKey(column) || plan.skipped().contains(column))
+            .toList();
   }
 
   /** Converts the row that has this position in the whole input, from 0. */
@@ -97,12 +100,14 @@ final class PointMapper {
     String column = null;
     try {
       column = plan.idColumn();
-      var id =
-          column == null ? PointId.num(plan.firstId() + position) : id(row.values().get(column));
+      var id = column == null ? PointId.num(plan.firstId() + position) : id(value(row, column));
       JsonNode shardKey = NullNode.getInstance();
       if (plan.shardKeyColumn() != null) {
         column = plan.shardKeyColumn();
         shardKey = shardKey(convert(row, column));
+        // 7 and "7" would be two keys, which no file means.
+        var present = shardKeys.getOrDefault(shardKey.asText(), List.of());
+        shardKey = present.size() == 1 ? present.getFirst() : shardKey;
       }
       for (var cell : row.values().entrySet()) {
         column = cell.getKey();
@@ -116,15 +121,27 @@ final class PointMapper {
           }
         }
       }
-      if (plan.text().isPresent()) {
-        column = plan.text().get().column();
-        addDocuments(row.values().get(column), vectors);
+      for (var name : extracted) {
+        column = name;
+        var vector = plan.vectors().get(name);
+        if (vector != null) {
+          addVector(vector, value(row, name), vectors);
+        }
+        remove(plan.survey().payloadKey(name).parts(), payload);
       }
-      Map<String, Object> json = new LinkedHashMap<>();
-      json.put("id", id instanceof PointId.Num ? new BigInteger(id.toString()) : id.toString());
-      json.put("vector", vectors.size() == 1 ? vectors.getOrDefault("", vectors) : vectors);
-      json.put("payload", payload);
-      return new LoadPoint(original, id, shardKey, json, vectors.size() == vectorCount);
+      var point =
+          new LoadPoint(
+              original,
+              id,
+              shardKey,
+              vectors,
+              payload,
+              documents.isEmpty() ? Map.of() : new HashMap<>());
+      for (var text : plan.texts()) {
+        column = text.columns().values().iterator().next();
+        addText(text, row, point);
+      }
+      return point;
     } catch (BadValueException e) {
       throw new BadRowException(original.withFault(column, e.getMessage()));
     }
@@ -134,11 +151,18 @@ final class PointMapper {
    * An id stays in the payload if the point's id does not show it, and a shard key unless the row
    * is a point.
    */
-  private boolean isPayload(String column, @Nullable Object value, PointId id) {
+  private boolean isPayload(String column, @Nullable Object value, PointId id)
+      throws BadValueException {
     if (plan.skipped().contains(column)) {
       return false;
     } else if (plan.survey().isInPayload(column)) {
       return true;
+    } else if (plan.survey().points() && column.startsWith(PointRows.VECTOR_PREFIX)) {
+      if (value != null && !plan.types().containsKey(column)) {
+        throw new BadValueException(
+            "the first rows lack this vector; create the collection with it");
+      }
+      return value != null;
     } else if (column.equals(plan.idColumn())) {
       var text = String.valueOf(value).strip();
       return !text.equals(id.toString()) && !text.equals(id + ".0");
@@ -146,15 +170,45 @@ final class PointMapper {
     return !plan.survey().points() || !column.equals(plan.shardKeyColumn());
   }
 
+  /** Returns a column's value as the file has it. */
+  private @Nullable Object value(Row row, String column) throws BadValueException {
+    var nested = plan.survey().nested().get(column);
+    if (nested == null) {
+      return row.values().get(column);
+    }
+    var root = row.values().get(nested.key().root());
+    if (root instanceof String text && text.strip().startsWith("{")) {
+      root = JsonValues.parseCell(text);
+    }
+    return root == null ? null : nested.key().find(Map.of(nested.key().root(), root));
+  }
+
   private @Nullable Object convert(Row row, String column) throws BadValueException {
-    var value = row.values().get(column);
+    var value = value(row, column);
     var type = plan.types().get(column);
-    return value != null && type != null && (type.chosen() || row.origin().isUntyped())
+    return value != null
+            && type != null
+            && (type.chosen() || (row.origin().isUntyped() && row.values().containsKey(column)))
         ? type.convert(value)
         : value;
   }
 
+  /** Removes a nested key, and the objects that held nothing else. The row stays as it is. */
+  private static void remove(List<String> path, Map<String, @Nullable Object> object) {
+    var inner = JsonValues.asObject(object.get(path.getFirst()));
+    if (path.size() == 1) {
+      object.remove(path.getFirst());
+    } else if (inner != null) {
+      var copy = new LinkedHashMap<String, @Nullable Object>(inner);
+      remove(path.subList(1, path.size()), copy);
+      object.compute(path.getFirst(), (_, _) -> copy.isEmpty() ? null : copy);
+    }
+  }
+
   private static PointId id(@Nullable Object value) throws BadValueException {
+    if (value instanceof Long number && number >= 0) {
+      return PointId.num(number);
+    }
     var text =
         value instanceof Double number && Math.abs(number) < 0x1p53 && number == Math.rint(number)
             ? Long.toString(number.longValue())
@@ -209,7 +263,12 @@ final class PointMapper {
   private void addVector(
       LoadPlan.Vector wanted, @Nullable Object value, Map<String, Object> vectors)
       throws BadValueException {
-    if (value == null) {
+    // An empty object is a sparse vector without entries.
+    boolean isEmptySparse =
+        value instanceof Map<?, ?> map
+            && map.isEmpty()
+            && wanted.shape().equals(ColumnShape.SPARSE);
+    if (!isEmptySparse && RowVector.isAbsent(value)) {
       return;
     }
     var vector = RowVector.of(value);
@@ -229,18 +288,41 @@ final class PointMapper {
         : new RowVector.Dense(parts.getFirst());
   }
 
-  private void addDocuments(@Nullable Object value, Map<String, Object> vectors)
-      throws BadValueException {
-    if (value instanceof List || value instanceof Map || value instanceof float[]) {
-      throw new BadValueException(JsonValues.quote(value) + " is not a text");
+  private void addText(LoadPlan.Text text, Row row, LoadPoint point) throws BadValueException {
+    var keys = text.source().keys();
+    for (var key : keys) {
+      var column = text.columns().get(key);
+      // Several columns keep their types, and the text must be that of the payload.
+      var value =
+          column == null ? null : keys.size() == 1 ? value(row, column) : convert(row, column);
+      if (value != null || point.payload().containsKey(key.root())) {
+        point.texts().put(key, value);
+      }
     }
-    if (value != null && !value.toString().isBlank()) {
-      documents.forEach(
-          (name, settings) -> {
-            var document = new LinkedHashMap<>(settings);
-            document.put("text", TextSearch.normalize(value.toString()));
-            vectors.putIfAbsent(name, document);
-          });
+    embed(text, point, Map.of());
+  }
+
+  /**
+   * Gives a point the document for a text, unless a column has that vector.
+   *
+   * @param stored has the keys that the row does not set
+   */
+  void embed(LoadPlan.Text text, LoadPoint point, Map<String, @Nullable Object> stored)
+      throws BadValueException {
+    if (point.vectors().get(text.vector()) instanceof RowVector) {
+      return;
+    }
+    var content =
+        text.source()
+            .join(
+                key -> point.texts().containsKey(key) ? point.texts().get(key) : key.find(stored));
+    point.vectors().remove(text.vector());
+    if (content.isPresent()) {
+      var document =
+          new LinkedHashMap<String, @Nullable Object>(
+              Objects.requireNonNull(documents.get(text.vector())));
+      document.put("text", content.get());
+      point.vectors().put(text.vector(), document);
     }
   }
 }

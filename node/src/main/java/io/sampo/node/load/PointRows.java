@@ -3,7 +3,9 @@ package io.sampo.node.load;
 import io.sampo.node.rows.BadValueException;
 import io.sampo.node.rows.JsonValues;
 import io.sampo.node.rows.Row;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -13,30 +15,55 @@ import org.jspecify.annotations.Nullable;
  * a column of its own, such as {@code vector.image} and {@code payload.title}.
  */
 final class PointRows {
+  static final String PAYLOAD = "payload";
   static final String SHARD_KEY = "shard_key";
   static final String VECTOR_PREFIX = "vector.";
   static final String PAYLOAD_PREFIX = "payload.";
 
-  private static final Set<String> KEYS = Set.of("id", "vector", "payload", SHARD_KEY);
+  /** What a search or a scroll says about a point, and is no part of it. */
+  static final List<String> RESULT_KEYS = List.of("score", "version", "order_value");
+
+  private static final Set<String> KEYS =
+      Set.of("id", "vector", "vectors", PAYLOAD, SHARD_KEY, "order_value");
 
   private PointRows() {}
 
-  static boolean matches(Row row) {
+  /** Returns true if a row has nothing that a point lacks, apart from the skipped columns. */
+  static boolean fits(Row row, Collection<String> skipped) {
     var values = row.values();
-    return KEYS.containsAll(values.keySet())
-        && !row.origin().isUntyped()
-        && (asObject(values.get("payload")) != null
+    boolean isHit = values.containsKey("score") && values.containsKey("version");
+    for (var column : values.keySet()) {
+      if (!KEYS.contains(column)
+          && !(isHit && RESULT_KEYS.contains(column))
+          && !skipped.contains(column)) {
+        return false;
+      }
+    }
+    return !(values.containsKey("vector") && values.containsKey("vectors"))
+        && (values.get(PAYLOAD) == null || asObject(values.get(PAYLOAD)) != null);
+  }
+
+  /**
+   * Returns true if a row that {@link #fits} has something that a row of a table is unlikely to.
+   */
+  static boolean isPoint(Row row) {
+    var values = row.values();
+    return row.origin().isUntyped()
+        ? values.containsKey(PAYLOAD) && values.containsKey("vector")
+        : values.get(PAYLOAD) != null
             || isNamedVectors(values.get("vector"))
-            || values.containsKey(SHARD_KEY));
+            || values.containsKey(SHARD_KEY);
   }
 
   static Row flatten(Row row) {
     var columns = new LinkedHashMap<String, @Nullable Object>();
+    boolean hasPayload = row.values().containsKey(PAYLOAD);
     row.values()
         .forEach(
-            (column, value) -> {
+            (name, value) -> {
+              var column = hasPayload && name.equals("vectors") ? "vector" : name;
               var members =
-                  column.equals("payload") || (column.equals("vector") && isNamedVectors(value))
+                  column.equals(PAYLOAD) || (column.equals("vector") && isNamedVectors(value))
                       ? asObject(value)
                       : null;
               if (members != null) {
@@ -45,11 +72,17 @@ final class PointRows {
                         columns.put(
                             column.equals("vector") ? vectorColumn(key) : PAYLOAD_PREFIX + key,
                             member));
-              } else if (value != null) {
+              } else if (!(value == null && KEYS.contains(column))
+                  && !(hasPayload && RESULT_KEYS.contains(column))) {
                 columns.put(column, value);
               }
             });
-    return row.withValues(columns);
+    // The values inside a cell of JSON have types.
+    var origin =
+        hasPayload && row.origin().isUntyped()
+            ? Row.Origin.typed(row.origin().file(), row.origin().unit())
+            : row.origin();
+    return new Row(origin, row.number(), columns, row.fault());
   }
 
   static String vectorColumn(String name) {
@@ -57,13 +90,18 @@ final class PointRows {
   }
 
   private static boolean isNamedVectors(@Nullable Object value) {
-    return value instanceof Map<?, ?> map && !map.keySet().equals(Set.of("indices", "values"));
+    var map = asObject(value);
+    return map != null
+        && !(map.containsKey("indices") && map.containsKey("values"))
+        && map.values().stream().noneMatch(Number.class::isInstance);
   }
 
   private static @Nullable Map<String, @Nullable Object> asObject(@Nullable Object value) {
     try {
       return JsonValues.asObject(
-          value instanceof String text && text.startsWith("{") ? JsonValues.parse(text) : value);
+          value instanceof String text && text.startsWith("{")
+              ? JsonValues.parseCell(text)
+              : value);
     } catch (BadValueException _) {
       return null;
     }

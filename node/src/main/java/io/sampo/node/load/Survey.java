@@ -1,96 +1,44 @@
 package io.sampo.node.load;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.Poller;
+import io.sampo.node.admin.PayloadKey;
 import io.sampo.node.rows.DataException;
-import io.sampo.node.rows.Input;
-import io.sampo.node.rows.Row;
-import java.text.Normalizer;
-import java.util.LinkedHashMap;
-import java.util.Locale;
+import io.sampo.node.rows.PandasIndex;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a first pass over the input has found. It reads all rows of text files, since the last row
- * may decide a column's type, and only the first rows of files with a schema.
+ * What a {@link Surveyor} has found. A column is a top-level one, or a key inside one.
  *
+ * @param nested the keys inside columns that an option names or that may hold vectors
+ * @param renamed the payload key of each column that the collection spells differently
  * @param points true if the rows have the form of {@link PointRows}
  */
 record Survey(
     String file,
     long rows,
     Map<String, ColumnProfile> columns,
+    Map<String, Nested> nested,
+    Map<String, String> renamed,
     boolean points,
+    Optional<PandasIndex> index,
     Optional<ExportHeader> export) {
-  private static final int SAMPLE_ROWS = 1000;
+  private static final int MAX_LISTED_COLUMNS = 30;
 
-  /** Further keys of JSON rows are loaded as they are. */
-  private static final int MAX_COLUMNS = 10_000;
+  /** A key whose root is a top-level column. */
+  record Nested(PayloadKey key, ColumnProfile profile) {}
 
-  /** Reads the input. Unless {@code skipsFaults} is set, the first malformed row is an error. */
-  static Survey of(Input input, boolean skipsFaults, Poller poller)
-      throws DataException, AdminException {
-    var schema = input.schema();
-    var size = schema.stream().mapToLong(Input.Schema::rows).findAny();
-    var filled = schema.map(Input.Schema::columns).orElse(Set.of());
-    var columns = new LinkedHashMap<String, ColumnProfile>();
-    long rows = 0;
-    boolean points = false;
-    Row firstFault = null;
-    try (var cursor = input.read()) {
-      for (var row = cursor.next(); row != null; row = cursor.next()) {
-        rows++;
-        if (row.fault() == null) {
-          points |=
-              columns.isEmpty() && (cursor.exportHeader().isPresent() || PointRows.matches(row));
-          add(points ? PointRows.flatten(row) : row, columns);
-        } else if (!skipsFaults) {
-          throw row.error();
-        } else if (firstFault == null) {
-          firstFault = row;
-        }
-        if (rows % SAMPLE_ROWS == 0) {
-          poller.checkTimeout();
-          if (size.isPresent()
-              && (cursor.exportHeader().isPresent() || columns.keySet().containsAll(filled))) {
-            break;
-          }
-        }
-      }
-      if (columns.isEmpty() && firstFault != null) {
-        throw new DataException(
-            firstFault.error().getMessage(), "No row of the input can be read.");
-      }
-      var header = cursor.exportHeader();
-      if (rows == 0 && header.isEmpty()) {
-        throw new DataException(
-            input.firstName() + " has no rows",
-            "Check the file. A table needs a row below its header.");
-      }
-      var export =
-          header.isPresent()
-              ? Optional.of(ExportHeader.parse(header.get(), input.firstName()))
-              : Optional.<ExportHeader>empty();
-      return new Survey(input.firstName(), size.orElse(rows), columns, points, export);
-    }
+  Survey withKeys(Map<String, String> keys) {
+    return new Survey(file, rows, columns, nested, keys, points, index, export);
   }
 
-  private static void add(Row row, Map<String, ColumnProfile> columns) {
-    row.values()
-        .forEach(
-            (name, value) -> {
-              var column =
-                  columns.size() < MAX_COLUMNS
-                      ? columns.computeIfAbsent(name, _ -> new ColumnProfile())
-                      : columns.get(name);
-              if (column != null && value != null) {
-                column.add(value, row);
-              }
-            });
+  /** Returns the top-level columns, and then the nested ones. */
+  List<String> names() {
+    return Stream.concat(columns.keySet().stream(), nested.keySet().stream()).toList();
   }
 
   /**
@@ -106,30 +54,41 @@ record Survey(
                     "%s takes one of: %s."
                         .formatted(
                             option,
-                            columns.keySet().stream()
-                                .limit(30)
+                            names().stream()
+                                .limit(MAX_LISTED_COLUMNS)
                                 .collect(Collectors.joining(", ")))));
   }
 
   Optional<String> find(String name) {
+    var names = names();
+    var plain = String.join(".", PayloadKey.parse(name).parts());
+    var simple = ColumnNames.simplify(name);
     var similar =
-        columns.keySet().stream()
-            .filter(column -> simplify(key(column)).equals(simplify(name)))
-            .toList();
-    return Stream.of(name, PointRows.PAYLOAD_PREFIX + name)
-        .filter(columns::containsKey)
+        names.stream().filter(column -> ColumnNames.simplify(key(column)).equals(simple)).toList();
+    return Stream.of(name, PointRows.PAYLOAD_PREFIX + name, plain, PointRows.PAYLOAD_PREFIX + plain)
+        .filter(names::contains)
         .findFirst()
         .or(() -> similar.size() == 1 ? Optional.of(similar.getFirst()) : Optional.empty());
   }
 
-  private static String simplify(String name) {
-    return Normalizer.normalize(name, Normalizer.Form.NFKC)
-        .toLowerCase(Locale.ROOT)
-        .replaceAll("[\\s_-]", "");
+  /** Returns the column that is stored under a key. */
+  Optional<String> find(PayloadKey key) {
+    return names().stream()
+        .filter(column -> payloadKey(column).equals(key))
+        .min(Comparator.comparing(column -> !isInPayload(column)));
   }
 
   ColumnProfile profile(String column) {
-    return columns.getOrDefault(column, new ColumnProfile());
+    var inner = nested.get(column);
+    return inner != null
+        ? inner.profile()
+        : Objects.requireNonNullElseGet(columns.get(column), () -> new ColumnProfile(false, false));
+  }
+
+  /** Returns the top-level column that a column is, or is inside of. */
+  String root(String column) {
+    var inner = nested.get(column);
+    return inner == null ? column : inner.key().root();
   }
 
   /**
@@ -140,8 +99,18 @@ record Survey(
     return points && column.startsWith(PointRows.PAYLOAD_PREFIX);
   }
 
-  /** Returns the payload key of a column. */
+  /** Returns the name of a column in the payload. */
   String key(String column) {
-    return isInPayload(column) ? column.substring(PointRows.PAYLOAD_PREFIX.length()) : column;
+    var key = renamed.get(column);
+    return key != null
+        ? key
+        : isInPayload(column) ? column.substring(PointRows.PAYLOAD_PREFIX.length()) : column;
+  }
+
+  PayloadKey payloadKey(String column) {
+    var inner = nested.get(column);
+    return inner == null
+        ? PayloadKey.of(key(column))
+        : inner.key().withRoot(key(inner.key().root()));
   }
 }

@@ -24,14 +24,20 @@ final class TypeInference {
               Kind.JSON, Set.of(ValueKind.JSON)));
 
   private final Survey survey;
+  private final StoredPayloads stored;
   private final @Nullable NumberStyle chosenStyle;
   private final Consumer<String> warnings;
 
   /** The number styles that some column of numbers can only be read in. */
   private final Set<NumberStyle> evidence = EnumSet.noneOf(NumberStyle.class);
 
-  TypeInference(Survey survey, @Nullable NumberStyle chosenStyle, Consumer<String> warnings) {
+  TypeInference(
+      Survey survey,
+      StoredPayloads stored,
+      @Nullable NumberStyle chosenStyle,
+      Consumer<String> warnings) {
     this.survey = survey;
+    this.stored = stored;
     this.chosenStyle = chosenStyle;
     this.warnings = warnings;
     survey.columns().values().stream()
@@ -56,7 +62,51 @@ final class TypeInference {
         type, type.matches("(?i)integer|float") ? style(column) : NumberStyle.POINT);
   }
 
+  /**
+   * Returns the type that the collection has for a column if its values fit, and else their own.
+   */
   ColumnType infer(String name) throws DataException {
+    var column = survey.profile(name);
+    var earlier = stored.type(survey.payloadKey(name)).orElse(null);
+    boolean isCsv = column.delimiter() != 0;
+    if (earlier == null || survey.export().isPresent()) {
+      return ofValues(name);
+    } else if (isCsv && earlier == Kind.TEXT) {
+      if (!stored.holdsCodes(survey.payloadKey(name))
+          && (column.isAll(ValueKind.NUMBERS)
+              || column.isAll(Set.of(ValueKind.BOOLEAN))
+              || column.isAll(Set.of(ValueKind.JSON)))) {
+        warn(
+            name,
+            "is loaded as text, because the collection has text there; --type overrides that");
+      }
+      return ColumnType.inferred(Kind.TEXT);
+    } else if (isCsv && column.count(ValueKind.MISSING) == column.values()) {
+      return ColumnType.inferred(earlier);
+    }
+    var own = ofValues(name);
+    if (earlier == Kind.INTEGER && own.kind() == Kind.FLOAT && column.isWhole()) {
+      // pandas turns a column of integers into floats as soon as one is missing.
+      return new ColumnType(Kind.INTEGER, own.style(), null, true);
+    }
+    return earlier == Kind.FLOAT && own.kind() == Kind.INTEGER
+        ? new ColumnType(Kind.FLOAT, own.style(), null, false)
+        : own;
+  }
+
+  /** Warns if one condition of a filter cannot match both a column's values and the stored ones. */
+  void compare(String name, ColumnType type) {
+    var ours = PayloadKind.families(survey.profile(name).kinds(type));
+    var theirs = PayloadKind.families(stored.kinds(survey.payloadKey(name)));
+    if (!theirs.isEmpty() && !theirs.containsAll(ours)) {
+      warnings.accept(
+          "column '%s' has %s, but the collection has %s there, so a filter finds only one kind; load all files with the same --type"
+              .formatted(
+                  survey.key(name), String.join(" and ", ours), String.join(" and ", theirs)));
+    }
+  }
+
+  private ColumnType ofValues(String name) throws DataException {
     var column = survey.profile(name);
     var kind =
         KINDS.entrySet().stream()
@@ -135,11 +185,21 @@ final class TypeInference {
               .formatted(column.example(ValueKind.LOCAL_DATE::equals), survey.key(name)));
       return;
     }
+    boolean mixes =
+        PayloadKind.families(column.kinds(null)).contains("numbers")
+            && column.count(ValueKind.JSON) == 0;
+    if (mixes && (column.count(ValueKind.CODE) > 0 || column.delimiter() != 0)) {
+      warn(
+          name,
+          "has both numbers and text; --type '%s=text' makes them alike"
+              .formatted(survey.key(name)));
+      return;
+    }
     if (column.count(ValueKind.CODE) > 0) {
       return;
     }
     if (column.delimiter() == 0) {
-      if (column.count(ValueKind.NUMBERS) + column.count(ValueKind.QUOTED) >= half) {
+      if (column.count(ValueKind.NUMBERS) + column.count(ValueKind.QUOTED) >= half || mixes) {
         warn(
             name,
             "has numbers, but %s stays text; --type '%s=float' converts or rejects such values"

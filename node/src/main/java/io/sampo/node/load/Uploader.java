@@ -36,12 +36,14 @@ final class Uploader implements AutoCloseable {
   /** Receives each batch when it and all earlier ones are done. */
   @FunctionalInterface
   interface Listener {
-    void onDone(int rows, List<Row> rejected) throws DataException, InterruptedException;
+    void onDone(List<LoadPoint> written, List<Row> rejected)
+        throws DataException, InterruptedException;
   }
 
   private static final class Batch {
     final List<LoadPoint> points = new ArrayList<>();
     final Set<PointId> ids = new HashSet<>();
+    final List<LoadPoint> written = new ArrayList<>();
     final List<Row> rejected = new ArrayList<>();
     int rows;
     long bytes;
@@ -50,6 +52,7 @@ final class Uploader implements AutoCloseable {
   private record Upload(Batch batch, Future<?> done) {}
 
   private final LoadTarget target;
+  private final PointUpdater updater;
   private final int parallel;
   private final int maxRows;
   private final boolean collectsRejects;
@@ -62,12 +65,14 @@ final class Uploader implements AutoCloseable {
 
   Uploader(
       LoadTarget target,
+      PointUpdater updater,
       Set<JsonNode> shardKeys,
       int parallel,
       int maxRows,
       boolean collectsRejects,
       Listener listener) {
     this.target = target;
+    this.updater = updater;
     this.shardKeys = new HashSet<>(shardKeys);
     this.parallel = parallel;
     this.maxRows = maxRows;
@@ -135,7 +140,7 @@ final class Uploader implements AutoCloseable {
                 Collectors.groupingBy(
                     LoadPoint::shardKey, LinkedHashMap::new, Collectors.toList()));
     for (var points : byKey.values()) {
-      send(points, full.rejected);
+      send(points, full);
     }
     return true;
   }
@@ -144,16 +149,17 @@ final class Uploader implements AutoCloseable {
    * Sends points. If the server rejects them, halves them until it has found the rows that cause
    * it.
    */
-  private void send(List<LoadPoint> points, List<Row> rejected)
+  private void send(List<LoadPoint> points, Batch from)
       throws DataException, AdminException, InterruptedException {
     try {
-      target.upsert(points);
+      updater.write(points);
+      from.written.addAll(points);
     } catch (AdminException e) {
       if (e.kind() != AdminException.Kind.REJECTED && e.kind() != AdminException.Kind.TOO_LARGE) {
         throw e;
       } else if (points.size() > 1) {
-        send(points.subList(0, points.size() / 2), rejected);
-        send(points.subList(points.size() / 2, points.size()), rejected);
+        send(points.subList(0, points.size() / 2), from);
+        send(points.subList(points.size() / 2, points.size()), from);
         return;
       }
       var row =
@@ -167,7 +173,7 @@ final class Uploader implements AutoCloseable {
                 + MAX_SERVER_REJECTIONS
                 + " rows. Remove the cause, and run the command again.");
       }
-      rejected.add(row);
+      from.rejected.add(row);
     }
   }
 
@@ -183,7 +189,7 @@ final class Uploader implements AutoCloseable {
         case null, default -> throw new IllegalStateException(e);
       }
     }
-    listener.onDone(upload.batch().rows, upload.batch().rejected);
+    listener.onDone(upload.batch().written, upload.batch().rejected);
   }
 
   @Override

@@ -52,7 +52,24 @@ enum ValueKind {
           "(\\d{1,2}([/-])\\d{1,2}\\2\\d\\d(\\d\\d)?|\\d{1,2}\\.\\d{1,2}\\.\\d{4}|\\d{4}[/.]\\d{1,2}[/.]\\d{1,2}|\\d{1,2}[ -]\\p{L}{3,9}[ -]\\d{4}|\\p{L}{3,9} \\d{1,2}, \\d{4})([ ,T]+\\d{1,2}:\\d\\d.*)?");
 
   static boolean isMissing(String text) {
-    return MISSING_TEXT.matcher(text).matches();
+    return !text.isEmpty() && !isDigit(text.charAt(0)) && MISSING_TEXT.matcher(text).matches();
+  }
+
+  static boolean isIsoDate(String text) {
+    return text.length() >= 10 && text.charAt(4) == '-' && ISO_TEXT.matcher(text).matches();
+  }
+
+  private static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+
+  private static boolean hasDigit(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isDigit(text.charAt(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Classifies a value of a format that has types. */
@@ -80,6 +97,11 @@ enum ValueKind {
     if (text.length() > MAX_CHARS) {
       return TEXT;
     }
+    if (!hasDigit(text)) {
+      return text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")
+          ? BOOLEAN
+          : isMissing(text) ? MISSING : TEXT;
+    }
     var point = NumberStyle.POINT.parse(text);
     var comma =
         text.indexOf('.') < 0 && text.indexOf(',') < 0 ? point : NumberStyle.COMMA.parse(text);
@@ -89,9 +111,6 @@ enum ValueKind {
       return tooLong || CODE_TEXT.matcher(text).matches()
           ? CODE
           : ofNumber(text, point, comma, delimiter);
-    }
-    if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
-      return BOOLEAN;
     }
     var kind = isMissing(text) ? MISSING : ofText(text);
     return kind == TEXT && DECORATED_TEXT.matcher(text).matches() ? DECORATED : kind;
@@ -115,8 +134,6 @@ enum ValueKind {
     if (text.length() > MAX_CHARS || text.length() < 6) {
       return TEXT;
     }
-    return ISO_TEXT.matcher(text).matches()
-        ? ISO_DATE
-        : LOCAL_TEXT.matcher(text).matches() ? LOCAL_DATE : TEXT;
+    return isIsoDate(text) ? ISO_DATE : LOCAL_TEXT.matcher(text).matches() ? LOCAL_DATE : TEXT;
   }
 }

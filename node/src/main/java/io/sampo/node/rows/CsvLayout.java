@@ -108,10 +108,37 @@ record CsvLayout(char delimiter, Quotes quotes, long firstLine) {
         new CsvLayout(
                 delimiter, Objects.requireNonNullElse(options.quotes(), Quotes.DOUBLED), first)
             .sample(text, whole);
+    if (delimiter != '\t' || options.quotes() != null || text.indexOf('"') < 0) {
+      return quoted;
+    }
     // Many programs write tab-separated files without any quoting.
-    return quoted.broken() && delimiter == '\t' && options.quotes() == null
-        ? new CsvLayout(delimiter, Quotes.NONE, first).sample(text, whole)
-        : quoted;
+    var plain = new CsvLayout(delimiter, Quotes.NONE, first).sample(text, whole);
+    var complete = plain.rows().subList(0, Math.max(0, plain.rows().size() - (whole ? 0 : 1)));
+    int width = plain.usualWidth();
+    boolean isRegular = width > 1 && complete.stream().allMatch(row -> row.cells().size() == width);
+    // A program that quotes would have closed the quote, and quoted a field that has one inside.
+    boolean hasStrayQuote =
+        complete.stream()
+            .flatMap(row -> row.cells().stream())
+            .anyMatch(
+                cell ->
+                    cell.indexOf('"') >= 0
+                        && !(cell.length() > 1 && cell.startsWith("\"") && cell.endsWith("\"")));
+    return quoted.broken() || (isRegular && hasStrayQuote) ? plain : quoted;
+  }
+
+  /** Returns true if a row spans lines of which each would be a whole row without quoting. */
+  boolean hidesRows(List<String> cells) {
+    var separator = String.valueOf(delimiter);
+    var lines = String.join(separator, cells).lines().filter(line -> !line.isBlank()).toList();
+    // Prose has commas and semicolons, so between those the lines must also start like rows.
+    return lines.size() > 1
+        && lines.stream()
+            .map(line -> line.split(Pattern.quote(separator), -1))
+            .allMatch(
+                fields ->
+                    fields.length == cells.size()
+                        && (delimiter == '\t' || NUMBER.matcher(fields[0]).matches()));
   }
 
   private Sample sample(String text, boolean whole) {

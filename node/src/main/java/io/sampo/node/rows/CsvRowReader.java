@@ -36,9 +36,15 @@ final class CsvRowReader implements RowReader {
   private long line;
   private @Nullable Row last;
 
+  /** True if neither an option nor a warning has settled what quotes mean. */
+  private boolean doubtsQuotes;
+
+  private boolean hasRepeatedHeader;
+
   CsvRowReader(String file, BufferedReader in, ReadOptions options, Consumer<String> warnings)
       throws IOException, DataException {
     this.warnings = warnings;
+    doubtsQuotes = options.quotes() == null;
     var start = TextDecoder.peek(in, SAMPLE_CHARS);
     char fallback = file.matches("(?is).*\\.(tsv|tab|txt)(\\.\\w+)?") ? '\t' : ',';
     layout = CsvLayout.detect(start, start.length() < SAMPLE_CHARS, fallback, options);
@@ -111,10 +117,11 @@ final class CsvRowReader implements RowReader {
       }
       return null;
     }
+    checkForOtherRows(cells);
     var values = new LinkedHashMap<String, @Nullable Object>();
     boolean fits = cells.size() >= width;
     for (int i = 0; i < cells.size(); i++) {
-      if (!cells.get(i).isBlank()) {
+      if (!cells.get(i).isBlank() && !isNull(cells.get(i))) {
         fits &= i < names.size();
         values.put(i < names.size() ? names.get(i) : "column_" + (i + 1), cells.get(i));
       }
@@ -134,6 +141,35 @@ final class CsvRowReader implements RowReader {
                             ? "; a value with " + delimiter + " needs quotes"
                             : ""));
     return last;
+  }
+
+  /** PostgreSQL and MySQL write this in their tab-separated format. */
+  private boolean isNull(String cell) {
+    return layout.delimiter() == '\t' && cell.equals("\\N");
+  }
+
+  /**
+   * Reports fields that are more likely several rows, or the header of a file that was appended.
+   */
+  private void checkForOtherRows(List<String> cells) throws DataException {
+    if (!hasRepeatedHeader && width > 1 && cells.equals(names)) {
+      hasRepeatedHeader = true;
+      warnings.accept(
+          "%s, line %s repeats the header, and is loaded like any other row"
+              .formatted(origin.file(), line));
+    }
+    long lastLine = layout.firstLine() + parser.getCurrentLineNumber() - 1;
+    if (doubtsQuotes && lastLine > line && layout.hidesRows(cells)) {
+      var problem =
+          "%s, line %s: a quote joins the lines up to %s into one row, although each looks like a row"
+              .formatted(origin.file(), line, lastLine);
+      if (layout.delimiter() == '\t' && width > 1) {
+        throw new DataException(
+            problem, "Pass --quotes none if they are rows, or else --quotes doubled.");
+      }
+      doubtsQuotes = false;
+      warnings.accept(problem + "; --quotes none keeps them apart");
+    }
   }
 
   /** Returns the fields of the next row that is not empty. */

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -38,22 +40,6 @@ final class DataFile implements AutoCloseable {
           "\\(\u00b5/\u00fd.*", CompressorStreamFactory.ZSTANDARD,
           "\4\"M\u0018.*", CompressorStreamFactory.LZ4_FRAMED);
 
-  /** The formats that users may expect to work, by their first bytes. */
-  private static final Map<String, String> UNSUPPORTED =
-      Map.of(
-          "\u00d0\u00cf\u0011\u00e0.*", "an Excel workbook",
-          "ARROW1.*", "an Arrow file",
-          "\u0089HDF.*", "an HDF5 file",
-          "SQLite format 3.*", "an SQLite database",
-          "%PDF-.*", "a PDF document",
-          "\u0080[\2-\5].*", "a Python pickle",
-          ".{257}ustar(  )?\0.*", "a tar archive",
-          "\\s*<(\\?xml|!DOCTYPE|html).*", "XML or HTML",
-          "version https://git-lfs.*", "a Git LFS pointer in place of the data");
-
-  private static final String FORMATS_HINT =
-      "Save the data as CSV, TSV, JSON, JSON Lines, Parquet or .npy.";
-
   enum Format {
     TEXT,
     PARQUET,
@@ -66,6 +52,7 @@ final class DataFile implements AutoCloseable {
   private Path path;
   private String identity = "";
   private Format format = Format.TEXT;
+  private boolean isTable;
 
   private DataFile(String name, Path temporaryFolder) {
     this.name = name;
@@ -103,8 +90,6 @@ final class DataFile implements AutoCloseable {
     path = Path.of(argument);
     if (argument.equals("-")) {
       identity = copy(standardInput);
-    } else if (Files.isDirectory(path)) {
-      throw new DataException(name + " is a folder", "Name its files, such as FOLDER/*.parquet.");
     } else if (Files.isRegularFile(path)) {
       identity = path.toRealPath() + " " + Files.size(path) + " " + Files.getLastModifiedTime(path);
     } else {
@@ -138,11 +123,7 @@ final class DataFile implements AutoCloseable {
   private void detectFormat() throws IOException, DataException {
     try (var content = content()) {
       var start = peek(content, 512);
-      for (var other : UNSUPPORTED.entrySet()) {
-        if (start.matches("(?s)" + other.getKey())) {
-          throw new DataException(name + " is " + other.getValue(), FORMATS_HINT);
-        }
-      }
+      reject(ForeignFormats.ofStart(start));
       // The magic number of Parquet is followed by binary data, or it would be a column's name.
       format =
           start.matches("(?s)PAR[1E].*[\0-\7\u0015].*")
@@ -152,6 +133,12 @@ final class DataFile implements AutoCloseable {
           && !magic().equals(start.substring(0, Math.min(8, start.length())))) {
         copy(content);
       }
+    }
+  }
+
+  private void reject(Optional<String> foreignFormat) throws DataException {
+    if (foreignFormat.isPresent()) {
+      throw new DataException(name + " is " + foreignFormat.get(), ForeignFormats.HINT);
     }
   }
 
@@ -201,11 +188,10 @@ final class DataFile implements AutoCloseable {
             .toList();
     if (entries.size() != 1) {
       try (zip) {
-        throw zip.getEntry("xl/workbook.xml") != null || zip.getEntry("content.xml") != null
-            ? new DataException(name + " is a spreadsheet workbook", FORMATS_HINT)
-            : new DataException(
-                name + " is a ZIP archive that does not hold exactly one file",
-                "Unpack it, and name the files.");
+        reject(ForeignFormats.ofArchive(zip));
+        throw new DataException(
+            name + " is a ZIP archive that does not hold exactly one file",
+            "Unpack it, and name the folder.");
       }
     }
     return new BufferedInputStream(zip.getInputStream(entries.getFirst()), BUFFER_BYTES) {
@@ -216,9 +202,13 @@ final class DataFile implements AutoCloseable {
     };
   }
 
-  RowReader read(ReadOptions options, Consumer<String> warnings) throws IOException, DataException {
+  /**
+   * Returns a reader. It may leave out all but the {@code wanted} columns, unless that is empty.
+   */
+  RowReader read(ReadOptions options, Set<String> wanted, Consumer<String> warnings)
+      throws IOException, DataException {
     return switch (format) {
-      case PARQUET -> new ParquetRowReader(name, path);
+      case PARQUET -> new ParquetRowReader(name, path, wanted);
       case NPY -> new NpyRowReader(name, path);
       case TEXT -> {
         var content = content();
@@ -236,7 +226,8 @@ final class DataFile implements AutoCloseable {
       throws IOException, DataException {
     var start = TextDecoder.peek(text, SAMPLE_CHARS);
     if (start.chars().filter(c -> c < '\t').count() > 8 + start.length() / 20) {
-      throw new DataException(name + " is a binary file of an unknown format", FORMATS_HINT);
+      reject(
+          ForeignFormats.ofName(name).or(() -> Optional.of("a binary file of an unknown format")));
     }
     var lines =
         start
@@ -253,7 +244,12 @@ final class DataFile implements AutoCloseable {
     boolean isJson =
         name.matches("(?is).*\\.(json|jsonl|ndjson|geojson)(\\.\\w+)?")
             || first.matches("(?s)\\{\\s*([\"'}].*)?|\\[\\s*([{\\]].*)?");
-    if (!isJson || options.delimiter() != null) {
+    if (!isJson && options.delimiter() == null && options.columns().isEmpty()) {
+      reject(ForeignFormats.ofName(name));
+      reject(lines.stream().skip(1).findFirst().flatMap(ForeignFormats::ofSecondLine));
+    }
+    isTable = !isJson || options.delimiter() != null;
+    if (isTable) {
       return new CsvRowReader(name, text, options, warnings);
     }
     // An object that spans lines continues with a key, whereas a broken line is followed by another
@@ -267,9 +263,17 @@ final class DataFile implements AutoCloseable {
                 && !lines.getLast().startsWith("{")
                 && !first.matches("(?s).*},?"))
             || first.endsWith("[");
-    return isDocument
-        ? new JsonDocumentReader(name, text, options.rowsKey())
-        : new JsonLinesReader(name, text);
+    if (options.rowsKey() != null) {
+      return new JsonDocumentReader(name, text, options.rowsKey());
+    }
+    return new JsonDumpReader(
+        name,
+        isDocument ? new JsonDocumentReader(name, text, null) : new JsonLinesReader(name, text));
+  }
+
+  /** Returns true once the file has been read as CSV. */
+  boolean isTable() {
+    return isTable;
   }
 
   DataException failure(Exception cause) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,10 @@ public final class JsonValues {
 
   private static final int MAX_QUOTED_CHARS = 40;
 
+  /** A string, which stays as it is, or a constant that JSON spells differently. */
+  private static final Pattern PYTHON_TOKEN =
+      Pattern.compile("'(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|True|False|None");
+
   private JsonValues() {}
 
   static JsonParser parser(Reader text) throws IOException {
@@ -72,6 +77,28 @@ public final class JsonValues {
       return value;
     } catch (IOException e) {
       throw new BadValueException(describe(e));
+    }
+  }
+
+  /** Parses a cell that holds JSON, or a list or dictionary as Python prints it. */
+  public static @Nullable Object parseCell(String text) throws BadValueException {
+    try {
+      return parse(text);
+    } catch (BadValueException e) {
+      if (!text.contains("True") && !text.contains("False") && !text.contains("None")) {
+        throw e;
+      }
+      return parse(
+          PYTHON_TOKEN
+              .matcher(text)
+              .replaceAll(
+                  token ->
+                      switch (token.group()) {
+                        case "True" -> "true";
+                        case "False" -> "false";
+                        case "None" -> "null";
+                        default -> "$0";
+                      }));
     }
   }
 

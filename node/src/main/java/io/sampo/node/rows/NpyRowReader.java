@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +96,7 @@ final class NpyRowReader implements RowReader {
 
   @Override
   public Optional<Input.Schema> schema() {
-    return Optional.of(new Input.Schema(rows, Set.of(COLUMN)));
+    return Optional.of(new Input.Schema(rows, Map.of(COLUMN, parts + " x " + size), null));
   }
 
   @Override

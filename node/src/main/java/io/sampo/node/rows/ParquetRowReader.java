@@ -6,15 +6,17 @@ import dev.hardwood.reader.ColumnReaders;
 import dev.hardwood.reader.ParquetFileReader;
 import dev.hardwood.reader.ReaderConfig;
 import dev.hardwood.schema.ColumnProjection;
+import dev.hardwood.schema.SchemaNode;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,13 +47,17 @@ final class ParquetRowReader implements RowReader {
   private final HardwoodContext context = HardwoodContext.create(2);
   private final ParquetFileReader file;
   private final Map<String, ParquetValues.Column> columns = new LinkedHashMap<>();
+  private final List<SchemaNode> fields;
+  private final long rows;
+  private final @Nullable PandasIndex frameIndex;
   private @Nullable ColumnReaders batches;
   private @Nullable String exportHeader;
   private int batchRows;
   private int index;
   private long number;
 
-  ParquetRowReader(String name, Path path) throws IOException {
+  /** Creates a reader of at least the {@code wanted} columns, or of all if that is empty. */
+  ParquetRowReader(String name, Path path, Set<String> wanted) throws IOException {
     origin = Row.Origin.typed(name, "row");
     try {
       file = ParquetFileReader.open(InputFile.of(path), context, ReaderConfig.defaults());
@@ -59,16 +65,37 @@ final class ParquetRowReader implements RowReader {
       context.close();
       throw e;
     }
-    exportHeader = file.getFileMetaData().keyValueMetadata().get(Input.EXPORT_HEADER);
+    var footer = file.getFileMetaData();
+    exportHeader = footer.keyValueMetadata().get(Input.EXPORT_HEADER);
+    // Some writers leave the footer's own count at 0.
+    rows = footer.rowGroups().stream().mapToLong(group -> group.numRows()).sum();
+    var all = allFields();
+    frameIndex =
+        PandasIndex.parse(footer.keyValueMetadata().get("pandas"), rows)
+            .filter(
+                found ->
+                    found.isRange()
+                        != all.stream().anyMatch(field -> field.name().equals(found.name())))
+            .orElse(null);
+    var some = all.stream().filter(field -> wanted.contains(field.name())).toList();
+    // A projection would read a name with a dot as a path.
+    boolean projects =
+        !some.isEmpty() && all.stream().noneMatch(field -> field.name().contains("."));
+    fields = projects ? some : all;
+  }
+
+  private List<SchemaNode> allFields() {
+    return file.getFileSchema().getRootNode().children();
   }
 
   @Override
   public Optional<Input.Schema> schema() {
-    var fields = file.getFileSchema().getRootNode().children();
-    return Optional.of(
-        new Input.Schema(
-            file.getFileMetaData().numRows(),
-            fields.stream().map(field -> field.name()).collect(Collectors.toSet())));
+    var types = new LinkedHashMap<String, String>();
+    allFields().forEach(field -> types.put(field.name(), field.toString()));
+    if (frameIndex != null && frameIndex.addsColumn()) {
+      types.put(frameIndex.name(), "range");
+    }
+    return Optional.of(new Input.Schema(rows, types, frameIndex));
   }
 
   @Override
@@ -81,6 +108,9 @@ final class ParquetRowReader implements RowReader {
     }
     if (index == batchRows && !nextBatch()) {
       return null;
+    }
+    if (frameIndex != null && frameIndex.addsColumn()) {
+      values.put(frameIndex.name(), frameIndex.start() + frameIndex.step() * number);
     }
     Row.Fault fault = null;
     for (var column : columns.entrySet()) {
@@ -98,18 +128,21 @@ final class ParquetRowReader implements RowReader {
   }
 
   private boolean nextBatch() throws IOException {
-    if (number == file.getFileMetaData().numRows()) {
+    if (number == rows) {
       return false;
     }
     if (batches == null) {
-      batches = file.buildColumnReaders(ColumnProjection.all()).batchSize(batchSize()).build();
+      var projection =
+          fields.size() == allFields().size()
+              ? ColumnProjection.all()
+              : ColumnProjection.columns(
+                  fields.stream().map(SchemaNode::name).toArray(String[]::new));
+      batches = file.buildColumnReaders(projection).batchSize(batchSize()).build();
     }
     if (!batches.nextBatch()) {
       throw new EOFException();
     }
-    for (var field : file.getFileSchema().getRootNode().children()) {
-      columns.put(field.name(), ParquetValues.bind(field, batches));
-    }
+    columns.putAll(ParquetValues.bind(fields, batches));
     batchRows = batches.getRecordCount();
     index = 0;
     return true;

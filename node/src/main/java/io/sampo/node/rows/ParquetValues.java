@@ -26,7 +26,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -46,13 +50,28 @@ final class ParquetValues {
 
   private final ColumnReaders batch;
 
+  /** The position of each leaf among the batch's readers, by its index in the file. */
+  private final Map<Integer, Integer> positions = new HashMap<>();
+
   private ParquetValues(ColumnReaders batch) {
     this.batch = batch;
   }
 
-  /** Returns the values of a top-level field, by their row in the current batch. */
-  static Column bind(SchemaNode field, ColumnReaders batch) {
-    return new ParquetValues(batch).field(field, 0);
+  /** Returns the values of the batch's top-level fields, by their row in the current batch. */
+  static Map<String, Column> bind(List<SchemaNode> fields, ColumnReaders batch) {
+    var values = new ParquetValues(batch);
+    fields.forEach(values::addLeaves);
+    var columns = new LinkedHashMap<String, Column>();
+    fields.forEach(field -> columns.put(field.name(), values.field(field, 0)));
+    return columns;
+  }
+
+  private void addLeaves(SchemaNode node) {
+    if (node instanceof GroupNode group) {
+      group.children().forEach(this::addLeaves);
+    } else {
+      positions.put(((PrimitiveNode) node).columnIndex(), positions.size());
+    }
   }
 
   private Column field(SchemaNode node, int layer) {
@@ -145,7 +164,8 @@ final class ParquetValues {
   private ColumnReader reader(SchemaNode node) {
     return node instanceof GroupNode group
         ? reader(group.children().getFirst())
-        : batch.getColumnReader(((PrimitiveNode) node).columnIndex());
+        : batch.getColumnReader(
+            Objects.requireNonNull(positions.get(((PrimitiveNode) node).columnIndex())));
   }
 
   private Column leaf(PrimitiveNode leaf) {

@@ -20,7 +20,7 @@ public record Row(
    * @param delimiter that of a CSV file, whose values are all strings; otherwise 0
    */
   public record Origin(String file, String unit, char delimiter) {
-    static Origin typed(String file, String unit) {
+    public static Origin typed(String file, String unit) {
       return new Origin(file, unit, '\0');
     }
 

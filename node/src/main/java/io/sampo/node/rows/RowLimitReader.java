@@ -20,7 +20,9 @@ final class RowLimitReader extends Reader {
   public int read(char[] buffer, int offset, int length) throws IOException {
     if (chars > JsonValues.MAX_ROW_CHARS) {
       throw new IOException(
-          "the row has more than " + (JsonValues.MAX_ROW_CHARS >> 20) + " million characters");
+          "the row has more than "
+              + (JsonValues.MAX_ROW_CHARS >> 20)
+              + " million characters; if it is a JSON object around the rows, name their key with --rows");
     }
     int read = text.read(buffer, offset, length);
     chars += Math.max(read, 0);

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A vector in a row. */
@@ -47,19 +49,37 @@ public sealed interface RowVector {
     }
   }
 
+  /** Returns true for what tables have in place of a vector, such as NaN or an empty list. */
+  static boolean isAbsent(@Nullable Object value) {
+    return switch (value) {
+      case null -> true;
+      case float[] numbers -> numbers.length == 0;
+      case List<?> list -> list.isEmpty();
+      case Map<?, ?> map -> map.values().stream().allMatch(Objects::isNull);
+      case Number number -> Double.isNaN(number.doubleValue());
+      case String text ->
+          text.length() <= 4 && text.matches("(?i) *|\\[]|\\{}|n/?a|nan|null|none|<na>|\\\\N");
+      default -> false;
+    };
+  }
+
+  /** Returns true for a text that may be an index of a sparse vector. */
+  static boolean isIndex(String text) {
+    return !text.isEmpty()
+        && text.length() <= 10
+        && text.chars().allMatch(c -> c >= '0' && c <= '9');
+  }
+
   /**
-   * Reads a list of numbers, a list of such lists, an object with indices and values, or a text
-   * that holds one.
+   * Reads a list of numbers, a list of such lists, an object with indices and values, an object of
+   * values by index, or a text that holds one.
    */
   static RowVector of(@Nullable Object value) throws BadValueException {
     if (value instanceof String text) {
-      return of(parse(text.strip()));
+      return of(VectorText.parse(text.strip()));
     }
-    if (value instanceof Map<?, ?> map
-        && map.size() == 2
-        && map.containsKey("values")
-        && map.get("indices") instanceof List<?> indices) {
-      return sparse(indices, numbers(map.get("values")));
+    if (value instanceof Map<?, ?> map) {
+      return ofObject(map);
     }
     if (value instanceof List<?> list
         && !list.isEmpty()
@@ -81,19 +101,29 @@ public sealed interface RowVector {
     return new Dense(numbers);
   }
 
-  private static @Nullable Object parse(String text) throws BadValueException {
-    if (!text.startsWith("[") && !text.startsWith("{")) {
-      throw new BadValueException(JsonValues.quote(text) + " is not a vector");
+  private static RowVector ofObject(Map<?, ?> map) throws BadValueException {
+    if (map.containsKey("values")
+        && Set.of("indices", "values", "type", "size", "dim", "dimension", "dimensions", "shape")
+            .containsAll(map.keySet())) {
+      if (map.get("indices") instanceof List<?> indices) {
+        return sparse(indices, numbers(map.get("values")));
+      } else if (map.get("type") instanceof Long type && type == 1) {
+        return of(numbers(map.get("values"))); // a dense vector of Spark
+      }
     }
-    if (text.contains("...")) {
-      throw new BadValueException("the vector was shortened with '...' when it was printed");
+    var indices = new ArrayList<Long>();
+    var values = new ArrayList<Object>();
+    for (var member : map.entrySet()) {
+      if (!(member.getKey() instanceof String key && isIndex(key))) {
+        throw new BadValueException(JsonValues.quote(map) + " is not a vector");
+      }
+      // A table of such objects has a field for every index, which is null in most rows.
+      if (member.getValue() != null) {
+        indices.add(Long.parseLong(key));
+        values.add(member.getValue());
+      }
     }
-    // NumPy prints spaces for commas, and no digit after the point of a whole number.
-    return JsonValues.parse(
-        text.contains(",") || text.startsWith("{")
-            ? text
-            : text.replaceAll("\\.(?!\\d)", ".0")
-                .replaceAll("(?<=[\\d\\]])\\s+(?=[-\\d\\[])", ","));
+    return sparse(indices, numbers(values));
   }
 
   private static Sparse sparse(List<?> indices, float[] values) throws BadValueException {
