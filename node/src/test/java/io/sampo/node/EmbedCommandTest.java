@@ -447,7 +447,7 @@ class EmbedCommandTest {
           c --text t,typo --model p/m --vector new              | 2 | a text at 'typo'
           c --text t --model unknown --vector new               | 2 | Cannot embed with
           c --text t --model p/m --vector old                   | 2 | does not fit the model
-          c --text t --model p/m --vector new --distance far    | 2 | Unknown distance
+          c --text t --model p/m --vector new --distance far    | 2 | 'far' is unknown
           c --text t --model bm25 --vector new --distance dot   | 2 | has no distance
           c --text t --model p/m --vector new --parallel 0      | 2 | --parallel
           c --text t --model p/m --vector new --filter {"x":1}  | 2 | --filter
@@ -512,5 +512,33 @@ class EmbedCommandTest {
     assertThat(run("search c cat").assertExit(0).out()).contains("black cat");
     assertThat(run("search c cat --using new").assertExit(0).out()).contains("whale");
     assertThat(run("search c whale --using words").assertExit(0).out()).doesNotContain("cat");
+  }
+
+  @Test
+  void warnsIfTheHashesToKeepAreGone() throws Exception {
+    create(OLD, "{'t': 'a'}");
+    assertThat(run(EMBED + " --keep-hashes").assertExit(0).err()).doesNotContain("warning");
+    run(EMBED).assertExit(0);
+    run(EMBED + " --keep-hashes").assertExit(0, "--keep-hashes has no effect");
+  }
+
+  @Test
+  void aLoadLeavesTheHashesAlone(@TempDir Path folder) throws Exception {
+    create(OLD, "{'t': 'a'}");
+    run(EMBED + " --keep-hashes").assertExit(0);
+    var file = Files.writeString(folder.resolve("a.csv"), "id,t,old\n0,b,[1]\n1,c,[2]\n");
+
+    assertThat(run("load --collection c " + file).assertExit(0).err()).doesNotContain("warning");
+    assertVectors("b", "c");
+    Files.writeString(file, "id,sparse_vector\n0,{3: 0.5}\n");
+    run("load --collection c " + file).assertExit(2, "matches no vector");
+  }
+
+  @Test
+  void aLoadWarnsBeforeAModelReplacesStoredVectors(@TempDir Path folder) throws Exception {
+    create("'vectors': {'dense': {'size': 2, 'distance': 'Dot'}}", "{'t': 'a'}");
+    var file = Files.writeString(folder.resolve("a.csv"), "id,t\n0,a\n");
+    run("load --collection c --text t --model p/m " + file)
+        .assertExit(0, "the vector 'dense' exists");
   }
 }

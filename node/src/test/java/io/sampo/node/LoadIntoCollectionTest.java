@@ -159,6 +159,24 @@ class LoadIntoCollectionTest {
   }
 
   @Test
+  void anIndexFitsTheLastRowOfAParquetFile() throws Exception {
+    ParquetTables.write(
+        folder.resolve("days"),
+        IntStream.rangeClosed(0, 2500)
+            .mapToObj(i -> Map.<String, Object>of("day", i < 2500 ? "2024-01-31" : "unknown"))
+            .toList(),
+        Map.of());
+    run("load @days --collection c --index day --limit 1");
+    assertThat(index("day")).isEqualTo("keyword");
+  }
+
+  @Test
+  void aSearchThatNamesTheRecordedModelKeepsItsOptions() throws Exception {
+    load("id,text\n1,Café\n", "--text text");
+    assertThat(search("café --using bm25 --model qdrant/bm25")).containsExactly("1");
+  }
+
+  @Test
   void aTenantKeepsItsShardKey() throws Exception {
     load("id,tenant\n1,acme\n2,1001\n", "--shard-key tenant");
     load("id,tenant\n3,1001\n", "--shard-key tenant");

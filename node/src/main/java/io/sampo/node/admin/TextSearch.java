@@ -22,6 +22,9 @@ public record TextSearch(
     String field, Map<String, JsonNode> vectors, Map<String, TextSource> sources) {
   public static final String METADATA_KEY = "text_search";
 
+  /** Starts the name of a vector in which {@code sampo embed} keeps the hashes of texts. */
+  public static final String HASH_PREFIX = "sampo_hash_";
+
   /**
    * The hits that each vector contributes to a fusion, and that a reranker scores, unless more are
    * wanted.

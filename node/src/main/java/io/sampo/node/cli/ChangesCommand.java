@@ -71,6 +71,9 @@ final class ChangesCommand extends ClientCommand {
       throws IOException, CommandFailure, AdminException, InterruptedException {
     var terminal = session.terminal();
     var cursor = file == null ? Optional.<String>empty() : file.read();
+    if (cursor.isPresent()) {
+      warnUnused(session, "because the cursor file has a cursor to resume from", "--scan");
+    }
     var poller =
         new Poller(
             session.ticker(),
@@ -78,7 +81,7 @@ final class ChangesCommand extends ClientCommand {
             progress -> terminal.note(progress.summary()));
     var reader =
         new ChangeReader(
-            session.client(), poller, collection, options(session.client(), cursor.isPresent()));
+            session.client(), poller, collection, options(session, cursor.isPresent()));
     boolean more = true;
     while (more || !once) {
       var position = reader.read(cursor, !more, terminal.out());
@@ -95,7 +98,7 @@ final class ChangesCommand extends ClientCommand {
     }
   }
 
-  private ObjectNode options(RestClient client, boolean resumes)
+  private ObjectNode options(Session session, boolean resumes)
       throws CommandFailure, AdminException, InterruptedException {
     var options =
         JsonNodeFactory.instance
@@ -103,7 +106,7 @@ final class ChangesCommand extends ClientCommand {
             .put("start", scan ? "scan" : "now")
             .put("with_vector", !withoutVectors);
     // Also shows at once, and without retries, that the server and the collection are there.
-    var listed = client.get("/collections/" + RestClient.segment(collection) + "/shards");
+    var listed = session.client().get("/collections/" + RestClient.segment(collection) + "/shards");
     var present = listed.findValues("key");
     var chosen = new ArrayList<JsonNode>();
     for (var text : shardKeys) {
@@ -112,7 +115,12 @@ final class ChangesCommand extends ClientCommand {
               .filter(key -> key.asText().equals(text) || key.toString().equals(text))
               .toList())) {
         if (resumes) {
-          return options; // the key was deleted, and the cursor knows which keys it follows
+          // The key may have been deleted.
+          session.warn(
+              "--shard-key has no effect, because the collection has no key "
+                  + text
+                  + "; the cursor tells which keys are read");
+          return options;
         }
         throw CommandFailure.usage(
             "Collection '%s' has no shard key %s".formatted(collection, text),

@@ -25,7 +25,7 @@ abstract class ClientCommand {
     var parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
     for (var option : options) {
       if (parsed.hasMatchedOption(option)) {
-        session.terminal().note("warning: " + option + " has no effect " + cause);
+        session.warn(option + " has no effect " + cause);
       }
     }
   }

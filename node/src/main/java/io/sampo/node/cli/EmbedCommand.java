@@ -10,7 +10,6 @@ import io.sampo.node.rows.DataException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Parameters;
 final class EmbedCommand extends ClientCommand {
   private static final String IF_UNFINISHED = "Run the command again to resume.";
   private static final int MAX_PARALLEL = 16;
-  private static final List<String> DISTANCES = List.of("Cosine", "Dot", "Euclid", "Manhattan");
 
   @Parameters(
       index = "0",
@@ -83,11 +81,7 @@ final class EmbedCommand extends ClientCommand {
             "Checking the collection and the model",
             IF_UNFINISHED,
             (poller, display) -> {
-              Consumer<String> warnings =
-                  warning -> {
-                    display.hide();
-                    session.terminal().note("warning: " + warning);
-                  };
+              var warnings = session.warnings(display);
               try (var backfill = new Backfill(options, session.client(), poller, warnings)) {
                 return backfill.run();
               } catch (DataException e) {
@@ -103,12 +97,6 @@ final class EmbedCommand extends ClientCommand {
       throw CommandFailure.usage(
           "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
     }
-    var known = DISTANCES.stream().filter(name -> name.equalsIgnoreCase(distance)).findFirst();
-    if (distance != null && known.isEmpty()) {
-      throw CommandFailure.usage(
-          "Unknown distance '" + distance + "'",
-          "Pass one of: " + String.join(", ", DISTANCES) + ".");
-    }
     if (keys.isEmpty()) {
       throw CommandFailure.usage("--text names no key", "Run 'sampo embed --help'.");
     }
@@ -117,7 +105,7 @@ final class EmbedCommand extends ClientCommand {
         TextSource.parse(keys),
         model,
         vector,
-        known,
+        DistanceNames.parse(distance),
         filter.parse(),
         parallel,
         keepHashes);

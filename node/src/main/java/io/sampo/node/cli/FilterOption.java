@@ -1,5 +1,6 @@
 package io.sampo.node.cli;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,6 +27,7 @@ final class FilterOption {
       var json =
           new ObjectMapper()
               .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+              .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
               .readTree(filter);
       if (!json.isObject()) {
         throw CommandFailure.usage("--filter is not a JSON object", hint);

@@ -87,6 +87,9 @@ final class FollowCommand extends ClientCommand {
       for (var own : wasPrimary ? found.ownCollections() : List.<String>of()) {
         exports.add(save(session, own, null, export));
       }
+      if (exports.isEmpty()) {
+        session.warn("--export has no effect, because no points would be replaced");
+      }
     }
     replace(session, client, found);
     var report =

@@ -144,11 +144,6 @@ final class ImportCommand extends ClientCommand {
     return source.contains("://");
   }
 
-  private static void warn(Session session, ProgressDisplay display, String warning) {
-    display.hide();
-    session.terminal().note("warning: " + warning);
-  }
-
   private ImportReport openAndImport(Session session, Poller poller, ProgressDisplay display)
       throws CommandFailure, ImportException, InterruptedException {
     if (isFromServer()) {
@@ -169,8 +164,7 @@ final class ImportCommand extends ClientCommand {
     var temporary =
         session.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
     try (var files =
-        FileImportSource.open(
-            path, collections, Path.of(temporary), warning -> warn(session, display, warning))) {
+        FileImportSource.open(path, collections, Path.of(temporary), session.warnings(display))) {
       return importFrom(files, session, poller, display);
     }
   }
@@ -181,7 +175,7 @@ final class ImportCommand extends ClientCommand {
     var target = ImportRestClient.connect(Side.TARGET, session.client(), poller, Optional.empty());
     var plan = ImportPlan.of(from, target, collections, Optional.ofNullable(newName));
     display.hide();
-    plan.warnings().forEach(warning -> warn(session, display, warning));
+    plan.warnings().forEach(session.warnings(display));
     if (!verify && !plan.overwrites().isEmpty()) {
       confirmation.require(
           session,

@@ -11,7 +11,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -88,7 +87,7 @@ final class LoadCommand extends ClientCommand {
       throw CommandFailure.usage("--limit must be at least 1", "--dry-run loads nothing.");
     }
     if (dryRun && rejects != null) {
-      session.terminal().note("warning: a dry run only counts the rows for --rejects");
+      session.warn("a dry run only counts the rows for --rejects");
     }
     var options = mapping.parse(collection, merge);
     var format = reading.parse();
@@ -99,11 +98,7 @@ final class LoadCommand extends ClientCommand {
         "Reading the input",
         IF_UNFINISHED,
         (poller, display) -> {
-          Consumer<String> warnings =
-              warning -> {
-                display.hide();
-                session.terminal().note("warning: " + warning);
-              };
+          var warnings = session.warnings(display);
           try (var input =
               Input.open(files, this::isRejectsFile, System.in, temporary, format, warnings)) {
             var loader =

@@ -9,7 +9,6 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code sampo load} that override how columns become points. */
 final class MappingOptions {
-  private static final List<String> DISTANCES = List.of("Cosine", "Dot", "Euclid", "Manhattan");
 
   @Option(
       names = "--text",
@@ -103,18 +102,12 @@ final class MappingOptions {
           "--model, --language and --dimensions need --text",
           "Name the column to embed with --text COLUMN.");
     }
-    var known = DISTANCES.stream().filter(name -> name.equalsIgnoreCase(distance)).findFirst();
-    if (distance != null && known.isEmpty()) {
-      throw CommandFailure.usage(
-          "The distance '" + distance + "' is unknown",
-          "Use one of: " + String.join(", ", DISTANCES) + ".");
-    }
     return new LoadOptions(
         collection,
         id,
         firstId,
         vectors,
-        known.orElse(null),
+        DistanceNames.parse(distance).orElse(null),
         shardKey,
         texts,
         model,

@@ -98,7 +98,7 @@ final class SearchCommand extends ClientCommand {
     for (var field : fields) {
       if (!hits.isEmpty()
           && hits.valueStream().allMatch(hit -> HitTable.find(hit, field).isMissingNode())) {
-        session.terminal().note("warning: no hit has the key '" + field + "' of --fields");
+        session.warn("no hit has the key '" + field + "' of --fields");
       }
     }
     return CommandExitCode.OK;
@@ -152,10 +152,16 @@ final class SearchCommand extends ClientCommand {
 
   private TextSearch settings(Optional<TextSearch> recorded) throws CommandFailure {
     if (model != null && (recorded.isPresent() || reranker == null)) {
-      var document = JsonNodeFactory.instance.objectNode().put("model", model);
+      // The recorded options, such as the tokenizer, belong to the recorded model.
+      var vector = Objects.requireNonNullElse(using, "");
+      var document =
+          recorded
+              .map(search -> search.vectors().get(vector))
+              .filter(known -> known.path("model").asText().equals(model))
+              .orElse(JsonNodeFactory.instance.objectNode().put("model", model));
       return new TextSearch(
           recorded.map(TextSearch::field).orElse(""),
-          Map.of(Objects.requireNonNullElse(using, ""), document),
+          Map.of(vector, document),
           recorded.map(TextSearch::sources).orElse(Map.of()));
     }
     var search =

@@ -5,6 +5,7 @@ import io.sampo.node.admin.Ticker;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The server connection and output settings of a running CLI command. */
 record Session(
@@ -23,6 +24,18 @@ record Session(
     } else {
       lines.forEach(terminal::print);
     }
+  }
+
+  void warn(String warning) {
+    terminal.note("warning: " + warning);
+  }
+
+  /** Returns a receiver of warnings that makes room for them in a progress display. */
+  Consumer<String> warnings(ProgressDisplay display) {
+    return warning -> {
+      display.hide();
+      warn(warning);
+    };
   }
 
   /** Prints the result of a command that has succeeded. */

@@ -28,6 +28,9 @@ final class StatusCommand extends ClientCommand {
 
   @Override
   CommandExitCode run(Session session) throws AdminException, InterruptedException {
+    if (session.json()) {
+      warnUnused(session, "with --json, which always lists the replicas", "--replicas");
+    }
     var report = ClusterInspector.inspect(session.client(), collections);
     var formatter = new ClusterStatusFormatter(report);
     session.result(

@@ -70,6 +70,12 @@ public final class Backfill implements AutoCloseable {
 
   public EmbedReport run() throws AdminException, DataException, InterruptedException {
     new Preflight(target, options, collection).check(!setup.continues());
+    if (options.keepHashes()
+        && !setup.hasHashes()
+        && target.count(filter("must", options.vector())).orElse(0) > 0) {
+      warnings.accept(
+          "--keep-hashes has no effect on the points that have the vector already, so their edits are not found");
+    }
     setup.begin(warnings);
     var lacking = filter("must_not", options.vector());
     expected = target.count(lacking).orElse(collection.points());

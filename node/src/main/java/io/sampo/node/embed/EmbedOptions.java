@@ -2,6 +2,7 @@ package io.sampo.node.embed;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.admin.PayloadKey;
+import io.sampo.node.admin.TextSearch;
 import io.sampo.node.admin.TextSource;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,7 @@ public record EmbedOptions(
     boolean keepHashes) {
   /** Returns the name of the sparse vector that holds each point's {@link TextHash}. */
   String hashVector() {
-    return "sampo_hash_" + vector;
+    return TextSearch.HASH_PREFIX + vector;
   }
 
   /** Returns the keys of the text as the API names them. */

@@ -99,12 +99,7 @@ final class VectorSetup {
 
   private ColumnShape describe() throws AdminException, DataException, InterruptedException {
     try {
-      var result = target.describe(options.model());
-      return switch (result.path("type").asText()) {
-        case "sparse" -> ColumnShape.SPARSE;
-        case "multi" -> new ColumnShape(ColumnShape.Kind.MULTI, result.path("size").asInt());
-        default -> new ColumnShape(ColumnShape.Kind.DENSE, result.path("size").asInt());
-      };
+      return ColumnShape.ofModel(target.describe(options.model()));
     } catch (AdminException e) {
       if (e.kind() == AdminException.Kind.REJECTED || e.kind() == AdminException.Kind.UNAVAILABLE) {
         throw new DataException(

@@ -94,12 +94,7 @@ final class LoadTarget {
    */
   ColumnShape shapeOf(String model) throws AdminException, DataException, InterruptedException {
     try {
-      var result = client.post("/inference/describe", Map.of("model", model));
-      return switch (result.path("type").asText()) {
-        case "sparse" -> ColumnShape.SPARSE;
-        case "multi" -> new ColumnShape(ColumnShape.Kind.MULTI, result.path("size").asInt());
-        default -> new ColumnShape(ColumnShape.Kind.DENSE, result.path("size").asInt());
-      };
+      return ColumnShape.ofModel(client.post("/inference/describe", Map.of("model", model)));
     } catch (AdminException e) {
       if (isUnknownRoute(e)) {
         throw new DataException(

@@ -7,6 +7,7 @@ import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.Poller;
 import io.sampo.node.admin.Progress;
 import io.sampo.node.admin.RestClient;
+import io.sampo.node.admin.TextSearch;
 import io.sampo.node.admin.Ticker;
 import io.sampo.node.importer.CollectionDefinition;
 import io.sampo.node.rows.DataException;
@@ -279,13 +280,14 @@ public final class Loader {
 
   private void warnOfMissingVectors(PointUpdater updater, long written)
       throws InterruptedException {
-    if (!plan.merge() && !updater.keptVectors().isEmpty()) {
+    var kept = withoutHashes(updater.keptVectors());
+    if (!plan.merge() && !kept.isEmpty()) {
       warn(
           updater.updated(),
           "of the points keep %s that the input lacks; their payloads are replaced, which --merge avoids"
-              .formatted(describe(updater.keptVectors())));
+              .formatted(describe(kept)));
     }
-    var absent = new TreeSet<>(plan.presentVectors());
+    var absent = withoutHashes(plan.presentVectors());
     absent.removeAll(plan.filledVectors());
     if (!absent.isEmpty() && written > updater.updated()) {
       warn(
@@ -304,6 +306,13 @@ public final class Loader {
                 .formatted(text.vector()));
       }
     }
+  }
+
+  /** No input is expected to have the hashes that {@code sampo embed} keeps. */
+  private static Set<String> withoutHashes(Set<String> vectors) {
+    var others = new TreeSet<>(vectors);
+    others.removeIf(name -> name.startsWith(TextSearch.HASH_PREFIX));
+    return others;
   }
 
   private static String describe(Set<String> vectors) {

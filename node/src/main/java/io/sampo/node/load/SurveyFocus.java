@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param keys all that are named, which may be nested
  * @param vectors the simplified names of those with vectors
  * @param texts the simplified names of those to search as text
+ * @param indexed the simplified names of those with an index
  * @param choosesTokenizer true if the texts will decide how words are split
  * @param exists true if the collection does
  */
@@ -26,6 +27,7 @@ record SurveyFocus(
     List<PayloadKey> keys,
     Set<String> vectors,
     Set<String> texts,
+    Set<String> indexed,
     List<String> skipped,
     boolean choosesTokenizer,
     boolean exists) {
@@ -45,16 +47,19 @@ record SurveyFocus(
     names.addAll(texts);
     names.addAll(options.skip());
     Stream.of(options.id(), options.shardKey()).filter(Objects::nonNull).forEach(names::add);
-    options.indexes().forEach(option -> names.add(option.replaceFirst("=[^=]*$", "")));
+    var indexed = new ArrayList<String>();
+    options.indexes().forEach(option -> indexed.add(option.replaceFirst("=[^=]*$", "")));
     present.ifPresent(
         collection -> {
-          names.addAll(collection.indexes().keySet());
+          indexed.addAll(collection.indexes().keySet());
           vectors.addAll(ColumnShape.ofCollection(collection.config()).keySet());
         });
+    names.addAll(indexed);
     return new SurveyFocus(
         names.stream().map(PayloadKey::parse).distinct().toList(),
         simplify(vectors),
         simplify(texts),
+        simplify(indexed),
         options.skip(),
         !options.texts().isEmpty() && recorded.isEmpty(),
         present.isPresent());
@@ -72,6 +77,12 @@ record SurveyFocus(
     return new ColumnProfile(
         ColumnNames.endsWithVector(column) || !Collections.disjoint(names, vectors),
         !Collections.disjoint(names, texts));
+  }
+
+  /** Returns true if an index must fit a column, which is called {@code key} in the payload. */
+  boolean isIndexed(String column, String key) {
+    return indexed.contains(ColumnNames.simplify(column))
+        || indexed.contains(ColumnNames.simplify(key));
   }
 
   /** Returns the named keys inside a column, each with the column as its root. */

@@ -179,8 +179,10 @@ final class Surveyor {
     columns.keySet().forEach(name -> undecided.remove(fieldOf(name)));
     columns.forEach(
         (name, column) -> {
-          if (isUndecided(column.profile())
-              || column.inside().stream().anyMatch(key -> isUndecided(key.profile()))) {
+          if (isUndecided(name, column.profile())
+              || column.inside().stream()
+                  .anyMatch(
+                      key -> isUndecided(String.join(".", key.key().parts()), key.profile()))) {
             undecided.add(fieldOf(name));
           }
         });
@@ -196,8 +198,9 @@ final class Surveyor {
         || columns.containsKey(PointRows.PAYLOAD_PREFIX + key.root());
   }
 
-  private boolean isUndecided(ColumnProfile column) {
+  private boolean isUndecided(String name, ColumnProfile column) {
     return !column.vectors().isFilled()
+        || focus.isIndexed(name, key(name))
         || (column.isText() && focus.choosesTokenizer())
         || (focus.exists() && column.count(ValueKind.FLOAT) > 0 && column.isWhole());
   }

@@ -125,6 +125,11 @@ record TextPlanner(
               ? new ColumnShape(ColumnShape.Kind.DENSE, options.dimensions())
               : target.shapeOf(model.get());
       add(config, new LoadPlan.Vector(MODEL_VECTOR, shape), present, distance);
+      if (hasPoints && present.contains(MODEL_VECTOR)) {
+        warnings.accept(
+            "the vector '%s' exists, and the rows' texts replace it with embeddings of '%s'; --model none keeps it"
+                .formatted(MODEL_VECTOR, model.get()));
+      }
     }
     config.withObjectProperty("metadata").set(TextSearch.METADATA_KEY, search.toMetadata());
     return search;

@@ -1,6 +1,7 @@
 package io.sampo.node.load;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.node.admin.TextSearch;
 import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.DataException;
 import java.util.HashSet;
@@ -227,7 +228,10 @@ record VectorPlanner(
       return similar.get();
     }
     var fitting =
-        defined.keySet().stream().filter(name -> shape.equals(defined.get(name))).toList();
+        defined.keySet().stream()
+            .filter(
+                name -> shape.equals(defined.get(name)) && !name.startsWith(TextSearch.HASH_PREFIX))
+            .toList();
     if (fitting.size() != 1) {
       return mayBeUnnamed && defined.isEmpty() && !shape.equals(ColumnShape.SPARSE) ? "" : key;
     }

@@ -35,6 +35,15 @@ public record ColumnShape(Kind kind, int size) {
     return shapes;
   }
 
+  /** Reads the result of {@code POST /inference/describe}. */
+  public static ColumnShape ofModel(JsonNode description) {
+    return switch (description.path("type").asText()) {
+      case "sparse" -> SPARSE;
+      case "multi" -> new ColumnShape(Kind.MULTI, description.path("size").asInt());
+      default -> new ColumnShape(Kind.DENSE, description.path("size").asInt());
+    };
+  }
+
   private static ColumnShape of(JsonNode params) {
     return new ColumnShape(
         params.hasNonNull("multivector_config") ? Kind.MULTI : Kind.DENSE,

@@ -51,6 +51,10 @@ final class DataFolder {
             "Export its current rows to Parquet.");
       } else if (!path.matches("(?s).*/(\\.|_[^=/]*(/|$)).*") && !excluded.test(file.toString())) {
         (DATA.matcher(path).matches() ? data : others).add(file);
+      } else if (!path.contains("/.")
+          && DATA.matcher(path).matches()
+          && !excluded.test(file.toString())) {
+        others.add(file); // such as _part.csv, which is no marker
       }
     }
     if (data.isEmpty()) {

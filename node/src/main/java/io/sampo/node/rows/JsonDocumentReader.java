@@ -18,7 +18,7 @@ final class JsonDocumentReader implements RowReader {
   private boolean ended;
 
   /**
-   * Creates a reader. {@code rowsKey} names the array in the top-level object that holds the rows.
+   * Creates a reader. {@code rowsKey} names the array in each top-level object that holds the rows.
    */
   JsonDocumentReader(String file, Reader in, @Nullable String rowsKey) throws IOException {
     this.origin = Row.Origin.typed(file, "line");
@@ -30,14 +30,16 @@ final class JsonDocumentReader implements RowReader {
   @Override
   public @Nullable Row next() throws IOException, DataException {
     try {
-      if (rowsKey != null && !inArray && !ended) {
-        enter(rowsKey);
-      }
       while (!ended) {
         text.startRow();
         var token = parser.nextToken();
-        if (token == null || (token == JsonToken.END_ARRAY && rowsKey != null)) {
+        if (token == null) {
           ended = true;
+        } else if (rowsKey != null && !inArray) {
+          // What follows the rows is skipped, up to the next document: a further page.
+          if (startsDocument(token)) {
+            enter(rowsKey);
+          }
         } else if (token == JsonToken.END_ARRAY || (token == JsonToken.START_ARRAY && !inArray)) {
           inArray = !inArray;
         } else {
@@ -55,8 +57,12 @@ final class JsonDocumentReader implements RowReader {
     }
   }
 
+  private boolean startsDocument(JsonToken token) {
+    return token.isStructStart() && parser.getParsingContext().getParent().inRoot();
+  }
+
   private void enter(String path) throws IOException, DataException {
-    var token = parser.nextToken();
+    var token = parser.currentToken();
     for (var key : path.split("\\.", -1)) {
       var name = token == JsonToken.START_OBJECT ? parser.nextFieldName() : null;
       while (name != null && !name.equals(key)) {

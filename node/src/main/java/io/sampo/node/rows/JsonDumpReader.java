@@ -41,6 +41,10 @@ final class JsonDumpReader implements RowReader {
           "model",
           "schema");
 
+  /** A record with one of these is from a vector store, and no part of a table's row. */
+  private static final List<String> STORE_KEYS =
+      List.of("vector", "vectors", "values", "embedding", "payload", "_source");
+
   /** The column for each list of Chroma's results and Qdrant's batches. */
   private static final Map<String, String> SINGULARS =
       Map.of(
@@ -64,6 +68,10 @@ final class JsonDumpReader implements RowReader {
   private Iterator<?> unfolded = Collections.emptyIterator();
   private @Nullable Row ahead;
   private boolean started;
+
+  /** True if the first object was a page of records, as the further ones then may be. */
+  private boolean hasPages;
+
   private long number;
 
   JsonDumpReader(String file, RowReader objects) {
@@ -81,10 +89,11 @@ final class JsonDumpReader implements RowReader {
         return null;
       } else if (!started) {
         requireNoAction(row);
+        hasPages = !isOnly && row.fault() == null && isStorePage(row.values());
         started = true;
       }
       var values = row.values();
-      boolean isPage = values.containsKey("result") && values.containsKey("time");
+      boolean isPage = hasPages || (values.containsKey("result") && values.containsKey("time"));
       var records = row.fault() == null && (isOnly || isPage) ? records(values) : null;
       if (records == null) {
         return row;
@@ -92,6 +101,29 @@ final class JsonDumpReader implements RowReader {
       unfolded = records.iterator();
     }
     return JsonLinesReader.row(origin, ++number, unfolded.next());
+  }
+
+  private boolean isStorePage(Map<String, @Nullable Object> object) throws DataException {
+    var isBatch =
+        object.get("ids") instanceof List<?> ids
+            && object.get("embeddings") instanceof List<?> vectors
+            && ids.size() == vectors.size()
+            && object.keySet().stream()
+                .allMatch(key -> SINGULARS.containsKey(key) || key.matches("included|data"));
+    var records = isBatch || isContainer(object) ? records(object) : null;
+    return records != null
+        && !records.isEmpty()
+        && records.getFirst() instanceof Map<?, ?> first
+        && STORE_KEYS.stream().anyMatch(first::containsKey);
+  }
+
+  private static List<String> withoutEnvelope(Map<String, @Nullable Object> object) {
+    return object.keySet().stream().filter(key -> !ENVELOPE.contains(key)).toList();
+  }
+
+  private static boolean isContainer(Map<String, @Nullable Object> object) {
+    var inner = withoutEnvelope(object);
+    return inner.size() == 1 && CONTAINERS.contains(inner.getFirst());
   }
 
   private static void requireNoAction(Row row) throws DataException {
@@ -116,9 +148,8 @@ final class JsonDumpReader implements RowReader {
         && Set.of("columns", "index", "data").containsAll(object.keySet())) {
       return ofSplit(names, object.get("index") instanceof List<?> index ? index : List.of(), data);
     }
-    var inner = object.keySet().stream().filter(key -> !ENVELOPE.contains(key)).toList();
-    if (inner.size() == 1 && CONTAINERS.contains(inner.getFirst())) {
-      var content = object.get(inner.getFirst());
+    if (isContainer(object)) {
+      var content = object.get(withoutEnvelope(object).getFirst());
       if (content instanceof List<?> list) {
         return list.stream().allMatch(item -> isRecord(item, object.containsKey("schema")))
             ? list

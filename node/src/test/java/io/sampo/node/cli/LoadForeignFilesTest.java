@@ -313,6 +313,43 @@ class LoadForeignFilesTest {
   }
 
   @Test
+  void reportsADataFileThatIsNamedLikeAMarker() throws Exception {
+    write("d/a.csv", "n\n1\n");
+    write("d/_b.csv", "n\n2\n");
+    load("@d").assertExit(0, "left out", "_b.csv");
+  }
+
+  @Test
+  void readsTheRowsOfEachDocument() throws Exception {
+    var page = "{'a': {'list': [{'n': %d}], 'more': [{'list': []}]}, 'next': {'at': 1}}\n";
+    var run = loadJson(page.formatted(1) + page.formatted(2), "--rows a.list");
+    assertThat(sample(run).findValues("payload"))
+        .containsExactlyElementsOf(json("[{'n': 1}, {'n': 2}]"));
+    loadJson(page.formatted(1) + "{'error': 'busy'}", "--rows a.list")
+        .assertExit(2, "has no array");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'points': [{'id': %d, 'vector': [0.5, 1], 'payload': {}}], 'next_page_offset': 7}",
+        "{'vectors': [{'id': '%d', 'values': [0.5, 1]}], 'namespace': ''}",
+        "{'ids': ['%d'], 'embeddings': [[0.5, 1]], 'documents': ['a']}",
+        "{'took': 1, 'hits': {'hits': [{'_id': '%d', '_source': {'embedding': [0.5, 1]}}]}}"
+      })
+  void readsADumpOfSeveralPages(String page) throws Exception {
+    var points = sample(loadJson(page.formatted(4) + "\n" + page.formatted(5), ""));
+    assertThat(points.valueStream().map(point -> point.path("id").asInt())).containsExactly(4, 5);
+    assertThat(points.get(1).path("vector")).isEqualTo(json("[0.5, 1.0]"));
+  }
+
+  @Test
+  void keepsRowsThatOnlyResemblePages() throws Exception {
+    var row = "{'total': 2, 'objects': [{'id': 1, 'label': 'cat'}, {'id': 2, 'label': 'dog'}]}\n";
+    assertThat(sample(loadJson(row + row, "")).findValues("total")).hasSize(2);
+  }
+
+  @Test
   void optionsTakeNestedKeys() throws Exception {
     var run =
         loadJson(
