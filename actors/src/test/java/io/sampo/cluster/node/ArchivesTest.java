@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.cluster.data.feed.FeedResult;
@@ -37,6 +38,7 @@ import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
@@ -44,6 +46,7 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -723,6 +726,29 @@ class ArchivesTest {
     start(other.id().value(), other.port(), ResidencySettings.UNLIMITED);
     awaitArchived(archiving);
     assertRestores(archiving, alone);
+  }
+
+  @Test
+  void thePresentIsRestorableRightAfterAShardKeyIsCreated() {
+    var first = start(1, 2);
+    first.create(1, 1, ShardingMethod.CUSTOM);
+    archive(first, 3600);
+    var archiving = peer(Objects.requireNonNull(get(archives(first).status()).getFirst().peer()));
+
+    for (int key = 0; key < 30; key++) {
+      var wanted = new NewShardKey(new ShardKey.Name("k" + key), 2, 1 + key / 2 % 2, null, null);
+      get(peers.get(key % 2).node().collections().createShardKey("c", wanted, null));
+      long now = clock.millis();
+      get(
+          ((BackupService.Archives) archives(archiving))
+              .handle(new BackupRequest.Flush(entry(archiving).uuid(), now)));
+
+      var status = get(archives(archiving).status());
+      assertThat(ranges(archiving))
+          .as("after key %d: %s", key, status)
+          .singleElement()
+          .matches(range -> range.toMillis() >= now);
+    }
   }
 
   @Test

@@ -446,7 +446,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
       node.scheduler().pause(Duration.ofMillis(aheadMillis)).join();
     }
     var archiver = archivers.find(collection);
-    archiver.ifPresent(CollectionArchiver::flush);
+    archiver.ifPresent(own -> own.flushUntil(untilMillis));
     return archiver.isPresent();
   }
 

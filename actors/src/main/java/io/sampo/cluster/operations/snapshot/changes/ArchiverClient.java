@@ -101,7 +101,8 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, BackupPeers peer
       String name, Supplier<CompletionStage<Boolean>> send) {
     return archived(name)
         .<CompletionStage<Boolean>>map(
-            entry -> flush(entry, 0, LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
+            entry ->
+                flush(entry, node.nowMillis(), LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
         .orElseGet(send);
   }
 

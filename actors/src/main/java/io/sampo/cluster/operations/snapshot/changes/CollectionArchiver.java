@@ -7,6 +7,7 @@ import io.sampo.cluster.operations.schedule.ArchiveClaims;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
 import io.sampo.storage.model.RejectedException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +27,11 @@ import org.slf4j.LoggerFactory;
  */
 final class CollectionArchiver {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionArchiver.class);
+
+  /** Enough for a replica to start. A shard that is down delays a request by as much. */
+  private static final Duration FLUSH_PATIENCE = Duration.ofSeconds(2);
+
+  private static final Duration FLUSH_PAUSE = Duration.ofMillis(50);
 
   private final ArchiveContext node;
   private final UUID collection;
@@ -122,6 +128,27 @@ final class CollectionArchiver {
   /** Stores everything that has been acknowledged, and makes the present restorable. Blocks. */
   void flush() {
     archive(true);
+  }
+
+  /**
+   * Flushes again for a limited time while the open chain lacks a past moment. A round cannot read
+   * a replica that is still starting, such as that of a new shard key. Blocks.
+   */
+  void flushUntil(long millis) {
+    boolean isPast = millis <= node.nowMillis();
+    long startNanos = node.scheduler().nanoTime();
+    flush();
+    while (isPast
+        && lacks(millis)
+        && node.scheduler().nanoTime() - startNanos < FLUSH_PATIENCE.toNanos()) {
+      node.scheduler().pause(FLUSH_PAUSE).join();
+      flush();
+    }
+  }
+
+  private boolean lacks(long millis) {
+    var chain = open;
+    return !isClosed && chain != null && chain.writer().completeMillis() < millis;
   }
 
   /** Examines the archive's files now, and starts a base if it needs one. Blocks. */
