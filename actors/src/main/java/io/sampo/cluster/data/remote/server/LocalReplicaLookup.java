@@ -49,6 +49,21 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
         : opened(id);
   }
 
+  /**
+   * Waits for a new replica to open, and fails if it does not. Until then it may look damaged,
+   * because the files of an earlier shard with its id are still being removed.
+   */
+  CompletionStage<Void> requireOpened(ReplicaId id) {
+    return opened(id)
+        .thenRun(
+            () -> {
+              if (!get(id).isOpen()) {
+                throw new RejectedException(
+                    new Rejection.ShardUnavailable("shard " + id.shard() + " has not opened"));
+              }
+            });
+  }
+
   private CompletionStage<Void> opened(ReplicaId id, long pollsLeft) {
     if (registry.find(id).filter(ReplicaHandle::isOpen).isPresent() || pollsLeft == 0) {
       return CompletableFuture.completedFuture(null);

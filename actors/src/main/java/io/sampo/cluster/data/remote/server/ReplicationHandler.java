@@ -36,8 +36,7 @@ record ReplicationHandler(
     return switch (request) {
       case ReplicationRequest.Write r -> r.respond(write(id, r, step));
       case ReplicationRequest.AwaitCatalog r ->
-          r.respond(
-              catalog.await(r.index(), timeout).thenCompose(_ -> replicas.openedOrDamaged(id)));
+          r.respond(catalog.await(r.index(), timeout).thenCompose(_ -> opened(id)));
       case ReplicationRequest.GetSchemaProgress r ->
           r.respond(
               catalog
@@ -101,6 +100,14 @@ record ReplicationHandler(
         options.within(step),
         request.hops(),
         Optional.ofNullable(request.handover()));
+  }
+
+  /** A Partial replica must be open, because the resharding activates it next. */
+  private CompletionStage<Void> opened(ReplicaId id) {
+    var state = catalog.state().stateAt(replication.sets().self(), id);
+    return state.equals(Optional.of(ReplicaState.PARTIAL))
+        ? replicas.requireOpened(id)
+        : replicas.openedOrDamaged(id);
   }
 
   private CompletionStage<ReplicaClient.ReplicaVersion> versions(ReplicaId id) {

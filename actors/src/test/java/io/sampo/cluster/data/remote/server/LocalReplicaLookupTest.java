@@ -1,0 +1,55 @@
+package io.sampo.cluster.data.remote.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
+
+class LocalReplicaLookupTest {
+  private final Queue<Runnable> polls = new ArrayDeque<>();
+
+  private final Scheduler scheduler =
+      new Scheduler() {
+        @Override
+        public long nanoTime() {
+          return 0;
+        }
+
+        @Override
+        public void later(Duration delay, Executor executor, Runnable task) {
+          polls.add(task);
+        }
+
+        @Override
+        public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
+          return future;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+          polls.add(task);
+        }
+      };
+
+  @Test
+  void failsForANewReplicaThatNeverOpens() {
+    var lookup = new LocalReplicaLookup(new ReplicaRegistry(), scheduler, scheduler);
+
+    var opened = lookup.requireOpened(new ReplicaId(new UUID(1, 1), new ShardId(2)));
+
+    assertThat(opened).isNotDone();
+    while (!polls.isEmpty()) {
+      polls.remove().run();
+    }
+    assertThat(opened).isCompletedExceptionally();
+  }
+}
