@@ -8,13 +8,13 @@ import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.PeerId;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ public final class ArchiveClaims {
   /** Enough to see that an archiver has missed several. */
   private static final int MAX_ANNOUNCEMENTS = 16;
 
-  private record Announcements(List<Long> millis) {}
+  private record Announcements(List<Long> millis, boolean lastIsMetadata) {}
 
   private ArchiveClaims() {}
 
@@ -89,12 +89,24 @@ public final class ArchiveClaims {
         .orElse(List.of());
   }
 
-  public static CatalogCommand announce(CatalogState state, UUID collection, long millis) {
-    var earlier = announcements(state, collection);
-    var kept = earlier.stream().skip(Math.max(0, earlier.size() + 1 - MAX_ANNOUNCEMENTS));
-    return write(
-        PREFIX + collection + ANNOUNCEMENTS,
-        new Announcements(Stream.concat(kept, Stream.of(millis)).toList()));
+  /**
+   * Returns the command that announces a change.
+   *
+   * @param isMetadata true if it changes only the user's own metadata. A run of such changes, like
+   *     the checkpoints of a load, counts as its last one, so that missing some is no gap.
+   */
+  public static CatalogCommand announce(
+      CatalogState state, UUID collection, long millis, boolean isMetadata) {
+    var key = PREFIX + collection + ANNOUNCEMENTS;
+    var earlier = read(state, key, Announcements.class).orElse(new Announcements(List.of(), false));
+    var kept = new ArrayList<>(earlier.millis());
+    if (isMetadata && earlier.lastIsMetadata()) {
+      kept.removeLast();
+    } else if (kept.size() >= MAX_ANNOUNCEMENTS) {
+      kept.removeFirst();
+    }
+    kept.add(millis);
+    return write(key, new Announcements(kept, isMetadata));
   }
 
   private static <T> Optional<T> read(CatalogState state, String key, Class<T> type) {

@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.operations.schedule.ArchiveClaims;
 import io.sampo.cluster.operations.snapshot.backup.BackupPeers;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest;
+import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.Optional;
@@ -44,10 +45,17 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, BackupPeers peer
     if (command instanceof CatalogCommand.CreateCollection create) {
       return awaitBaseAfter(create.name(), send);
     }
-    if (command instanceof CatalogCommand.UpdateCollection(var name, _)) {
-      return awaitBaseAfter(name, () -> announceBefore(name, send));
+    if (command instanceof CatalogCommand.UpdateCollection(var name, var diff)) {
+      return awaitBaseAfter(name, () -> announceBefore(name, isUserMetadata(diff), send));
     }
-    return schemaTarget(command).map(name -> announceBefore(name, send)).orElseGet(send);
+    return schemaTarget(command).map(name -> announceBefore(name, false, send)).orElseGet(send);
+  }
+
+  private static boolean isUserMetadata(CollectionDiff diff) {
+    var metadata = diff.metadata();
+    return metadata != null
+        && diff.equals(new CollectionDiff(null, null, null, null, null, null, null, metadata))
+        && metadata.keySet().stream().noneMatch(key -> key.startsWith("sampo_"));
   }
 
   private static Optional<String> schemaTarget(CatalogCommand command) {
@@ -67,14 +75,15 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, BackupPeers peer
 
   /** The catalog has no times, and an archiver may learn a change much later. */
   private CompletionStage<Boolean> announceBefore(
-      String name, Supplier<CompletionStage<Boolean>> send) {
+      String name, boolean isMetadata, Supplier<CompletionStage<Boolean>> send) {
     var entry = archived(name).filter(_ -> node.isUpgraded()).orElse(null);
     if (entry == null) {
       return send.get();
     }
     // A moment in the same millisecond may precede the request.
     var announcement =
-        ArchiveClaims.announce(node.catalog().state(), entry.uuid(), node.nowMillis() + 1);
+        ArchiveClaims.announce(
+            node.catalog().state(), entry.uuid(), node.nowMillis() + 1, isMetadata);
     return node.commands()
         .execute(announcement, ANNOUNCEMENT_TIMEOUT)
         .exceptionally(_ -> false)
