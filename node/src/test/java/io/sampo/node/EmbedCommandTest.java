@@ -523,7 +523,62 @@ class EmbedCommandTest {
   }
 
   @Test
-  void aLoadLeavesTheHashesAlone(@TempDir Path folder) throws Exception {
+  void editsAreFoundAfterALoadBetweenTwoRuns(@TempDir Path folder) throws Exception {
+    create(OLD, "{'t': 'a'}");
+    run(EMBED + " --keep-hashes").assertExit(0);
+    var file = Files.writeString(folder.resolve("a.csv"), "id,t\n0,b\n1,c\n");
+    run("load --collection c " + file).assertExit(0);
+    edit(0, "{'t': 'a'}");
+    edit(1, "{'t': 'd'}");
+
+    run(EMBED + " --keep-hashes").assertExit(0);
+
+    assertVectors("a", "d");
+  }
+
+  @Test
+  void aLoadOutlivesTheHashes(@TempDir Path folder) throws Exception {
+    create(OLD, "{'t': 'a'}");
+    run(EMBED + " --keep-hashes").assertExit(0);
+    var file = Files.writeString(folder.resolve("a.csv"), "id,t\n0,b\n1,racing\n");
+    races.put("racing", () -> call("DELETE /c/vectors/sampo_hash_new?wait=true", ""));
+
+    run("load --collection c " + file).assertExit(0);
+
+    assertVectors("b", "racing");
+  }
+
+  @Test
+  void anOlderExportLeavesNoVectorOfANewerText(@TempDir Path folder) throws Exception {
+    var file = Files.writeString(folder.resolve("a.csv"), "id,t\n0,old\n");
+    run("load --collection c --text t --model none " + file).assertExit(0);
+    run("export c " + folder.resolve("before.jsonl")).assertExit(0);
+    edit(0, "{'t': 'newer'}");
+    run(EMBED).assertExit(0);
+    run("load --collection c " + folder.resolve("before.jsonl")).assertExit(0);
+    assertVectors("old");
+
+    // This export has the vector, but its point lacks it.
+    upsert("c", "", "{'t': 'bare'}");
+    run("export c " + folder.resolve("bare.jsonl")).assertExit(0);
+    run("load --collection c " + folder.resolve("bare.jsonl")).assertExit(0);
+    assertVectors("");
+    run("load --collection c " + file).assertExit(0);
+    run("load --collection c " + folder.resolve("bare.jsonl")).assertExit(0);
+    assertVectors("bare");
+  }
+
+  @Test
+  void aLoadWarnsIfAColumnTakesThePlaceOfAModel(@TempDir Path folder) throws Exception {
+    create(OLD, "{'t': 'a'}");
+    run(EMBED).assertExit(0);
+    var file = Files.writeString(folder.resolve("a.csv"), "id,embedding\n0,[1 2]\n");
+    run("load --merge --collection c " + file)
+        .assertExit(0, "becomes the vector 'new', which is searched with the collection's model");
+  }
+
+  @Test
+  void aLoadTakesNoColumnForTheHashes(@TempDir Path folder) throws Exception {
     create(OLD, "{'t': 'a'}");
     run(EMBED + " --keep-hashes").assertExit(0);
     var file = Files.writeString(folder.resolve("a.csv"), "id,t,old\n0,b,[1]\n1,c,[2]\n");

@@ -199,6 +199,18 @@ class LoadCommandTest {
   }
 
   @Test
+  void aSearchStaysWithinTheLimitOfStrictMode() throws Exception {
+    write("b.csv", BOOKS);
+    run("load @b.csv --collection c --text summary --model p/sea").assertExit(0);
+    call("PATCH /c", "{'strict_mode_config': {'enabled': true, 'max_query_limit': 3}}");
+
+    assertThat(run("search c whale --limit 2 --rerank p/short --json").assertExit(0).json())
+        .hasSize(2);
+    assertThat(run("search c whale --json").assertExit(0).json()).hasSize(3);
+    run("search c whale --limit 4").assertExit(1, "strict mode allows at most 3 hits");
+  }
+
+  @Test
   void embedsLaterFilesAsTheCollectionRecords() throws Exception {
     write("b.csv", BOOKS);
     write("more.jsonl", "{\"id\": 9, \"summary\": \"Zwei Ha\u0308user\"}");

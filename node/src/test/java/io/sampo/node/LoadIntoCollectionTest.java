@@ -123,6 +123,72 @@ class LoadIntoCollectionTest {
   }
 
   @Test
+  void aMergeKeepsNestedKeysAndTheVectorsOfTheirTexts() throws Exception {
+    load(
+        "{'id': 1, 'm': {'body': 'whale', 'n': 1, 'in': {'a': [0.1234567891], 'b': 2}}}",
+        "--text m.body");
+    load("{'id': 1, 'm': {'n': 5.5}}\n{'id': 1, 'm': {'in': {'b': 3}}}", "--merge");
+    assertThat(values("/payload/m"))
+        .containsExactly(json("{'body': 'whale', 'n': 5.5, 'in': {'a': [0.1234567891], 'b': 3}}"));
+    assertThat(search("whale")).containsExactly("1");
+
+    load("{'id': 1, 'm': 'none'}\n{'id': 1, 'm': {'n': 6}}", "--merge");
+    assertThat(values("/payload/m")).containsExactly(json("{'n': 6}"));
+    assertThat(search("whale")).isEmpty();
+  }
+
+  @Test
+  void dottedColumnsGoIntoTheObjectsOfTheCollection() throws Exception {
+    load("{'id': 1, 'm': {'body': 'whale', 'zip': '01067'}, 'x.y': 1}", "--text m.body");
+    load("id,m.body,m.zip,m.new,x.y\n2,shark,50667,7,2\n", "")
+        .assertExit(0, "'m.body' is stored inside 'm'");
+    Files.writeString(folder.resolve("flat"), "id,m.body\n1,seal\n");
+    load("{'id': 1, 'm': {'body': 'orca'}}", "--merge");
+    run("load @flat @data --collection c --merge");
+
+    assertThat(values("/payload"))
+        .containsExactly(
+            json("{'m': {'body': 'orca', 'zip': '01067'}, 'x.y': 1}"),
+            json("{'m': {'body': 'shark', 'zip': '50667', 'new': 7}, 'x.y': 2}"));
+    assertThat(List.of(search("orca"), search("shark"), search("whale")))
+        .containsExactly(List.of("1"), List.of("2"), List.of());
+    load("{'id': 3, 'x': {'y': 3}}", "--merge").assertExit(0, "flat keys such as 'x.y'");
+  }
+
+  @Test
+  void warnsOfTheStoredKeysThatTheInputLacks() throws Exception {
+    var row = "{'id': 'a', 'price': 3, 'm': {'a': 1, 'b': 2}, 'embedding': [1, 0]}";
+    load(row, "");
+    assertThat(load(row, "").err())
+        .doesNotContain("warning")
+        .contains("Read 1 row = 1 point + 0 repeats + 0 rejects.");
+    var fewer = "{'id': 'a', 'm': {'a': 1}, 'embedding': [0, 1]}";
+    assertThat(load(fewer, "--merge").err()).doesNotContain("warning");
+    load(fewer, "").assertExit(0, "the input lacks: 'price', 'm.b';", "--merge");
+  }
+
+  @Test
+  void correctionsKeepTheVectorsOfAnEarlierFileInTheSameCommand() throws Exception {
+    site.call(
+        "PUT /collections/c",
+        "{'vectors': {'size': 2, 'distance': 'Dot'}, 'strict_mode_config': {'enabled': true, 'upsert_max_batchsize': 3}}");
+    Files.writeString(folder.resolve("fixes"), "id,text\n1,apple\n2,plum\n");
+    load(FRUIT, "@fixes");
+
+    assertThat(values("/vector")).containsExactly(json("[1.0, 0.0]"), json("[0.0, 1.0]"));
+    assertThat(values("/payload/text")).containsExactly(json("'apple'"), json("'plum'"));
+  }
+
+  @Test
+  void aSparseColumnNeverBecomesBm25ByItsShape() throws Exception {
+    load("id,text\n1,whale\n", "--text text");
+    load("{'id': 1, 'sparse_vector': {'indices': [3], 'values': [0.5]}}", "--merge");
+
+    assertThat(search("whale")).containsExactly("1");
+    assertThat(values("/vector/sparse_vector/indices")).containsExactly(json("[3]"));
+  }
+
+  @Test
   void laterFilesGetTheEarlierTypesAndSpellings() throws Exception {
     load("id,zip,n,price\n1,01067,1,12\n", "--index price --index n");
     load("id,ZIP,n,price\n2,50667,2.0,12.5\n", "")

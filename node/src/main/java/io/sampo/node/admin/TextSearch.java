@@ -127,10 +127,14 @@ public record TextSearch(
     return key.matches("[\\w-]+") ? key : '"' + key + '"';
   }
 
-  /** Returns the body of a query: one search per vector, fused by rank, and then reranked. */
+  /**
+   * Returns the body of a query: one search per vector, fused by rank, and then reranked.
+   *
+   * @param maxLimit the most hits that strict mode allows any of its steps
+   */
   public ObjectNode query(
-      String text, int limit, Optional<JsonNode> filter, Optional<String> reranker) {
-    int candidates = Math.max(limit, MIN_CANDIDATES);
+      String text, int limit, int maxLimit, Optional<JsonNode> filter, Optional<String> reranker) {
+    int candidates = Math.max(limit, Math.min(MIN_CANDIDATES, maxLimit));
     var searches = JSON.arrayNode();
     vectors.forEach(
         (name, document) -> {

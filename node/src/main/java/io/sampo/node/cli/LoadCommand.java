@@ -163,6 +163,10 @@ final class LoadCommand extends ClientCommand {
                   rejects == null ? " before the interruption" : "; see " + rejects));
     }
     session.result(report, lines);
+    if (report.points() == report.rows()) {
+      // Scripts expect a single line on standard output then.
+      session.terminal().note(sum(report.rows(), 0, 0));
+    }
     return CommandExitCode.OK;
   }
 

@@ -24,7 +24,7 @@ final class ReadingOptions {
   @Option(
       names = "--quotes",
       paramLabel = "STYLE",
-      description = "Quotes inside fields: doubled, backslash or none.")
+      description = "Quotes inside fields: doubled, backslash, none or postgres.")
   private ReadOptions.@Nullable Quotes quotes;
 
   @Option(names = "--header", paramLabel = "LINE", description = "The line of the header, from 1.")

@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
 /** The "sampo search" command, which searches a collection by text. */
 @Command(name = "search", description = "Search a collection by text.")
 final class SearchCommand extends ClientCommand {
+  private static final int DEFAULT_LIMIT = 10;
   private static final int MAX_LIMIT = 1000;
 
   @Parameters(
@@ -39,7 +40,7 @@ final class SearchCommand extends ClientCommand {
   private List<String> words = new ArrayList<>();
 
   @Option(names = "--limit", paramLabel = "N", description = "The number of hits. Default: 10")
-  private int limit = 10;
+  private @Nullable Integer limit;
 
   @Mixin private FilterOption filter = new FilterOption();
 
@@ -73,18 +74,30 @@ final class SearchCommand extends ClientCommand {
   @Override
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     var text = String.join(" ", words);
-    if (text.isBlank() || limit < 1 || limit > MAX_LIMIT) {
+    if (text.isBlank() || (limit != null && (limit < 1 || limit > MAX_LIMIT))) {
       throw CommandFailure.usage(
           text.isBlank() ? "The text is empty" : "--limit must be from 1 to " + MAX_LIMIT,
           "Run 'sampo search --help'.");
     }
     var condition = filter.parse();
     var path = "/collections/" + RestClient.segment(collection);
-    var search = settings(TextSearch.of(config(session, path)));
+    var config = config(session, path);
+    var search = settings(TextSearch.of(config));
+    boolean isStrict = config.at("/strict_mode_config/enabled").asBoolean();
+    long allowed = config.at("/strict_mode_config/max_query_limit").asLong(MAX_LIMIT);
+    int maxLimit = isStrict ? Math.clamp(allowed, 1, MAX_LIMIT) : MAX_LIMIT;
+    int wanted = Objects.requireNonNullElse(limit, Math.min(DEFAULT_LIMIT, maxLimit));
+    if (wanted > maxLimit) {
+      throw CommandFailure.failed(
+          "The collection's strict mode allows at most " + maxLimit + " hits",
+          "Lower --limit, or raise its max_query_limit.");
+    }
     var query = new LinkedHashMap<String, Object>();
-    search.query(text, limit, condition, Optional.ofNullable(reranker)).forEachEntry(query::put);
+    search
+        .query(text, wanted, maxLimit, condition, Optional.ofNullable(reranker))
+        .forEachEntry(query::put);
     query.put("with_payload", fields.isEmpty() ? true : selection());
-    var hits = send(session, path, query, search);
+    var hits = send(session, path, query, search, isStrict);
     session.result(
         hits,
         HitTable.lines(
@@ -125,7 +138,8 @@ final class SearchCommand extends ClientCommand {
     }
   }
 
-  private JsonNode send(Session session, String path, Map<String, Object> query, TextSearch search)
+  private JsonNode send(
+      Session session, String path, Map<String, Object> query, TextSearch search, boolean isStrict)
       throws CommandFailure, InterruptedException {
     try {
       return session.client().post(path + "/points/query", query).path("points");
@@ -140,11 +154,14 @@ final class SearchCommand extends ClientCommand {
                       .map(document -> document.path("model").asText()),
                   Stream.ofNullable(reranker))
               .toList();
+      var check =
+          isStrict ? "Check the options against the collection's strict mode" : "Check the options";
       throw CommandFailure.failed(
           e.getMessage(),
           models.isEmpty()
-              ? "Check the options, and 'sampo status'."
-              : "Check the options, and that the server's inference settings provide "
+              ? check + ", and 'sampo status'."
+              : check
+                  + ", and that the server's inference settings provide "
                   + String.join(" and ", models)
                   + ".");
     }

@@ -7,6 +7,7 @@ import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.Poller;
 import io.sampo.node.admin.Progress;
 import io.sampo.node.admin.RestClient;
+import io.sampo.node.admin.TextHash;
 import io.sampo.node.importer.CollectionDefinition;
 import io.sampo.node.rows.BadValueException;
 import io.sampo.node.rows.DataException;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.AdminException.Kind;
 import io.sampo.node.admin.Poller;
+import io.sampo.node.admin.TextHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.sampo.node.embed;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.admin.PayloadKey;
+import io.sampo.node.admin.TextHash;
 import io.sampo.node.admin.TextSearch;
 import io.sampo.node.admin.TextSource;
 import java.util.List;

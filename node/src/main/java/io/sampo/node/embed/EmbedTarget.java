@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.Poller;
 import io.sampo.node.admin.RestClient;
+import io.sampo.node.admin.TextHash;
 import io.sampo.node.importer.CollectionDefinition;
 import io.sampo.node.rows.JsonValues;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.sampo.node.embed;
 
+import io.sampo.node.admin.TextHash;
 import io.sampo.node.admin.TextSource;
 import java.util.ArrayList;
 import java.util.List;

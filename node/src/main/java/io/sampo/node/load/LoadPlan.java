@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param vectors by column
  * @param texts the vectors that the server makes from columns
  * @param types by column. Other columns are loaded as they are, unless they are {@code skipped}.
- * @param hasPoints true if rows may meet stored points
  * @param merge keeps the payload keys of stored points that their rows lack
  */
 record LoadPlan(
@@ -38,7 +37,7 @@ record LoadPlan(
     List<Text> texts,
     Map<String, ColumnType> types,
     Set<String> skipped,
-    boolean hasPoints,
+    StoredPayloads stored,
     boolean merge) {
   /** A vector of the collection. The unnamed one has the empty name. */
   record Vector(String name, ColumnShape shape) {}
@@ -48,12 +47,29 @@ record LoadPlan(
    *
    * @param document its model and options
    * @param columns for those keys of the source that the input has
+   * @param isExported true if the input is an export with this vector. A row that lacks it is then
+   *     embedded only if it changes the text of a stored point.
+   * @param hasHashes true if {@code sampo embed} keeps the hashes of this vector's texts
    */
   record Text(
-      String vector, JsonNode document, TextSource source, Map<PayloadKey, String> columns) {
+      String vector,
+      JsonNode document,
+      TextSource source,
+      Map<PayloadKey, String> columns,
+      boolean isExported,
+      boolean hasHashes) {
+    String hashVector() {
+      return TextSearch.HASH_PREFIX + vector;
+    }
+
     boolean needsModel() {
       return !TextSearch.isBm25(document);
     }
+  }
+
+  /** Returns true if rows may meet points that were stored before the load. */
+  boolean hasPoints() {
+    return stored.hasPoints();
   }
 
   /** Returns the names of the vectors that the input has a column or a text for. */

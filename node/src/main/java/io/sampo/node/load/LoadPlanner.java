@@ -5,12 +5,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.TextSearch;
-import io.sampo.node.importer.CollectionConfigRequestBuilder;
 import io.sampo.node.importer.CollectionDefinition;
 import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.DataException;
-import io.sampo.node.rows.PandasIndex;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,8 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,74 +32,17 @@ record LoadPlanner(
     Consumer<String> warnings) {
   private static final String DEFAULT_DISTANCE = "Cosine";
 
-  /** Other names that stores and libraries give to their ids. */
-  private static final List<String> ID_COLUMNS = List.of("uuid", "pk", PandasIndex.UNNAMED);
-
   static LoadPlan plan(
       Survey survey, LoadOptions options, LoadTarget target, Consumer<String> warnings)
       throws DataException, AdminException, InterruptedException {
     var present = target.find();
-    var keys =
-        survey.columns().keySet().stream()
-            .filter(column -> isPlainPayload(survey, column))
-            .map(survey::key)
-            .toList();
     var stored =
-        present.isEmpty() ? StoredPayloads.NONE : StoredPayloads.read(target, present.get(), keys);
-    var spelled = survey.withKeys(matchKeys(survey, present, stored, warnings));
+        present.isEmpty()
+            ? StoredPayloads.NONE
+            : StoredPayloads.read(target, present.get(), KeyMatcher.wantedKeys(survey));
+    var search = present.flatMap(collection -> TextSearch.of(collection.config()));
+    var spelled = survey.withKeys(new KeyMatcher(survey, stored, search, warnings).match());
     return new LoadPlanner(spelled, options, target, present, stored, warnings).plan();
-  }
-
-  /** Leaves out the columns that most likely become vectors and ids. */
-  private static boolean isPlainPayload(Survey survey, String column) {
-    return survey.isInPayload(column)
-        || !(ColumnNames.simplify(column).equals("id")
-            || survey.profile(column).vectors().holdsEmbeddings()
-            || ColumnNames.isJustVector(column));
-  }
-
-  /** Returns the stored key for each column that differs from one only in spelling. */
-  private static Map<String, String> matchKeys(
-      Survey survey,
-      Optional<CollectionDefinition> present,
-      StoredPayloads stored,
-      Consumer<String> warnings) {
-    var known = stored.keys();
-    present
-        .flatMap(collection -> TextSearch.of(collection.config()))
-        .ifPresent(search -> known.add(search.field()));
-    var theirs = known.stream().collect(Collectors.groupingBy(ColumnNames::simplify));
-    var ours =
-        survey.columns().keySet().stream()
-            .filter(_ -> survey.export().isEmpty())
-            .collect(
-                Collectors.groupingBy(
-                    column -> ColumnNames.simplify(survey.key(column)),
-                    LinkedHashMap::new,
-                    Collectors.toList()));
-    var keys = new HashMap<String, String>();
-    ours.forEach(
-        (simple, columns) -> {
-          var column = columns.getFirst();
-          var similar = theirs.getOrDefault(simple, List.of());
-          if (columns.stream().map(survey::key).distinct().count() > 1) {
-            if (columns.stream().mapToLong(other -> survey.profile(other).values()).sum()
-                    <= survey.rows()
-                && !survey.isInPayload(column)) {
-              warnings.accept(
-                  "the columns '%s' differ only in spelling, and are loaded as separate ones"
-                      .formatted(String.join("' and '", columns)));
-            }
-          } else if (similar.size() == 1
-              && !known.contains(survey.key(column))
-              && isPlainPayload(survey, column)) {
-            columns.forEach(other -> keys.put(other, similar.getFirst()));
-            warnings.accept(
-                "column '%s' is stored as '%s', as the collection spells it"
-                    .formatted(survey.key(column), similar.getFirst()));
-          }
-        });
-    return keys;
   }
 
   private LoadPlan plan() throws DataException, AdminException, InterruptedException {
@@ -136,17 +74,11 @@ record LoadPlanner(
       var before = present.isPresent() ? defined.keySet() : Set.<String>of();
       search = Optional.of(textPlanner.define(model, config, before, stored.hasPoints(), distance));
     }
-    // An export has the vectors that its collection had.
     var texts =
-        search
-            .filter(
-                _ -> exported.flatMap(collection -> TextSearch.of(collection.config())).isEmpty())
-            .map(found -> textPlanner.plan(found, config))
-            .orElse(List.of());
-
+        search.map(found -> textPlanner.plan(found, config, stored.hasPoints())).orElse(List.of());
     var id = idColumn(skipped);
     var shardKey = shardKeyColumn(skipped, config, present.isPresent());
-    warnOfUnusedTypes(types.keySet(), skipped, vectors.keySet());
+    var typed = List.copyOf(types.keySet());
     fixTypes(types, id, shardKey, texts);
     for (var column : survey.columns().keySet()) {
       if (!skipped.contains(column) && !vectors.containsKey(column)) {
@@ -175,14 +107,13 @@ record LoadPlanner(
             texts,
             types,
             skipped,
-            stored.hasPoints(),
+            stored,
             options.merge());
-    warn(plan);
-    warnOfUnusedOptions(plan, defined.keySet(), model.isPresent());
+    new PlanWarnings(plan, options, warnings).report(typed, defined.keySet(), model.isPresent());
     return plan;
   }
 
-  private static ObjectNode emptyConfig() {
+  static ObjectNode emptyConfig() {
     var config = JsonNodeFactory.instance.objectNode();
     config.putObject("params").putObject("vectors");
     return config;
@@ -199,7 +130,7 @@ record LoadPlanner(
     var fromText = TextSearch.of(config).map(search -> search.vectors().keySet()).orElse(Set.of());
     boolean isOpen = present.isEmpty() || fromText.containsAll(defined.keySet());
     var vectors =
-        new VectorPlanner(survey, stored, defined, isOpen, warnings)
+        new VectorPlanner(survey, stored, defined, fromText, isOpen, warnings)
             .plan(options.vectors(), payload, hasModel || present.isPresent());
     vectors.values().forEach(vector -> VectorPlanner.define(config, vector, distance()));
     return vectors;
@@ -306,76 +237,5 @@ record LoadPlanner(
     }
     config.withObjectProperty("params").put("sharding_method", custom ? "auto" : "custom");
     return column;
-  }
-
-  private void warn(LoadPlan plan) {
-    if (plan.filledVectors().isEmpty()
-        && plan.presentVectors().isEmpty()
-        && survey.export().isEmpty()
-        && !plan.merge()) {
-      warnings.accept(
-          "the points get no vectors; --text COLUMN makes a text searchable, and --vector COLUMN names a column of vectors");
-    }
-    if (plan.idColumn() == null && options.firstId() == null) {
-      Stream.concat(survey.index().map(PandasIndex::name).stream(), ID_COLUMNS.stream())
-          .filter(
-              column -> survey.columns().containsKey(column) && !plan.skipped().contains(column))
-          .findFirst()
-          .map(column -> "--id '" + column + "' takes the ids from that column")
-          .or(
-              () ->
-                  survey
-                      .index()
-                      .filter(index -> index.isRange() && !index.addsColumn())
-                      .map(
-                          index ->
-                              "the table's index starts at %s in steps of %s; --first-id sets the first id"
-                                  .formatted(index.start(), index.step())))
-          .ifPresent(advice -> warnings.accept("the rows are numbered from 0, but " + advice));
-    }
-    if (present.isEmpty()) {
-      var bare = new CollectionDefinition("", emptyConfig(), Map.of(), Map.of(), 0, 0, true);
-      CollectionConfigRequestBuilder.uncopiedSettings(plan.collection(), bare).forEach(warnings);
-    }
-  }
-
-  private void warnOfUnusedTypes(Set<String> typed, Set<String> skipped, Set<String> vectors) {
-    for (var column : typed) {
-      if (vectors.contains(column) || skipped.contains(column)) {
-        warnUnused("--type '" + column + "'", "the column is no part of the payload");
-      }
-    }
-    skipped.stream()
-        .filter(vectors::contains)
-        .forEach(column -> warnUnused("--skip '" + column + "'", "--vector names the column"));
-  }
-
-  private void warnOfUnusedOptions(LoadPlan plan, Set<String> defined, boolean addsModel) {
-    boolean addsDense =
-        ColumnShape.ofCollection(plan.collection().config()).entrySet().stream()
-            .anyMatch(
-                vector ->
-                    !defined.contains(vector.getKey())
-                        && !vector.getValue().equals(ColumnShape.SPARSE));
-    if (options.distance() != null && !addsDense) {
-      warnUnused(
-          "--distance",
-          present.isPresent() ? "the collection exists" : "the load defines no dense vector");
-    }
-    if (options.dimensions() != null && !addsModel) {
-      warnUnused("--dimensions", "the load adds no model");
-    }
-    if (!options.texts().isEmpty() && plan.texts().isEmpty()) {
-      warnUnused("--text", "the export has its vectors already");
-    }
-    if (options.decimal() != null
-        && options.types().isEmpty()
-        && survey.columns().values().stream().allMatch(column -> column.delimiter() == 0)) {
-      warnUnused("--decimal", "no file is read as CSV");
-    }
-  }
-
-  private void warnUnused(String option, String cause) {
-    warnings.accept(option + " has no effect, because " + cause);
   }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -201,7 +202,7 @@ final class LoadTarget {
   /**
    * Returns these keys of the payloads, by the text of their id, for the points that are stored.
    */
-  Map<String, Map<String, @Nullable Object>> retrieve(List<LoadPoint> points, List<String> keys)
+  Map<String, Map<String, @Nullable Object>> retrieve(List<LoadPoint> points, Set<String> keys)
       throws AdminException, InterruptedException {
     var payloads = new HashMap<String, Map<String, @Nullable Object>>();
     if (!points.isEmpty()) {
@@ -210,13 +211,22 @@ final class LoadTarget {
               "ids",
               points.stream().map(LoadPoint::jsonId).toList(),
               "with_payload",
-              keys.isEmpty() ? false : keys);
+              selection(keys));
       var body = forShardOf(points.getFirst(), request);
       for (var point : poller.retry(() -> read("/points", body, MAX_PAYLOADS_BYTES))) {
         payloads.put(String.valueOf(point.get("id")), payload(point));
       }
     }
     return payloads;
+  }
+
+  /** Returns a {@code with_payload} for top-level keys, of which a path cannot name all. */
+  private static Object selection(Set<String> keys) {
+    if (keys.isEmpty()
+        || keys.stream().anyMatch(key -> key.isEmpty() || key.matches("(?s).*[\"\\\\].*"))) {
+      return !keys.isEmpty();
+    }
+    return keys.stream().map(TextSearch::path).toList();
   }
 
   /**

@@ -124,12 +124,14 @@ public final class Loader {
   public LoadPreview check() throws DataException, AdminException {
     long maxRows = settings.dryRun() ? total : Math.min(total, CHECKED_ROWS);
     var sample = new ArrayList<JsonNode>();
+    var dropped = new DroppedKeys(plan);
     long rejected = 0;
     try (var cursor = input.read();
         var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
       for (long position = 0; position < maxRows; position++) {
         try {
           var point = mapper.map(next(cursor), position);
+          dropped.add(point.payload());
           if (settings.dryRun()) {
             count(point, repeats);
           }
@@ -147,6 +149,7 @@ public final class Loader {
         }
         context.poller().checkTimeout();
       }
+      dropped.report(context.warnings());
       return new LoadPreview(
           options.collection(),
           plan.present().isEmpty(),
@@ -323,7 +326,7 @@ public final class Loader {
 
   private int batchRows(CollectionDefinition collection) {
     int usual =
-        plan.texts().stream().anyMatch(LoadPlan.Text::needsModel)
+        plan.texts().stream().anyMatch(text -> text.needsModel() && !text.isExported())
             ? MAX_MODEL_BATCH_ROWS
             : MAX_BATCH_ROWS;
     return Math.clamp(collection.strictLimit("upsert_max_batchsize").asLong(usual), 1, usual);
@@ -331,7 +334,7 @@ public final class Loader {
 
   private void upload(Uploader uploader, long skipped, RepeatCounter repeats)
       throws DataException, AdminException, InterruptedException {
-    int vectors = plan.filledVectors().size();
+    var vectors = plan.filledVectors();
     long incomplete = 0;
     var firstIncomplete = "";
     try (var cursor = input.read()) {
@@ -343,7 +346,7 @@ public final class Loader {
             count(point, repeats);
             continue;
           }
-          if (point.vectors().size() < vectors && incomplete++ == 0) {
+          if (!point.vectors().keySet().containsAll(vectors) && incomplete++ == 0) {
             firstIncomplete = row.location();
           }
           uploader.add(point);

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.sampo.node.admin.PayloadKey;
+import io.sampo.node.admin.TextHash;
 import io.sampo.node.rows.BadValueException;
 import io.sampo.node.rows.ColumnShape;
 import io.sampo.node.rows.JsonValues;
@@ -25,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +66,9 @@ final class PointMapper {
   /** The nested keys that are vectors or skipped, and so leave the payload. */
   private final List<String> extracted;
 
+  /** The columns that are stored inside an object. */
+  private final Map<String, PayloadKey> flattened = new LinkedHashMap<>();
+
   /** The cosine vectors that an export holds as the collection stores them. */
   private final Map<String, DenseVectorEncoding> stored = new HashMap<>();
 
@@ -83,6 +89,12 @@ final class PointMapper {
         plan.present().filter(_ -> plan.survey().export().isEmpty()).stream()
             .flatMap(collection -> collection.shardKeys().keySet().stream())
             .collect(Collectors.groupingBy(JsonNode::asText));
+    for (var column : plan.survey().columns().keySet()) {
+      var key = plan.survey().payloadKey(column);
+      if (key.parts().size() > 1) {
+        flattened.put(column, key);
+      }
+    }
     extracted =
         plan.survey().nested().keySet().stream()
             .filter(column -> plan.vectors().containsKey(column) || plan.skipped().contains(column))
@@ -121,13 +133,20 @@ final class PointMapper {
           }
         }
       }
+      for (var entry : flattened.entrySet()) {
+        column = entry.getKey();
+        var flat = String.join(".", entry.getValue().parts());
+        if (payload.containsKey(flat)) {
+          Payloads.insert(entry.getValue().parts(), payload.remove(flat), payload);
+        }
+      }
       for (var name : extracted) {
         column = name;
         var vector = plan.vectors().get(name);
         if (vector != null) {
           addVector(vector, value(row, name), vectors);
         }
-        remove(plan.survey().payloadKey(name).parts(), payload);
+        Payloads.remove(plan.survey().payloadKey(name).parts(), payload);
       }
       var point =
           new LoadPoint(
@@ -138,7 +157,7 @@ final class PointMapper {
               payload,
               documents.isEmpty() ? Map.of() : new HashMap<>());
       for (var text : plan.texts()) {
-        column = text.columns().values().iterator().next();
+        column = text.columns().isEmpty() ? null : text.columns().values().iterator().next();
         addText(text, row, point);
       }
       return point;
@@ -191,18 +210,6 @@ final class PointMapper {
             && (type.chosen() || (row.origin().isUntyped() && row.values().containsKey(column)))
         ? type.convert(value)
         : value;
-  }
-
-  /** Removes a nested key, and the objects that held nothing else. The row stays as it is. */
-  private static void remove(List<String> path, Map<String, @Nullable Object> object) {
-    var inner = JsonValues.asObject(object.get(path.getFirst()));
-    if (path.size() == 1) {
-      object.remove(path.getFirst());
-    } else if (inner != null) {
-      var copy = new LinkedHashMap<String, @Nullable Object>(inner);
-      remove(path.subList(1, path.size()), copy);
-      object.compute(path.getFirst(), (_, _) -> copy.isEmpty() ? null : copy);
-    }
   }
 
   private static PointId id(@Nullable Object value) throws BadValueException {
@@ -295,34 +302,36 @@ final class PointMapper {
       // Several columns keep their types, and the text must be that of the payload.
       var value =
           column == null ? null : keys.size() == 1 ? value(row, column) : convert(row, column);
-      if (value != null || point.payload().containsKey(key.root())) {
+      // One file may have the key in an object, and another one as a column.
+      value = value == null && key.parts().size() > 1 ? key.find(point.payload()) : value;
+      if (value != null
+          || (plan.merge()
+              ? Payloads.sets(point.payload(), key)
+              : point.payload().containsKey(key.root()))) {
         point.texts().put(key, value);
       }
     }
-    embed(text, point, Map.of());
+
+    if (!text.isExported()) {
+      embed(text, text.source().join(point.texts()::get), point.vectors());
+    }
   }
 
-  /**
-   * Gives a point the document for a text, unless a column has that vector.
-   *
-   * @param stored has the keys that the row does not set
-   */
-  void embed(LoadPlan.Text text, LoadPoint point, Map<String, @Nullable Object> stored)
-      throws BadValueException {
-    if (point.vectors().get(text.vector()) instanceof RowVector) {
-      return;
-    }
-    var content =
-        text.source()
-            .join(
-                key -> point.texts().containsKey(key) ? point.texts().get(key) : key.find(stored));
-    point.vectors().remove(text.vector());
-    if (content.isPresent()) {
+  /** Sets the document and the hash of a text among a row's vectors, unless columns have them. */
+  void embed(LoadPlan.Text text, Optional<String> content, Map<String, Object> vectors) {
+    vectors.computeIfPresent(
+        text.vector(), (_, given) -> given instanceof RowVector ? given : null);
+    if (content.isPresent() && !vectors.containsKey(text.vector())) {
       var document =
           new LinkedHashMap<String, @Nullable Object>(
               Objects.requireNonNull(documents.get(text.vector())));
       document.put("text", content.get());
-      point.vectors().put(text.vector(), document);
+      vectors.put(text.vector(), document);
+    }
+    if (text.hasHashes() && !(vectors.get(text.hashVector()) instanceof RowVector)) {
+      vectors.compute(
+          text.hashVector(),
+          (_, _) -> content.map(TextHash::of).map(TextHash::toVector).orElse(null));
     }
   }
 }

@@ -3,10 +3,8 @@ package io.sampo.node.load;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.TextSearch;
 import io.sampo.node.rows.BadValueException;
-import io.sampo.storage.model.PointId;
+import io.sampo.node.rows.ColumnShape;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,29 +30,25 @@ final class PointUpdater {
   private static final int MAX_ATTEMPTS = 3;
 
   private final LoadPlan plan;
-  private final PointMapper mapper;
+  private final PointMerger merger;
   private final LoadTarget target;
+  private final Set<String> allVectors;
   private final Set<String> storedVectors;
+  private final SeenIds seen;
 
-  /** The keys that a merge needs from stored points, to complete a text of several columns. */
-  private final List<String> textKeys;
+  /** The vectors of hashes that {@code sampo embed} has deleted since the load began. */
+  private final Set<String> deletedHashes = ConcurrentHashMap.newKeySet();
 
   private final AtomicLong updated = new AtomicLong();
   private final Set<String> keptVectors = ConcurrentHashMap.newKeySet();
 
   PointUpdater(LoadPlan plan, PointMapper mapper, LoadTarget target) {
     this.plan = plan;
-    this.mapper = mapper;
     this.target = target;
+    merger = new PointMerger(plan, mapper);
+    allVectors = ColumnShape.ofCollection(plan.collection().config()).keySet();
     storedVectors = plan.hasPoints() ? plan.presentVectors() : Set.of();
-    textKeys =
-        plan.texts().stream()
-            .map(text -> text.source().keys())
-            .filter(keys -> plan.merge() && keys.size() > 1)
-            .flatMap(List::stream)
-            .map(key -> TextSearch.path(key.root()))
-            .distinct()
-            .toList();
+    seen = new SeenIds(plan.idColumn() == null ? 0 : plan.survey().rows());
   }
 
   /** Returns the number of rows that updated a stored point. */
@@ -68,117 +63,110 @@ final class PointUpdater {
 
   /** Writes points that share a shard key, as if one after the other. */
   void write(List<LoadPoint> points) throws AdminException, InterruptedException {
-    if (points.stream().noneMatch(this::keepsSomething)) {
-      target.upsert(points);
-      return;
+    var partial = new ArrayList<LoadPoint>();
+    for (var point : points) {
+      boolean mayRepeat = plan.idColumn() != null && seen.add(point.id());
+      if (plan.merge()
+          || !point.vectors().keySet().containsAll(mayRepeat ? allVectors : storedVectors)) {
+        partial.add(point);
+      }
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        update(combine(points));
+        if (partial.isEmpty()) {
+          upsert(points);
+        } else {
+          update(points, partial);
+        }
         return;
       } catch (AdminException e) {
-        if (e.kind() != AdminException.Kind.NOT_FOUND || attempt == MAX_ATTEMPTS) {
+        boolean mayPass = e.kind() == AdminException.Kind.NOT_FOUND || noteDeletedHashes(e);
+        if (!mayPass || attempt == MAX_ATTEMPTS) {
           throw e;
         }
       }
     }
   }
 
-  private boolean keepsSomething(LoadPoint point) {
-    return plan.merge() || !point.vectors().keySet().containsAll(storedVectors);
-  }
-
-  /** Returns one new point for each id. */
-  private Collection<LoadPoint> combine(List<LoadPoint> points) {
-    var combined = new LinkedHashMap<PointId, LoadPoint>();
-    for (var point : points) {
-      var sum =
-          combined.computeIfAbsent(
-              point.id(),
-              id ->
-                  new LoadPoint(
-                      point.row(),
-                      id,
-                      point.shardKey(),
-                      new LinkedHashMap<>(),
-                      new LinkedHashMap<>(),
-                      new HashMap<>()));
-      if (!plan.merge()) {
-        sum.payload().clear();
-      }
-      sum.payload().putAll(point.payload());
-      sum.texts().putAll(point.texts());
-      emptied(point).forEach(sum.vectors()::remove);
-      sum.vectors().putAll(point.vectors());
+  /** Returns true if a request failed on a vector of hashes that no longer exists. */
+  private boolean noteDeletedHashes(AdminException failure)
+      throws AdminException, InterruptedException {
+    if (failure.kind() != AdminException.Kind.REJECTED
+        || !failure.getMessage().contains(TextSearch.HASH_PREFIX)) {
+      return false;
     }
-    return combined.values();
+    var left = target.find().map(now -> ColumnShape.ofCollection(now.config())).orElse(Map.of());
+    plan.texts().stream()
+        .filter(text -> text.hasHashes() && !left.containsKey(text.hashVector()))
+        .forEach(text -> deletedHashes.add(text.hashVector()));
+    return !deletedHashes.isEmpty();
   }
 
-  /** Returns the vectors whose text a row sets to nothing. */
-  private List<String> emptied(LoadPoint point) {
-    return plan.texts().stream()
-        .filter(text -> sets(point, text) && !point.vectors().containsKey(text.vector()))
-        .map(LoadPlan.Text::vector)
-        .toList();
+  private void upsert(List<LoadPoint> points) throws AdminException, InterruptedException {
+    deletedHashes.forEach(name -> points.forEach(point -> point.vectors().remove(name)));
+    target.upsert(points);
   }
 
-  private static boolean sets(LoadPoint point, LoadPlan.Text text) {
-    return text.source().keys().stream().anyMatch(point.texts()::containsKey);
-  }
-
-  private void update(Collection<LoadPoint> points) throws AdminException, InterruptedException {
-    var partial = points.stream().filter(this::keepsSomething).toList();
-    var stored = target.retrieve(partial, textKeys);
+  /** Writes points, of which the {@code partial} ones may have something to keep. */
+  private void update(List<LoadPoint> points, List<LoadPoint> partial)
+      throws AdminException, InterruptedException {
+    var stored = target.retrieve(partial, merger.neededKeys(partial));
+    var byId =
+        points.stream()
+            .collect(Collectors.groupingBy(LoadPoint::id, LinkedHashMap::new, Collectors.toList()));
     var whole = new ArrayList<LoadPoint>();
-    var present = new ArrayList<LoadPoint>();
-    for (var point : points) {
-      var payload = stored.get(point.id().toString());
-      if (!textKeys.isEmpty()) {
-        completeTexts(point, payload == null ? Map.of() : payload);
+    var changes = new ArrayList<PointMerger.Change>();
+    for (var rows : byId.values()) {
+      var payload = stored.get(rows.getFirst().id().toString());
+      var change = combine(rows, payload);
+      if (payload == null) {
+        whole.add(change.point());
+      } else {
+        changes.add(change);
       }
-      (payload == null ? whole : present).add(point);
     }
     if (!whole.isEmpty()) {
-      target.upsert(whole);
+      upsert(whole);
     }
-    var operations = operations(present);
+    var operations = operations(changes);
     for (int i = 0; i < operations.size(); i += MAX_OPERATIONS) {
       target.update(operations.subList(i, Math.min(operations.size(), i + MAX_OPERATIONS)));
     }
-    for (var point : present) {
-      var kept = new HashSet<>(storedVectors);
-      kept.removeAll(point.vectors().keySet());
-      emptied(point).forEach(kept::remove);
+    for (var change : changes) {
+      var kept = new HashSet<>(plan.hasPoints() ? storedVectors : allVectors);
+      kept.removeAll(change.point().vectors().keySet());
+      kept.removeAll(change.emptied());
       keptVectors.addAll(kept);
     }
-    updated.addAndGet(present.size());
+    updated.addAndGet(changes.size());
   }
 
-  private void completeTexts(LoadPoint point, Map<String, @Nullable Object> stored)
-      throws AdminException {
-    for (var text : plan.texts()) {
-      try {
-        if (sets(point, text)) {
-          mapper.embed(text, point, stored);
-        }
-      } catch (BadValueException e) {
-        throw new AdminException(
-            AdminException.Kind.REJECTED, "its stored value " + e.getMessage());
-      }
+  private PointMerger.Change combine(
+      List<LoadPoint> rows, @Nullable Map<String, @Nullable Object> stored) throws AdminException {
+    try {
+      var change = merger.combine(rows, stored);
+      change.point().vectors().keySet().removeAll(deletedHashes);
+      change.emptied().removeAll(deletedHashes);
+      return change;
+    } catch (BadValueException e) {
+      throw new AdminException(AdminException.Kind.REJECTED, "its stored value " + e.getMessage());
     }
   }
 
   /** The vectors come first, because they are what the server may reject. */
-  private List<Map<String, Object>> operations(List<LoadPoint> points) {
+  private List<Map<String, Object>> operations(List<PointMerger.Change> changes) {
     var vectors = new ArrayList<Map<String, Object>>();
     var deletions = new LinkedHashMap<List<String>, List<Object>>();
     var payloads = new LinkedHashMap<Map<String, @Nullable Object>, List<Object>>();
-    for (var point : points) {
+    for (var change : changes) {
+      var point = change.point();
       if (!point.vectors().isEmpty()) {
         vectors.add(Map.of("id", point.jsonId(), "vector", point.vectors()));
       }
-      if (!emptied(point).isEmpty()) {
-        deletions.computeIfAbsent(emptied(point), _ -> new ArrayList<>()).add(point.jsonId());
+      if (!change.emptied().isEmpty()) {
+        deletions
+            .computeIfAbsent(List.copyOf(change.emptied()), _ -> new ArrayList<>())
+            .add(point.jsonId());
       }
       if (!plan.merge() || !point.payload().isEmpty()) {
         payloads.computeIfAbsent(point.payload(), _ -> new ArrayList<>()).add(point.jsonId());
@@ -187,7 +175,7 @@ final class PointUpdater {
     var operations = new ArrayList<Map<String, Object>>();
     BiConsumer<String, Map<String, Object>> add =
         (name, body) ->
-            operations.add(Map.of(name, LoadTarget.forShardOf(points.getFirst(), body)));
+            operations.add(Map.of(name, LoadTarget.forShardOf(changes.getFirst().point(), body)));
     if (!vectors.isEmpty()) {
       add.accept("update_vectors", Map.of("points", vectors));
     }

@@ -45,11 +45,7 @@ final class RepeatCounter implements AutoCloseable {
   }
 
   void add(PointId id, JsonNode shardKey) {
-    long hash =
-        switch (id) {
-          case PointId.Num(var number) -> number;
-          case PointId.Uuid(var high, var low) -> mix(mix(high + 1) ^ low);
-        };
+    long hash = hash(id);
     if (!shardKey.isNull()) {
       var key = shardKey.asText();
       hash = mix(hash) + (shardKey.isTextual() ? 1 : 0);
@@ -65,8 +61,15 @@ final class RepeatCounter implements AutoCloseable {
     hashes[size++] = hash;
   }
 
+  static long hash(PointId id) {
+    return switch (id) {
+      case PointId.Num(var number) -> number;
+      case PointId.Uuid(var high, var low) -> mix(mix(high + 1) ^ low);
+    };
+  }
+
   /** The finalizer of SplitMix64. */
-  private static long mix(long value) {
+  static long mix(long value) {
     long bits = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
     bits = (bits ^ (bits >>> 27)) * 0x94d049bb133111ebL;
     return bits ^ (bits >>> 31);

@@ -65,6 +65,20 @@ record StoredPayloads(
     return keys;
   }
 
+  /** Returns the top-level keys that hold objects. */
+  Set<String> objectKeys() {
+    var keys = new TreeSet<String>();
+    sample.stream()
+        .flatMap(payload -> payload.entrySet().stream())
+        .filter(member -> member.getValue() instanceof Map)
+        .forEach(member -> keys.add(member.getKey()));
+    indexes.keySet().stream()
+        .map(PayloadKey::parse)
+        .filter(key -> key.parts().size() > 1)
+        .forEach(key -> keys.add(key.root()));
+    return keys;
+  }
+
   private Stream<Object> values(PayloadKey key) {
     return sample.stream().flatMap(payload -> Stream.ofNullable(key.find(payload)));
   }

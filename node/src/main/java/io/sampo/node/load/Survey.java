@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * What a {@link Surveyor} has found. A column is a top-level one, or a key inside one.
  *
  * @param nested the keys inside columns that an option names or that may hold vectors
- * @param renamed the payload key of each column that the collection spells differently
+ * @param renamed the payload key of each column that the collection spells or nests differently
  * @param points true if the rows have the form of {@link PointRows}
  */
 record Survey(
@@ -23,7 +23,7 @@ record Survey(
     long rows,
     Map<String, ColumnProfile> columns,
     Map<String, Nested> nested,
-    Map<String, String> renamed,
+    Map<String, PayloadKey> renamed,
     boolean points,
     Optional<PandasIndex> index,
     Optional<ExportHeader> export) {
@@ -32,7 +32,7 @@ record Survey(
   /** A key whose root is a top-level column. */
   record Nested(PayloadKey key, ColumnProfile profile) {}
 
-  Survey withKeys(Map<String, String> keys) {
+  Survey withKeys(Map<String, PayloadKey> keys) {
     return new Survey(file, rows, columns, nested, keys, points, index, export);
   }
 
@@ -103,14 +103,17 @@ record Survey(
   String key(String column) {
     var key = renamed.get(column);
     return key != null
-        ? key
+        ? String.join(".", key.parts())
         : isInPayload(column) ? column.substring(PointRows.PAYLOAD_PREFIX.length()) : column;
   }
 
   PayloadKey payloadKey(String column) {
     var inner = nested.get(column);
-    return inner == null
-        ? PayloadKey.of(key(column))
-        : inner.key().withRoot(key(inner.key().root()));
+    if (inner == null) {
+      return renamed.getOrDefault(column, PayloadKey.of(key(column)));
+    }
+    var outer = renamed.getOrDefault(inner.key().root(), PayloadKey.of(key(inner.key().root())));
+    return new PayloadKey(
+        Stream.concat(outer.parts().stream(), inner.key().parts().stream().skip(1)).toList());
   }
 }

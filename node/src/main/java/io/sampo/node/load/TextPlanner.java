@@ -199,7 +199,15 @@ record TextPlanner(
   }
 
   /** Returns the vectors for which the input has a text, and warns of what a search will miss. */
-  List<LoadPlan.Text> plan(TextSearch search, JsonNode config) {
+  List<LoadPlan.Text> plan(TextSearch search, JsonNode config, boolean hasPoints) {
+    var defined = ColumnShape.ofCollection(config).keySet();
+    var exported =
+        survey
+            .export()
+            .map(header -> header.collection().config())
+            .filter(theirs -> TextSearch.of(theirs).isPresent())
+            .map(theirs -> ColumnShape.ofCollection(theirs).keySet())
+            .orElse(Set.of());
     var texts = new ArrayList<LoadPlan.Text>();
     search
         .vectors()
@@ -210,12 +218,27 @@ record TextPlanner(
               source
                   .keys()
                   .forEach(key -> survey.find(key).ifPresent(column -> columns.put(key, column)));
-              if (!columns.isEmpty() && ColumnShape.ofCollection(config).containsKey(vector)) {
-                texts.add(new LoadPlan.Text(vector, document, source, columns));
+              boolean isExported = exported.contains(vector);
+              if ((!columns.isEmpty() || mayMergeOver(source))
+                  && defined.contains(vector)
+                  && (hasPoints || !isExported)) {
+                boolean hasHashes = defined.contains(TextSearch.HASH_PREFIX + vector);
+                texts.add(
+                    new LoadPlan.Text(vector, document, source, columns, isExported, hasHashes));
               }
             });
-    texts.stream().filter(text -> !text.needsModel()).forEach(text -> checkBm25(text, config));
+    texts.stream()
+        .filter(text -> !text.needsModel() && !text.isExported())
+        .forEach(text -> checkBm25(text, config));
     return texts;
+  }
+
+  /** A row without a nested text may still replace the object around it. */
+  private boolean mayMergeOver(TextSource source) {
+    return options.merge()
+        && survey.columns().keySet().stream()
+            .map(column -> survey.payloadKey(column).root())
+            .anyMatch(root -> source.keys().stream().anyMatch(key -> key.root().equals(root)));
   }
 
   private void checkBm25(LoadPlan.Text text, JsonNode config) {

@@ -17,12 +17,14 @@ import java.util.stream.Collectors;
  * Finds the columns that hold vectors, and matches them with the collection's vectors.
  *
  * @param defined the vectors that the collection has, or was exported with
+ * @param fromText those of them that the server makes from text
  * @param isOpen true if columns may add vectors without being told to
  */
 record VectorPlanner(
     Survey survey,
     StoredPayloads stored,
     Map<String, ColumnShape> defined,
+    Set<String> fromText,
     boolean isOpen,
     Consumer<String> warnings) {
   /** Shorter lists of floats, such as coordinates, are payload unless their name says otherwise. */
@@ -232,11 +234,19 @@ record VectorPlanner(
             .filter(
                 name -> shape.equals(defined.get(name)) && !name.startsWith(TextSearch.HASH_PREFIX))
             .toList();
+    // All sparse vectors have one shape, but the indices of another model mean other words.
+    if (shape.equals(ColumnShape.SPARSE) || !fromText.containsAll(fitting)) {
+      fitting = fitting.stream().filter(name -> !fromText.contains(name)).toList();
+    }
     if (fitting.size() != 1) {
       return mayBeUnnamed && defined.isEmpty() && !shape.equals(ColumnShape.SPARSE) ? "" : key;
     }
     var name = fitting.getFirst();
-    if (!name.isEmpty() && !ColumnNames.isJustVector(key)) {
+    if (fromText.contains(name)) {
+      warnings.accept(
+          "column '%s' becomes the vector '%s', which is searched with the collection's model; if another model made it, pass --vector 'NAME=%s'"
+              .formatted(column, name, column));
+    } else if (!name.isEmpty() && !ColumnNames.isJustVector(key)) {
       warnings.accept(
           "column '%s' becomes the vector '%s', the only one of its size; --vector NAME=COLUMN names another"
               .formatted(column, name));

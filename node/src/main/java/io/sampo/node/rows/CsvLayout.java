@@ -227,7 +227,7 @@ record CsvLayout(char delimiter, Quotes quotes, long firstLine) {
     return (switch (quotes) {
           case DOUBLED -> format;
           case BACKSLASH -> format.setEscape('\\');
-          case NONE -> format.setQuote(null);
+          case NONE, POSTGRES -> format.setQuote(null);
         })
         .get()
         .parse(text);

@@ -39,6 +39,9 @@ final class CsvRowReader implements RowReader {
   /** True if neither an option nor a warning has settled what quotes mean. */
   private boolean doubtsQuotes;
 
+  /** True if the file may be in the text format of COPY, and no warning has said so. */
+  private boolean doubtsEscapes;
+
   private boolean hasRepeatedHeader;
 
   CsvRowReader(String file, BufferedReader in, ReadOptions options, Consumer<String> warnings)
@@ -48,6 +51,8 @@ final class CsvRowReader implements RowReader {
     var start = TextDecoder.peek(in, SAMPLE_CHARS);
     char fallback = file.matches("(?is).*\\.(tsv|tab|txt)(\\.\\w+)?") ? '\t' : ',';
     layout = CsvLayout.detect(start, start.length() < SAMPLE_CHARS, fallback, options);
+    doubtsEscapes =
+        layout.delimiter() == '\t' && (doubtsQuotes || options.quotes() == ReadOptions.Quotes.NONE);
     origin = new Row.Origin(file, "line", layout.delimiter());
     text = new RowLimitReader(in);
     var lines = new BufferedReader(text);
@@ -123,7 +128,7 @@ final class CsvRowReader implements RowReader {
     for (int i = 0; i < cells.size(); i++) {
       if (!cells.get(i).isBlank() && !isNull(cells.get(i))) {
         fits &= i < names.size();
-        values.put(i < names.size() ? names.get(i) : "column_" + (i + 1), cells.get(i));
+        values.put(i < names.size() ? names.get(i) : "column_" + (i + 1), decode(cells.get(i)));
       }
     }
     var row = new Row(origin, line, values, null);
@@ -145,7 +150,22 @@ final class CsvRowReader implements RowReader {
 
   /** PostgreSQL and MySQL write this in their tab-separated format. */
   private boolean isNull(String cell) {
-    return layout.delimiter() == '\t' && cell.equals("\\N");
+    return (layout.delimiter() == '\t' || isEscaped()) && cell.equals("\\N");
+  }
+
+  private boolean isEscaped() {
+    return layout.quotes() == ReadOptions.Quotes.POSTGRES;
+  }
+
+  /** Only an option decodes escapes, because a Windows path may look the same. */
+  private String decode(String cell) {
+    if (doubtsEscapes && CopyEscapes.looksEscaped(cell)) {
+      doubtsEscapes = false;
+      warnings.accept(
+          "%s, line %s: the backslashes in %s are kept; if PostgreSQL's COPY wrote the file, --quotes postgres decodes them"
+              .formatted(origin.file(), line, JsonValues.quote(cell)));
+    }
+    return isEscaped() ? CopyEscapes.decode(cell) : cell;
   }
 
   /**

@@ -10,10 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -88,17 +91,20 @@ final class DataFolder {
   private static List<Entry> withPartitions(Path folder, List<Path> files) {
     var entries = new ArrayList<Entry>();
     var texts = new HashSet<String>();
+    var root = folder.toAbsolutePath().normalize();
+    var top = root;
+    // The folder may be a partition itself, whose column has the type of the whole table's.
+    while (top.getParent() != null && top.getFileName().toString().contains("=")) {
+      top = top.getParent();
+      for (var sibling : Objects.requireNonNullElse(top.toFile().list(), new String[0])) {
+        addPartition(sibling, new HashMap<>(), texts);
+      }
+    }
     for (var file : files) {
       var partition = new LinkedHashMap<String, Object>();
-      var path = folder.relativize(file);
+      var path = top.relativize(root.resolve(folder.relativize(file)));
       for (int i = 0; i < path.getNameCount() - 1; i++) {
-        var parts = path.getName(i).toString().split("=", 2);
-        if (parts.length == 2 && !parts[1].equals("__HIVE_DEFAULT_PARTITION__")) {
-          partition.put(decode(parts[0]), decode(parts[1]));
-          if (!parts[1].matches("0|-?[1-9]\\d{0,17}")) {
-            texts.add(decode(parts[0]));
-          }
-        }
+        addPartition(path.getName(i).toString(), partition, texts);
       }
       entries.add(new Entry(file.toString(), partition));
     }
@@ -108,6 +114,19 @@ final class DataFolder {
           .replaceAll((key, value) -> texts.contains(key) ? value : Long.valueOf((String) value));
     }
     return entries;
+  }
+
+  /**
+   * Adds the column that a folder's name gives, and notes it in {@code texts} if it is no integer.
+   */
+  private static void addPartition(String name, Map<String, Object> partition, Set<String> texts) {
+    var parts = name.split("=", 2);
+    if (parts.length == 2 && !parts[1].equals("__HIVE_DEFAULT_PARTITION__")) {
+      partition.put(decode(parts[0]), decode(parts[1]));
+      if (!parts[1].matches("0|-?[1-9]\\d{0,17}")) {
+        texts.add(decode(parts[0]));
+      }
+    }
   }
 
   private static String decode(String text) {

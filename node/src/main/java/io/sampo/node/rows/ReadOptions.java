@@ -23,6 +23,8 @@ public record ReadOptions(
     DOUBLED,
     BACKSLASH,
     /** No field is quoted, so quotes are ordinary characters. */
-    NONE
+    NONE,
+    /** PostgreSQL's text format of COPY: no field is quoted, and a backslash starts an escape. */
+    POSTGRES
   }
 }

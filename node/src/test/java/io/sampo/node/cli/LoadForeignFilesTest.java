@@ -313,6 +313,16 @@ class LoadForeignFilesTest {
   }
 
   @Test
+  void aSinglePartitionHasItsColumnsWithTheTypesOfTheWholeTable() throws Exception {
+    write("d/zip=01067/year=2024/a.jsonl", "{\"n\": 1}");
+    write("d/zip=50667/year=2024/a.jsonl", "{\"n\": 2}");
+    for (var partition : List.of("@d/zip=50667", "@d/zip=50667/year=2024/")) {
+      assertThat(sample(load(partition)).findValues("payload"))
+          .containsExactly(json("{'n': 2, 'zip': '50667', 'year': 2024}"));
+    }
+  }
+
+  @Test
   void reportsADataFileThatIsNamedLikeAMarker() throws Exception {
     write("d/a.csv", "n\n1\n");
     write("d/_b.csv", "n\n2\n");

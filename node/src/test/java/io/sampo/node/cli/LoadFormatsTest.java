@@ -162,6 +162,17 @@ class LoadFormatsTest {
         arguments(
             "a,b\n\"x \\\"y\\\"\",z\n", "--quotes backslash", "[{'a': 'x \\'y\\'', 'b': 'z'}]", ""),
         arguments("a" + " ".repeat(254) + "\nmustard\n", "", "[{'a': 'mustard'}]", ""),
+        arguments(",a\n10,x\n", "", "[{'column_1': 10, 'a': 'x'}]", "--id 'column_1'"),
+        arguments(
+            "a\tb\nC:\\new\\table\tx\n",
+            "",
+            "[{'a': 'C:\\\\new\\\\table', 'b': 'x'}]",
+            "--quotes postgres"),
+        arguments(
+            "a\tb\tc\n\"x\\ny\\t\\\\n$\\101\t\\N\t\\\\N\n",
+            "--quotes postgres",
+            "[{'a': '\\'x\\ny\\t\\\\n$A', 'c': '\\\\N'}]",
+            ""),
         arguments("1,x\n", "--columns a,b --skip B", "[{'a': 1}]", ""),
         arguments(
             "a,n\nx,1\nTotal,1\n",

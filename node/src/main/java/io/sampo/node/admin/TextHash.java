@@ -1,4 +1,4 @@
-package io.sampo.node.embed;
+package io.sampo.node.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Identifies the text of a stored vector. It is a sparse vector itself, because only vectors can be
  * written in the same update, and because an upsert then drops both.
  */
-record TextHash(long bits) {
+public record TextHash(long bits) {
   private static final List<Integer> INDICES = List.of(0, 1, 2);
 
   /** A float holds this many bits exactly. */
@@ -21,13 +21,13 @@ record TextHash(long bits) {
 
   private static final long PART_MASK = (1L << PART_BITS) - 1;
 
-  static TextHash of(String text) {
+  public static TextHash of(String text) {
     var digest = UUID.nameUUIDFromBytes(text.getBytes(UTF_8));
     return new TextHash((digest.getMostSignificantBits() ^ digest.getLeastSignificantBits()) >>> 1);
   }
 
   /** Reads a sparse vector of a response. */
-  static Optional<TextHash> parse(@Nullable Object vector) {
+  public static Optional<TextHash> parse(@Nullable Object vector) {
     if (!(vector instanceof Map<?, ?> sparse && sparse.get("values") instanceof List<?> parts)) {
       return Optional.empty();
     }
@@ -39,7 +39,7 @@ record TextHash(long bits) {
   }
 
   /** Returns the sparse vector. Its values start at one, because a zero need not be stored. */
-  Map<String, List<? extends Number>> toVector() {
+  public Map<String, List<? extends Number>> toVector() {
     var parts =
         IntStream.range(0, INDICES.size())
             .mapToObj(part -> ((bits >>> (part * PART_BITS)) & PART_MASK) + 1)
