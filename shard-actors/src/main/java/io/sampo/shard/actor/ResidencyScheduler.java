@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which replicas open next, and which close to make room or because they are idle. It has
@@ -21,7 +22,10 @@ final class ResidencyScheduler {
   /** Replicas that open at once. The others queue, where requests can overtake background work. */
   static final int MAX_OPENING = 32;
 
-  /** An outdated replica opens only while fewer others do, which leaves the CPUs to requests. */
+  /**
+   * One outdated replica may always be opening, so that a busy peer catches up too. Further ones
+   * open only while fewer others do, which leaves the CPUs to requests.
+   */
   static final int MAX_OPENING_FOR_OUTDATED = 4;
 
   /** Replicas that close at once, so that their flushes leave room for those of the others. */
@@ -65,6 +69,7 @@ final class ResidencyScheduler {
 
   private long idleNanos = Long.MAX_VALUE;
   private boolean takesNewest;
+  private @Nullable ReplicaId lastOutdated;
 
   /** Describes the open replicas. */
   interface Usage {
@@ -110,17 +115,24 @@ final class ResidencyScheduler {
 
   /** Returns the next replica to open, if there is room or no closing replica will make any. */
   Optional<ReplicaId> admit() {
-    boolean isDemanded = !urgent.isEmpty() || !background.isEmpty();
-    var demanded = urgent.isEmpty() ? background : urgent;
-    var queue = isDemanded ? demanded : outdated;
-    if (queue.isEmpty()
-        || opening.size() >= (isDemanded ? MAX_OPENING : MAX_OPENING_FOR_OUTDATED)
+    if (opening.size() >= MAX_OPENING
         || (resident.size() >= settings.maxOpen() && !closing.isEmpty())) {
       return Optional.empty();
     }
-    // Taking from both ends keeps a read of all tenants from holding up each later request.
-    takesNewest = !takesNewest && !urgent.isEmpty();
-    var id = takesNewest ? queue.removeLast() : queue.removeFirst();
+    var demanded = urgent.isEmpty() ? background : urgent;
+    ReplicaId id;
+    if (!outdated.isEmpty()
+        && (!opening.contains(lastOutdated)
+            || (demanded.isEmpty() && opening.size() < MAX_OPENING_FOR_OUTDATED))) {
+      id = outdated.removeFirst();
+      lastOutdated = id;
+    } else if (demanded.isEmpty()) {
+      return Optional.empty();
+    } else {
+      // Taking from both ends keeps a read of all tenants from holding up each later request.
+      takesNewest = !takesNewest && !urgent.isEmpty();
+      id = takesNewest ? demanded.removeLast() : demanded.removeFirst();
+    }
     opens(id);
     return Optional.of(id);
   }

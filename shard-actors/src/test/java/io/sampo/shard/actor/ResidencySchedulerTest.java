@@ -72,6 +72,19 @@ class ResidencySchedulerTest implements ResidencyScheduler.Usage {
   }
 
   @Test
+  void opensOneOutdatedReplicaAtATimeWhileRequestsWait() {
+    IntStream.range(0, 10).forEach(shard -> scheduler.enqueue(id(shard), true));
+    scheduler.enqueueOutdated(id(100));
+    scheduler.enqueueOutdated(id(101));
+
+    var admitted = IntStream.range(0, 6).mapToObj(_ -> scheduler.admit().orElseThrow()).toList();
+    assertThat(admitted).contains(id(100)).doesNotContain(id(101));
+
+    scheduler.started(id(100));
+    assertThat(scheduler.admit()).contains(id(101));
+  }
+
+  @Test
   void closesSoonerUnderMemoryPressure() {
     large.add(open(0, ResidencyScheduler.IDLE_UNDER_PRESSURE));
     open(1, Duration.ofSeconds(1));
