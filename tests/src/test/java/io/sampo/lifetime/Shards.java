@@ -127,15 +127,21 @@ final class Shards {
   }
 
   private boolean isQuiet(Layout layout) {
-    int wanted = Math.min(life.model.setting(Setting.REPLICAS).asInt(1), life.servers.count());
     return !layout.busy()
         && layout.byShard().values().stream()
             .allMatch(
                 shard ->
                     (shard.getFirst().key().equals(tenant)
                             && shard.getFirst().state().equals("Partial"))
-                        || (shard.size() >= wanted
+                        || (shard.size() >= minReplicas(shard.getFirst().key())
                             && shard.stream().allMatch(Layout.Replica::isActive)));
+  }
+
+  /** A tenant's key is created with one replica, and keeps it until the factor changes. */
+  private int minReplicas(String key) {
+    return Keys.TENANTS.contains(key)
+        ? 1
+        : Math.min(life.model.setting(Setting.REPLICAS).asInt(1), life.servers.count());
   }
 
   /** Like {@link #awaitQuiet}, and also moves a tenant whose key is still empty. */
