@@ -181,7 +181,8 @@ final class Saves {
   /** Deletes the last save, unless it is a moment. */
   void discard() {
     if (saved != null && saved.source() instanceof Backup(var name)) {
-      life.ensure(Route.DELETE_BACKUP.at(name), () -> true);
+      // A backup is not found while the peer that stores it is down.
+      life.insist(Route.DELETE_BACKUP.at(name)).require(200, 404);
     }
     if (saved != null && saved.source() instanceof Snapshots(var names)) {
       var collection = saved.original().collection();
