@@ -8,6 +8,7 @@ import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
@@ -21,6 +22,7 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
@@ -82,6 +84,21 @@ class CopiedPointsVisibilityTest {
   }
 
   @Test
+  void aReshardingDoesNotWaitForOptimizersThatWereSwitchedOff() {
+    var collections = first.node().collections();
+    get(collections.reshard("c", ReshardingControlRequest.Start.to(2, SHARED), null));
+    assertAllVisibleUntil(entry -> entry.resharding() == null);
+    var thread = new OptimizationThreads.Fixed(1);
+    update(new OptimizersConfig(null, null, null, null, null, null, null, thread, null));
+    Polling.await(() -> get(collections.info("c")).status() == CollectionInfo.Status.GREEN);
+    optimize(true);
+
+    get(collections.reshard("c", ReshardingControlRequest.Start.to(1, SHARED), null));
+
+    assertAllVisibleUntil(entry -> entry.resharding() == null);
+  }
+
+  @Test
   void aTenantsMoveKeepsPointsVisibleAndLaterOnesAreHidden() {
     createKey(TENANT, ReplicaState.PARTIAL);
     change(new ReplicaChangeRequest.CopyPoints(SHARED, TENANT, Filter.ALL));
@@ -131,9 +148,12 @@ class CopiedPointsVisibilityTest {
   }
 
   private void optimize(boolean hides) {
-    var optimizers =
+    update(
         new OptimizersConfig(null, null, null, null, null, 1L, null, null, hides)
-            .over(OptimizersConfig.OFF);
+            .over(OptimizersConfig.OFF));
+  }
+
+  private void update(OptimizersConfig optimizers) {
     get(
         first
             .node()

@@ -64,4 +64,9 @@ public record OptimizersConfig(
   public boolean hidesUnindexed() {
     return Boolean.TRUE.equals(preventUnoptimized);
   }
+
+  /** Returns false if {@code max_optimization_threads} is 0. */
+  public boolean hasThreads() {
+    return !new OptimizationThreads.Fixed(0).equals(maxOptimizationThreads);
+  }
 }

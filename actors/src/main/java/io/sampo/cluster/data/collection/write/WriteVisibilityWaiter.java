@@ -11,7 +11,6 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,8 +110,7 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
     if (!optimizers.hidesUnindexed()) {
       return visible;
     }
-    boolean indexes = !new OptimizationThreads.Fixed(0).equals(optimizers.maxOptimizationThreads());
-    long endNanos = scheduler.nanoTime() + (indexes ? timeout.toNanos() : 0);
+    long endNanos = scheduler.nanoTime() + (optimizers.hasThreads() ? timeout.toNanos() : 0);
     for (var shard : shards) {
       visible =
           visible.thenCompose(

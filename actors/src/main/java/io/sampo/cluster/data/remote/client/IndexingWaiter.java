@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.remote.client;
 
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.shard.model.ReplicaId;
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Waits until a replica that has received points has built their vector indexes. */
-record IndexingWaiter(ShardTransport peers, Scheduler scheduler) {
+record IndexingWaiter(ShardTransport peers, Catalog catalog, Scheduler scheduler) {
   private static final Duration TIMEOUT = Duration.ofHours(2);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(200);
@@ -38,6 +39,7 @@ record IndexingWaiter(ShardTransport peers, Scheduler scheduler) {
             (stats, failure) -> {
               if (!done.isDone()
                   && failure == null
+                  && mayIndex(replica)
                   && stats.status() == CollectionInfo.Status.YELLOW
                   && stats.indexedVectors() < wanted) {
                 long held = Math.min(wanted, (stats.points() + stats.deferred()) * perPoint);
@@ -46,5 +48,14 @@ record IndexingWaiter(ShardTransport peers, Scheduler scheduler) {
                 done.complete(null);
               }
             });
+  }
+
+  /** A replica stays yellow if its optimizers are switched off after they have run. */
+  private boolean mayIndex(ReplicaId replica) {
+    return catalog
+        .state()
+        .collection(replica.collection())
+        .filter(entry -> entry.config().optimizers().hasThreads())
+        .isPresent();
   }
 }

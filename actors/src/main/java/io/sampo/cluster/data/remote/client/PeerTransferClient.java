@@ -141,7 +141,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
         .filter(entry -> entry.config().optimizers().hidesUnindexed())
         .map(
             entry ->
-                new IndexingWaiter(peers, SystemClockScheduler.INSTANCE)
+                new IndexingWaiter(peers, catalog, SystemClockScheduler.INSTANCE)
                     .await(transfer.to(), entry, target.shard()))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
