@@ -49,11 +49,18 @@ final class IdleSteps {
     var body = Json.object();
     Json.put(body, Model.EXPIRY, EXPIRY);
     life.insist(Route.PATCH_COLLECTION.at(collection).patient().body(body)).require(200);
-    Waits.until(
-        "expired points are deleted",
-        () -> {
-          int stored = life.read(Route.INFO.at(collection)).path("points_count").asInt();
-          return Waits.unless(stored == remaining, stored + " points are stored, not " + remaining);
-        });
+    // A closed replica waits a minute before it deletes, and each restart begins that anew.
+    for (int epoch = -1; life.outages.happenedSince(epoch); ) {
+      int since = life.outages.awaitCalm().epoch();
+      Waits.until(
+          "expired points are deleted",
+          () -> {
+            int stored = life.read(Route.INFO.at(collection)).path("points_count").asInt();
+            return Waits.unless(
+                stored == remaining || life.outages.happenedSince(since),
+                stored + " points are stored, not " + remaining);
+          });
+      epoch = since;
+    }
   }
 }
