@@ -9,6 +9,8 @@ import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -85,13 +87,29 @@ public final class ReplicaFileCopier {
         id,
         () ->
             CompletableFuture.supplyAsync(() -> new Step(source, id, transfer).run(), executor)
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(explain(failure)))
                 .whenComplete(
                     (_, failure) -> {
                       if (failure != null) {
-                        var why = failure.getCause() == null ? failure : failure.getCause();
-                        report(id, transfer, said -> said.failed(why));
+                        report(
+                            id,
+                            transfer,
+                            said -> said.failed(FutureExceptionUnwrapper.cause(failure)));
                       }
                     }));
+  }
+
+  /**
+   * A damaged or superseded replica is deleted with its downloads, even while a step runs. That is
+   * no fault of the disk, and the next step starts over.
+   */
+  private static Throwable explain(Throwable failure) {
+    return FutureExceptionUnwrapper.cause(failure) instanceof StorageException e
+            && e.getCause() instanceof NoSuchFileException missing
+        ? new RejectedException(
+            new Rejection.ShardUnavailable(
+                "the replica was recreated during the download, without " + missing.getFile()))
+        : failure;
   }
 
   /** Returns the progress of the copy to a replica, or empty if none is running. */

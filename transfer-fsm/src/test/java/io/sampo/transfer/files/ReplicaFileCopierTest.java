@@ -14,6 +14,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -249,6 +250,20 @@ class ReplicaFileCopierTest {
     replicas.complete = true;
     takeOver.deleteObsoleteDownloads();
     assertThat(LocalDisk.INSTANCE.exists(incoming)).isFalse();
+  }
+
+  @Test
+  void startsOverWhenTheReplicaIsClearedDuringTheDownload() {
+    link.breakAfter = 10;
+    assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
+    LocalDisk.INSTANCE.delete(replicas.place());
+    SegmentedShard.open(replicas.place(), CONFIG, SETTINGS).close();
+
+    assertThatThrownBy(() -> take(5))
+        .hasCauseInstanceOf(RejectedException.class)
+        .hasMessageContaining("was recreated");
+    assertThat(take(5)).isTrue();
+    assertSame();
   }
 
   /** A link to the source that a test can break. */
