@@ -105,7 +105,7 @@ final class DefinitionSteps {
     }
     var usable = life.model.with(m -> changes.forEach((p, v) -> Setting.apply(m, p, Json.of(v))));
     if (!changes.isEmpty() && Setting.areUsable(usable)) {
-      patch(life, dice, changes);
+      life.shards.whileChanging(() -> patch(life, dice, changes));
     }
   }
 

@@ -42,6 +42,9 @@ final class Shards {
   /** The tenant whose own key exists, but does not serve it for certain. */
   private @Nullable String tenant;
 
+  /** Whether the balancer may still have to drop replicas for a lower replication factor. */
+  private boolean shrinking;
+
   private boolean moving;
   private int movingSince;
 
@@ -91,6 +94,7 @@ final class Shards {
   /** Forgets all background work, for a collection in which that tenant's key is still empty. */
   void reset(@Nullable String waiting) {
     reshardedTo.clear();
+    shrinking = false;
     tenant = waiting;
     moving = false;
   }
@@ -119,6 +123,7 @@ final class Shards {
           }
         });
     reshardedTo.clear();
+    shrinking = false;
     if (moving) {
       finishMove(Objects.requireNonNull(tenant), layout);
       return awaitQuiet();
@@ -134,14 +139,24 @@ final class Shards {
                     (shard.getFirst().key().equals(tenant)
                             && shard.getFirst().state().equals("Partial"))
                         || (shard.size() >= minReplicas(shard.getFirst().key())
+                            && (!shrinking || shard.size() <= factor())
                             && shard.stream().allMatch(Layout.Replica::isActive)));
   }
 
   /** A tenant's key is created with one replica, and keeps it until the factor changes. */
   private int minReplicas(String key) {
-    return Keys.TENANTS.contains(key)
-        ? 1
-        : Math.min(life.model.setting(Setting.REPLICAS).asInt(1), life.servers.count());
+    return Keys.TENANTS.contains(key) ? 1 : Math.min(factor(), life.servers.count());
+  }
+
+  private int factor() {
+    return life.model.setting(Setting.REPLICAS).asInt(1);
+  }
+
+  /** Runs a change of settings. If it lowers the factor, surplus replicas must be dropped. */
+  void whileChanging(Runnable change) {
+    int before = factor();
+    change.run();
+    shrinking |= factor() < before;
   }
 
   /** Like {@link #awaitQuiet}, and also moves a tenant whose key is still empty. */
