@@ -1,9 +1,13 @@
 package io.sampo.cluster.data.feed;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.actor.HistorySearch;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.Comparator;
@@ -112,11 +116,31 @@ public record FeedPeers(
    */
   Optional<Gap> findLoss(FeedPlan plan, ShardLog log, VersionVector operations) {
     Predicate<VersionVector> lacksSome = held -> !held.covers(operations);
+    var id = plan.entry().replica(log.shard());
     return askAll(plan, log)
         .filter(lacksSome)
         .flatMap(_ -> askAll(plan, log))
         .filter(lacksSome)
-        .map(held -> RollbackRules.ofLoss(plan.entry(), log, operations, held));
+        .map(
+            held ->
+                RollbackRules.ofLoss(
+                    plan.entry(),
+                    log,
+                    operations,
+                    held,
+                    writer -> isLogged(id, writer, held, operations)));
+  }
+
+  /** Returns true if a writer's own WAL has the first of its operations that are not held. */
+  private boolean isLogged(
+      ReplicaId id, VersionVector.Clock writer, VersionVector held, VersionVector operations) {
+    var wanted = new VersionVector(Map.of(writer, operations.of(writer)));
+    try {
+      return !join(of(writer.peer()).history(id, new HistorySearch.Query(held, wanted, 1, 1)))
+          .isEmpty();
+    } catch (RejectedException | StorageException _) {
+      return false; // in doubt, a standby keeps its points
+    }
   }
 
   /** Returns the operations of a log on all peers, or empty if one of them cannot tell. */

@@ -2,9 +2,9 @@ package io.sampo.cluster.data.feed;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.storage.model.PeerId;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -35,10 +35,20 @@ final class RollbackRules {
 
   /**
    * Returns the gap of a reader that has seen operations which no replica has. A peer logs what it
-   * writes, so it was rolled back if it still has the shard. Otherwise its replica was dropped.
+   * writes, so it was rolled back if it still has the shard, but not these operations in its WAL.
+   * Otherwise its replica was dropped, and perhaps added again.
+   *
+   * @param isLogged tests whether a writer's WAL has its first lost operation
    */
-  static Gap ofLoss(CollectionEntry entry, ShardLog log, VersionVector seen, VersionVector left) {
-    return writersOfLost(seen, left).anyMatch(peer -> entry.stateAt(peer, log.shard()).isPresent())
+  static Gap ofLoss(
+      CollectionEntry entry,
+      ShardLog log,
+      VersionVector seen,
+      VersionVector left,
+      Predicate<VersionVector.Clock> isLogged) {
+    return writersOfLost(seen, left)
+            .filter(writer -> entry.stateAt(writer.peer(), log.shard()).isPresent())
+            .anyMatch(isLogged.negate())
         ? Gap.ofLostWrites(log)
         : Gap.ofLoss(log);
   }
@@ -50,14 +60,13 @@ final class RollbackRules {
   static Gap ofUnmigrated(
       CollectionEntry entry, ShardLog log, VersionVector seen, VersionVector migrated) {
     var hosts = entry.replicasByPeer().keySet();
-    return writersOfLost(seen, migrated).anyMatch(peer -> hosts.equals(Set.of(peer.value())))
+    return writersOfLost(seen, migrated)
+            .anyMatch(writer -> hosts.equals(Set.of(writer.peer().value())))
         ? Gap.ofLostWrites(log)
         : Gap.ofLoss(log);
   }
 
-  private static Stream<PeerId> writersOfLost(VersionVector seen, VersionVector left) {
-    return seen.clocks().keySet().stream()
-        .filter(clock -> !left.of(clock).covers(seen.of(clock)))
-        .map(VersionVector.Clock::peer);
+  private static Stream<VersionVector.Clock> writersOfLost(VersionVector seen, VersionVector left) {
+    return seen.clocks().keySet().stream().filter(clock -> !left.of(clock).covers(seen.of(clock)));
   }
 }

@@ -234,4 +234,31 @@ class RollbackTest {
 
     assertGap(cursor, Rollback.NONE);
   }
+
+  @Test
+  void aReplicaThatWasDroppedAndAddedAgainIsNoRollback() {
+    write(0);
+    write(0);
+    var cursor = head();
+
+    peer.discard(new Stamp(SELF, starts, tick, tick));
+
+    assertGap(cursor, Rollback.NONE);
+  }
+
+  @Test
+  void aDroppedReplicaDoesNotHideALaterRollback() {
+    write(0);
+    var dropped = new Stamp(SELF, starts, tick, tick);
+    copyVolume();
+    starts++;
+    tick = 0;
+    write(0);
+    var cursor = head();
+
+    rollBack();
+    peer.discard(dropped);
+
+    assertGap(cursor, Rollback.WRITES);
+  }
 }

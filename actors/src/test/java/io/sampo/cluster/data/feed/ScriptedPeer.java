@@ -13,8 +13,10 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 final class ScriptedPeer implements FeedPeer {
   private final Map<ShardId, List<ReplicaEvent.OperationLogged>> logs = new HashMap<>();
   private final Map<ShardId, Map<PointId, ReplicatedPoint>> stored = new HashMap<>();
+  private final Set<Stamp> discarded = new HashSet<>();
 
   /** Logs an operation that has left these states. */
   void log(int shard, Stamp stamp, List<ReplicatedPoint> states) {
@@ -41,6 +44,11 @@ final class ScriptedPeer implements FeedPeer {
             log.size() + 1L, stamp, new UpdateOperation.DeletePoints(List.of(id))));
   }
 
+  /** Takes an operation from the replica, as a new copy of it does, and leaves it in the WAL. */
+  void discard(Stamp stamp) {
+    discarded.add(stamp);
+  }
+
   ScriptedPeer copy() {
     var copy = new ScriptedPeer();
     logs.forEach((shard, log) -> copy.logs.put(shard, new ArrayList<>(log)));
@@ -51,7 +59,9 @@ final class ScriptedPeer implements FeedPeer {
   VersionVector versions(ShardId shard) {
     var versions = VersionVector.NONE;
     for (var logged : logs.getOrDefault(shard, List.of())) {
-      versions = versions.with(logged.stamp());
+      if (!discarded.contains(logged.stamp())) {
+        versions = versions.with(logged.stamp());
+      }
     }
     return versions;
   }
