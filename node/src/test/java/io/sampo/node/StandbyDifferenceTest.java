@@ -163,9 +163,8 @@ class StandbyDifferenceTest {
     west.call("PUT /collections/own/points", points(0, 1, ""));
   }
 
-  @Test
-  void pointsThatTheStandbyHasLostAreReportedAndPreventASwitchover() throws Exception {
-    create(east, "c", 2);
+  /** Lets the standby return on older files, which lack a write that its position includes. */
+  private void loseOnStandby(String route, String body) throws Exception {
     west.sampo("follow", "east").assertExit(0);
     var storage = folder.resolve("west/peer-0/storage");
     var data = List.of("collections", "journal");
@@ -173,10 +172,10 @@ class StandbyDifferenceTest {
     for (var name : data) {
       copy(storage.resolve(name), folder.resolve(name));
     }
-    east.call("PUT /collections/c/points?wait=true", points(2, 5, ""));
+    east.call(route, body);
     west.start(0);
     west.awaitEqual("c");
-    // Two switchovers store a position after these points.
+    // Two switchovers store a position after this write.
     await(() -> !west.call("GET /standby", "").has("error"));
     west.sampo("switchover", "--yes").assertExit(0);
     east.awaitState("c", "following");
@@ -188,15 +187,45 @@ class StandbyDifferenceTest {
       Files.move(folder.resolve(name), storage.resolve(name));
     }
     west.start(0);
+  }
 
-    await(() -> differences(west).equals(List.of("points c")));
-    west.sampo("switchover", "--yes")
-        .assertExit(1, "stores 2 points here, but its source 5", "/standby/overwrite");
-    await(() -> !east.call("GET /standby", "").has("remote"));
+  private void assertOverwriteRepairs(String difference) throws Exception {
+    west.sampo("switchover", "--yes").assertExit(1, difference, "/standby/overwrite");
+    assertThat(differences(west)).containsExactly("points c");
+    assertThat(east.call("GET /standby", "").has("remote")).isFalse();
 
     west.call("POST /collections/c/standby/overwrite", "");
     west.awaitEqual("c");
     assertThat(differences(west)).isEmpty();
+  }
+
+  @Test
+  void pointsThatTheStandbyHasLostAreReportedAndPreventASwitchover() throws Exception {
+    create(east, "c", 2);
+    loseOnStandby("PUT /collections/c/points?wait=true", points(2, 5, ""));
+
+    await(() -> west.expect(200, "GET /standby", "").contains("2 points here, but its source 5"));
+
+    assertOverwriteRepairs("differs from its source in point 2");
+  }
+
+  @Test
+  void aWrongPayloadIsReportedWhileOtherPointsAreWritten() throws Exception {
+    east.call("PUT /collections/c", "{" + VECTORS + ", 'shard_number': 3}");
+    east.call("PUT /collections/c/points?wait=true", points(0, 300, ""));
+    loseOnStandby(
+        "POST /collections/c/points/payload?wait=true", "{'points': [250], 'payload': {'n': 0}}");
+
+    await(
+        () -> {
+          east.call("POST /collections/c/points/delete", "{'points': [1, 249]}");
+          east.call("PUT /collections/c/points", points(0, 250, ""));
+          return !differences(west).isEmpty();
+        });
+
+    assertThat(west.sampo("status").assertExit(7).out()).contains("in point 250");
+    assertOverwriteRepairs("in point 250");
+    west.sampo("switchover", "--yes").assertExit(0);
   }
 
   private static void copy(Path from, Path to) throws IOException {

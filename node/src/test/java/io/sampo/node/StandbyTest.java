@@ -600,4 +600,33 @@ class StandbyTest {
     await(() -> !east.call("GET /standby", "").has("remote"));
     upsert(east, 320, 321);
   }
+
+  @Test
+  @Tag("long")
+  void aShardKeyGetsItsReplicasAndSurvivesTheirRenewalOnThePrimary() throws Exception {
+    start(2, 2);
+    east.call(
+        "PUT /collections/c", "{" + VECTORS + ", 'sharding_method': 'custom', 'shard_number': 1}");
+    east.call("PUT /collections/c/shards", "{'shard_key': 'a', 'placement': [1]}");
+    east.call("PUT /collections/c/points?wait=true", points(0, 30, ", 'shard_key': 'a'"));
+    west.sampo("follow", "east").assertExit(0);
+    var replicate = "{'replicate_shard': {'shard_id': 1, 'from_peer_id': %d, 'to_peer_id': %d}}";
+
+    east.call("POST /collections/c/cluster", replicate.formatted(1, 2));
+    await(() -> activeReplicas(east) == 2 && activeReplicas(west) == 2);
+    east.call("POST /collections/c/cluster", "{'drop_replica': {'shard_id': 1, 'peer_id': 1}}");
+    east.call("PUT /collections/c/points?wait=true", points(30, 40, ", 'shard_key': 'a'"));
+    east.call("POST /collections/c/cluster", replicate.formatted(2, 1));
+    await(() -> activeReplicas(east) == 2);
+
+    awaitSame(west, "c");
+    assertThat(west.call("GET /standby", "").path("differences")).isEmpty();
+    west.sampo("switchover", "--yes").assertExit(0);
+  }
+
+  private static long activeReplicas(TestSite site) {
+    return site.call("GET /collections/c/cluster", "").findValuesAsText("state").stream()
+        .filter("Active"::equals)
+        .count();
+  }
 }

@@ -1,8 +1,12 @@
 package io.sampo.cluster.operations.standby;
 
+import io.sampo.cluster.control.catalog.model.Checkpoint;
+import io.sampo.cluster.data.feed.FeedCursor;
+import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.cluster.operations.standby.remote.Listing;
 import io.sampo.cluster.operations.standby.remote.Remote;
 import io.sampo.cluster.operations.standby.remote.SourceRequest;
+import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.RejectedException;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +32,16 @@ final class ContentMonitor {
   /** The minimum time between two visits of a collection. */
   private static final Duration ROUND_PAUSE = Duration.ofSeconds(3);
 
-  /** What a visit has found. It counts if the next one finds the same, so it was not the lag. */
-  private record Finding(Follower follower, long atMillis, Difference what, boolean confirmed) {
+  /**
+   * What a visit has found. It counts if the next one finds the same, and no operation has arrived
+   * in between, so it was not the lag.
+   */
+  private record Finding(
+      Follower follower,
+      long atMillis,
+      Map<ShardLog, VersionVector> received,
+      Difference what,
+      boolean confirmed) {
     boolean holds() {
       return confirmed && (what.kind() != Difference.Kind.DEFINITION || follower.error() != null);
     }
@@ -78,18 +90,30 @@ final class ContentMonitor {
   }
 
   private void visit(UUID collection, Follower follower, Listing listing) {
+    var before = follower.progress();
     var found = find(collection, follower, listing).orElse(null);
     if (found == null) {
       findings.remove(collection);
       return;
     }
     var earlier = findings.get(collection);
-    if (earlier == null || !earlier.follower().equals(follower) || !earlier.what().equals(found)) {
-      findings.put(collection, new Finding(follower, site.clock().millis(), found, false));
+    var now = follower.progress();
+    if (earlier == null
+        || !earlier.follower().equals(follower)
+        || !earlier.what().equals(found)
+        || !earlier.received().equals(received(now))) {
+      findings.put(
+          collection, new Finding(follower, site.clock().millis(), received(before), found, false));
     } else if (found.kind() == Difference.Kind.DEFINITION
-        || follower.progress().syncedMillis() > earlier.atMillis()) {
-      findings.put(collection, new Finding(follower, earlier.atMillis(), found, true));
+        || now.syncedMillis() > earlier.atMillis()) {
+      findings.put(
+          collection, new Finding(follower, earlier.atMillis(), earlier.received(), found, true));
     }
+  }
+
+  private static Map<ShardLog, VersionVector> received(Checkpoint progress) {
+    var cursor = progress.cursor();
+    return cursor == null ? Map.of() : FeedCursor.decode(cursor).positions();
   }
 
   private Optional<Difference> find(UUID collection, Follower follower, Listing listing) {

@@ -24,6 +24,7 @@ import io.sampo.storage.schema.NewVector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -50,10 +51,10 @@ final class Follower implements Runnable {
   private volatile boolean stopped;
   private volatile @Nullable String error;
   private volatile @Nullable UUID drainedFor;
+  private volatile String fingerprint = "";
 
   // The rest is confined to the follower's thread.
   private @Nullable Definition definition;
-  private String fingerprint = "";
   private @Nullable UUID readFor;
   private int pageLimit = StoredPoints.FIRST_PAGE_POINTS;
   private long lastReadNanos;
@@ -84,6 +85,18 @@ final class Follower implements Runnable {
     state = FollowerStateMachine.start(checkpoint, site.clock().millis());
   }
 
+  UUID collection() {
+    return collection;
+  }
+
+  String name() {
+    return name;
+  }
+
+  UUID sourceId() {
+    return sourceId;
+  }
+
   long term() {
     return term;
   }
@@ -100,6 +113,15 @@ final class Follower implements Runnable {
 
   Checkpoint progress() {
     return state.current();
+  }
+
+  /** Returns what the collection has of its source; empty while it is copying or failing. */
+  Optional<SourceRequest.Known> received() {
+    var now = progress();
+    return Optional.ofNullable(now.cursor())
+        .filter(_ -> now.comparison() == null && error == null && !stopped)
+        .filter(_ -> !fingerprint.isEmpty())
+        .map(this::known);
   }
 
   long copiedPoints() {

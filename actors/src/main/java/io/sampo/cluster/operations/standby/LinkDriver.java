@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,7 @@ final class LinkDriver implements Runnable {
   private final Map<String, Obstacle> obstacles = new ConcurrentHashMap<>();
   private final Map<UUID, Divergence> diverged = new ConcurrentHashMap<>();
   private final ContentMonitor monitor;
+  private final PointMonitor points;
 
   private volatile boolean stopped;
   private volatile @Nullable String error;
@@ -67,6 +69,13 @@ final class LinkDriver implements Runnable {
     this.term = term;
     channel = new SourceChannel(remote);
     monitor = new ContentMonitor(site, remote, followers);
+    points =
+        new PointMonitor(
+            site,
+            remote,
+            followers,
+            () -> Optional.ofNullable(listing).filter(Listing::countsPoints).isPresent(),
+            () -> stopped);
   }
 
   long term() {
@@ -82,6 +91,7 @@ final class LinkDriver implements Runnable {
   public void run() {
     try {
       site.threads().execute(() -> monitor.run(() -> Optional.ofNullable(listing), () -> stopped));
+      site.threads().execute(points::run);
       for (var link = ownLink(); link.isPresent(); link = ownLink()) {
         step(link.get());
         awaitChange(link.get());
@@ -130,6 +140,8 @@ final class LinkDriver implements Runnable {
   private void takeOver(StandbyLink link, UUID id) {
     if (!id.equals(failed)) {
       try {
+        points.catchUp();
+        Difference.checkSwitchover(points.differences());
         new Takeover(site, remote, channel, link, id, Map.copyOf(followers), () -> stopped).run();
         LOG.info("This cluster has taken over from remote {}, and accepts writes", link.remote());
         return;
@@ -146,7 +158,8 @@ final class LinkDriver implements Runnable {
   }
 
   private void mirror(StandbyLink link) {
-    var known = listing;
+    // The remote may return on an older volume, and reach the same index by other changes.
+    var known = error == null ? listing : null;
     var listed = remote.call(new SourceRequest.ListCollections(known == null ? -1 : known.index()));
     var now = known != null && known.index() == listed.index() ? known : listed;
     listing = now;
@@ -189,6 +202,7 @@ final class LinkDriver implements Runnable {
       }
       site.state().resolve(source.name()).ifPresent(this::follow);
       site.state().resolve(source.name()).ifPresent(entry -> findUnsent(entry, source));
+      roles.mirrorReplicas(source);
       return obstacle;
     } catch (RejectedException e) {
       return Optional.of(new Obstacle(false, Site.describe(e)));
@@ -282,6 +296,14 @@ final class LinkDriver implements Runnable {
     var known = listing;
     var unsent = new HashMap<UUID, StandbyStatus.Unsent>();
     var differences = new ArrayList<>(monitor.differences());
+    var counted =
+        differences.stream()
+            .filter(one -> one.kind() == Difference.Kind.POINTS)
+            .map(Difference::name)
+            .collect(Collectors.toSet());
+    points.differences().stream()
+        .filter(one -> !counted.contains(one.name()))
+        .forEach(differences::add);
     diverged.forEach(
         (collection, divergence) -> {
           if (isCurrent(collection, divergence)) {

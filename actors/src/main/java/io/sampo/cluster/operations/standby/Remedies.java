@@ -35,11 +35,6 @@ final class Remedies {
     return "Delete or rename the alias here with `POST /collections/aliases`";
   }
 
-  static String replicate(String collection) {
-    return "Add replicas here with `replicate_shard` at `POST %s/cluster`"
-        .formatted(path(collection));
-  }
-
   static String overwrite(String collection) {
     return "Copy the source's points with `POST %s/standby/overwrite`; `sampo export` saves the present ones"
         .formatted(path(collection));

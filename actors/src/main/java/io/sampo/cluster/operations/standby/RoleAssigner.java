@@ -15,6 +15,7 @@ import io.sampo.cluster.operations.standby.remote.Remote;
 import io.sampo.cluster.operations.standby.remote.SourceRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -175,6 +176,14 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
 
   void mirrorAliases() {
     site.commitAll(link, new AliasMirror(site.state(), link, listing).commands());
+  }
+
+  void mirrorReplicas(Listing.Item source) {
+    var state = site.state();
+    Optional.ofNullable(state.collections().get(source.name()))
+        .map(entry -> new ReplicaMirror(entry, source, site.peers().known().size()))
+        .flatMap(replicas -> replicas.command(state))
+        .ifPresent(command -> site.commit(link, command));
   }
 
   private CatalogCommand setRole(CollectionEntry entry, UUID source, State state) {

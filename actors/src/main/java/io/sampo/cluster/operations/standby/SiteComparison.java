@@ -2,7 +2,6 @@ package io.sampo.cluster.operations.standby;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
@@ -10,7 +9,6 @@ import io.sampo.cluster.operations.standby.remote.Listing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -77,7 +75,7 @@ final class SiteComparison {
           "is not the one that `%s` has under this name".formatted(remote),
           "Save and replace its points with " + follow("--export DIR --overwrite"));
     }
-    return replicas(entry, source);
+    return new ReplicaMirror(entry, source, peers).difference();
   }
 
   private Optional<Difference> unknown(String name) {
@@ -114,33 +112,6 @@ final class SiteComparison {
         name,
         "of `%s` is an alias of `%s` here".formatted(remote, holder.name()),
         StandbyRules.role(catalog, holder.uuid()).isEmpty() ? Remedies.deleteAlias() : null);
-  }
-
-  /** Reports the first key, so that thousands of them make one difference. */
-  private Optional<Difference> replicas(CollectionEntry entry, Listing.Item source) {
-    for (var key : Objects.requireNonNullElse(source.keys(), List.<ShardKeyProperties>of())) {
-      int wanted = Objects.requireNonNullElse(key.replicas(), 0);
-      int own =
-          entry
-              .key(key.key())
-              .map(found -> ShardKeyProperties.of(entry, found))
-              .map(found -> Objects.requireNonNullElse(found.replicas(), factor(entry)))
-              .orElse(wanted);
-      if (own < Math.min(wanted, peers)) {
-        return Optional.of(
-            new Difference(
-                Difference.Kind.REPLICAS,
-                entry.name(),
-                "Shard key %s of collection `%s` has %d replicas on `%s`, but %d here"
-                    .formatted(key.key().shown(), entry.name(), wanted, remote, own),
-                Remedies.replicate(entry.name())));
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static int factor(CollectionEntry entry) {
-    return entry.config().params().replicationFactor();
   }
 
   private String follow(String options) {

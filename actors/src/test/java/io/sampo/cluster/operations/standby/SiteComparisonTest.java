@@ -13,6 +13,7 @@ import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.control.catalog.model.Promotion;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.operations.standby.remote.Definition;
 import io.sampo.cluster.operations.standby.remote.Listing;
 import io.sampo.cluster.operations.standby.remote.SourceCodec;
@@ -23,6 +24,7 @@ import io.sampo.storage.schema.ShardingMethod;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -212,8 +214,46 @@ class SiteComparisonTest {
     var differences = compare(3).differences();
     assertThat(differences)
         .extracting(Difference::description)
-        .containsExactly("Shard key \"a\" of collection `c` has 3 replicas on `east`, but 2 here");
+        .containsExactly(
+            "Shard key \"a\" of collection `c` has 3 replicas on its source, but 2 here");
     Difference.checkSwitchover(differences);
+  }
+
+  private Optional<CatalogCommand> addReplicas(int peers) {
+    return new ReplicaMirror(west.entry("c"), east.listing().collections().getFirst(), peers)
+        .command(west.state);
+  }
+
+  @Test
+  void theBalancerIsToldOnceToAddTheReplicasThatAKeyLacks() {
+    copy("c");
+    var all = List.of(1, 2, 3, 4);
+    east.apply(ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(all, all)));
+    west.apply(
+        ShardKeyFixtures.key(
+            ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(1, 2), List.of(1, 2, 3))));
+    assertThat(addReplicas(2)).isEmpty();
+
+    west.apply(addReplicas(3).orElseThrow());
+
+    var entry = west.entry("c");
+    assertThat(BalancerState.of(west.state.keys()).orders().values())
+        .containsExactly(Map.of(entry.replica(entry.shardIds().getFirst()), 3));
+    assertThat(addReplicas(3)).isEmpty();
+  }
+
+  @Test
+  void aReplicaThatReplacesALostOneIsNotCopied() {
+    copy("c");
+    east.apply(
+        ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(1, 2, 3))));
+    west.apply(
+        ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(1, 2))));
+    var entry = east.entry("c");
+
+    east.apply(BalancerState.order("1", Map.of(entry.replica(entry.shardIds().getFirst()), 2)));
+
+    assertThat(addReplicas(3)).isEmpty();
   }
 
   @Test

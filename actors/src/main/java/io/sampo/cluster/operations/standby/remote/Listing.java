@@ -7,6 +7,7 @@ import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.Promotion;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.control.membership.BalancerState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,7 @@ public record Listing(
     var promotion = StandbyKey.PROMOTION.get(state);
     boolean known = state.index() == knownIndex;
     var items = new ArrayList<Item>();
+    var balancer = BalancerState.of(state.keys());
     for (var entry : known ? List.<CollectionEntry>of() : state.collections().values()) {
       var role = StandbyKey.role(entry.uuid()).get(state);
       items.add(
@@ -61,7 +63,7 @@ public record Listing(
               entry.config().settings().changeRetention().isPresent(),
               sourceIn(role, link.map(StandbyLink::id)),
               sourceIn(role, promotion.map(Promotion::link)),
-              keysAboveFactor(entry)));
+              keysAboveFactor(entry, balancer)));
     }
     return new Listing(
         state.index(),
@@ -78,9 +80,15 @@ public record Listing(
         .orElse(null);
   }
 
-  private static List<ShardKeyProperties> keysAboveFactor(CollectionEntry entry) {
+  /** A key whose replicas are being rebuilt has more than it will keep, so it is left out. */
+  private static List<ShardKeyProperties> keysAboveFactor(
+      CollectionEntry entry, BalancerState balancer) {
     int factor = entry.config().params().replicationFactor();
     return entry.keys().stream()
+        .filter(
+            key ->
+                key.shardIds().stream()
+                    .allMatch(shard -> balancer.replicaTarget(entry.replica(shard)).isEmpty()))
         .map(key -> ShardKeyProperties.of(entry, key))
         .filter(key -> key.replicas() != null && key.replicas() > factor)
         .toList();
