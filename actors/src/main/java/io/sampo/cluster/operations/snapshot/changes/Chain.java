@@ -184,71 +184,20 @@ record Chain(
   }
 
   Chain retaining(long first, List<Base> kept) {
-    return new Chain(
-        format,
-        collection,
-        id,
-        name,
-        peer,
-        retainSec,
-        startedMillis,
-        first,
-        kept,
-        end,
-        session,
-        aliveMillis,
-        incident);
+    return copy(peer, retainSec, first, kept, end, session, aliveMillis, incident);
   }
 
   Chain retainedFor(Duration retention) {
-    return new Chain(
-        format,
-        collection,
-        id,
-        name,
-        peer,
-        retention.toSeconds(),
-        startedMillis,
-        firstChunk,
-        bases,
-        end,
-        session,
-        aliveMillis,
-        incident);
+    return copy(
+        peer, retention.toSeconds(), firstChunk, bases, end, session, aliveMillis, incident);
   }
 
   Chain writtenBy(PeerId writer, ArchiveSession current, long nowMillis) {
-    return new Chain(
-        format,
-        collection,
-        id,
-        name,
-        writer,
-        retainSec,
-        startedMillis,
-        firstChunk,
-        bases,
-        end,
-        current,
-        nowMillis,
-        incident);
+    return copy(writer, retainSec, firstChunk, bases, end, current, nowMillis, incident);
   }
 
   Chain after(@Nullable Incident latest) {
-    return new Chain(
-        format,
-        collection,
-        id,
-        name,
-        peer,
-        retainSec,
-        startedMillis,
-        firstChunk,
-        bases,
-        end,
-        session,
-        aliveMillis,
-        latest);
+    return copy(peer, retainSec, firstChunk, bases, end, session, aliveMillis, latest);
   }
 
   /** Keeps an earlier end. */
@@ -258,6 +207,19 @@ record Chain(
 
   Chain ended(End next) {
     var first = Objects.requireNonNullElse(end, next);
+    return copy(peer, retainSec, firstChunk, bases, first, session, aliveMillis, incident);
+  }
+
+  /** Returns a copy with other values for all components that can change. */
+  private Chain copy(
+      PeerId peer,
+      long retainSec,
+      long firstChunk,
+      List<Base> bases,
+      @Nullable End end,
+      @Nullable ArchiveSession session,
+      long aliveMillis,
+      @Nullable Incident incident) {
     return new Chain(
         format,
         collection,
@@ -268,7 +230,7 @@ record Chain(
         startedMillis,
         firstChunk,
         bases,
-        first,
+        end,
         session,
         aliveMillis,
         incident);
