@@ -70,7 +70,7 @@ final class ArchiveReader implements FeedArchive {
     long from = chain.firstChunk();
     long to = Long.MAX_VALUE;
     for (var base : chain.bases().reversed()) {
-      var chunks = node.repository().iterate(chain, base.chunk());
+      var chunks = node.repository().chunks().iterate(chain, base.chunk());
       if (chunks.hasNext() && isKnown(chunks.next(), query)) {
         from = base.chunk();
         break;
@@ -82,9 +82,9 @@ final class ArchiveReader implements FeedArchive {
   }
 
   /** A base may keep older chunks, but readers get what retain_sec promises and no more. */
-  private List<ArchiveRepository.StoredChunk> list(Chain chain, long from, long to, Query query) {
-    var chunks = new ArrayList<ArchiveRepository.StoredChunk>();
-    for (var all = node.repository().iterate(chain, from); all.hasNext(); ) {
+  private List<StoredChunk> list(Chain chain, long from, long to, Query query) {
+    var chunks = new ArrayList<StoredChunk>();
+    for (var all = node.repository().chunks().iterate(chain, from); all.hasNext(); ) {
       var chunk = all.next();
       if (chunk.name().number() > to) {
         break;
@@ -97,8 +97,7 @@ final class ArchiveReader implements FeedArchive {
     return chunks;
   }
 
-  private List<FeedOperation> scan(
-      Chain chain, List<ArchiveRepository.StoredChunk> chunks, Query query) {
+  private List<FeedOperation> scan(Chain chain, List<StoredChunk> chunks, Query query) {
     var found = new ArrayList<FeedOperation>();
     var wanted = query.wanted();
     var reached = query.known();
@@ -121,7 +120,7 @@ final class ArchiveReader implements FeedArchive {
     return found;
   }
 
-  private void remember(Place place, ArchiveRepository.StoredChunk chunk) {
+  private void remember(Place place, StoredChunk chunk) {
     if (hints.size() >= MAX_HINTS) {
       hints.clear();
     }
@@ -132,9 +131,9 @@ final class ArchiveReader implements FeedArchive {
     return Math.max(name.completeMillis(), name.oldestMillis()) >= horizonMillis;
   }
 
-  private List<FeedOperation> operations(ArchiveRepository.StoredChunk chunk, ShardLog log) {
+  private List<FeedOperation> operations(StoredChunk chunk, ShardLog log) {
     try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
-      return node.repository().read(chunk, reserved).sections().stream()
+      return node.repository().chunks().read(chunk, reserved).sections().stream()
           .filter(section -> section.log().equals(log))
           .flatMap(section -> section.operations().stream())
           .toList();
@@ -142,7 +141,7 @@ final class ArchiveReader implements FeedArchive {
   }
 
   /** Finds the first chunk that ends beyond what the reader has, by a binary search. */
-  private int firstUnknown(List<ArchiveRepository.StoredChunk> chunks, Query query) {
+  private int firstUnknown(List<StoredChunk> chunks, Query query) {
     int low = 0;
     int high = chunks.size();
     while (low < high) {
@@ -157,8 +156,8 @@ final class ArchiveReader implements FeedArchive {
   }
 
   /** Returns true if the reader has all operations of the shard up to the chunk's end. */
-  private boolean isKnown(ArchiveRepository.StoredChunk chunk, Query query) {
-    var cursor = FeedCursor.decode(node.repository().readHeader(chunk).cursor());
+  private boolean isKnown(StoredChunk chunk, Query query) {
+    var cursor = FeedCursor.decode(node.repository().chunks().readHeader(chunk).cursor());
     var position = cursor.positions().get(query.log());
     return position == null ? isCreatedAfter(query.log(), cursor) : query.known().covers(position);
   }

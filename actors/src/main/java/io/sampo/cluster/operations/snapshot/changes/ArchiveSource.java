@@ -311,19 +311,19 @@ final class ArchiveSource implements RestoreSource {
     while (!left.isEmpty() && bytes < STEP_BYTES) {
       var batch = takeBatch(left);
       apply(batch, target);
-      bytes += batch.stream().mapToLong(ArchiveRepository.StoredChunk::sizeBytes).sum();
+      bytes += batch.stream().mapToLong(StoredChunk::sizeBytes).sum();
     }
     return left.isEmpty() ? end : position(left.getFirst());
   }
 
   /** Returns how many chunks precede this one in the replay. */
-  private int position(ArchiveRepository.StoredChunk chunk) {
+  private int position(StoredChunk chunk) {
     return (int) (chunk.name().number() - origin.baseChunk() - 1);
   }
 
   /** Takes chunks from the queue, all of a number at once. */
-  private List<ArchiveRepository.StoredChunk> takeBatch(Deque<ArchiveRepository.StoredChunk> left) {
-    var batch = new ArrayList<ArchiveRepository.StoredChunk>();
+  private List<StoredChunk> takeBatch(Deque<StoredChunk> left) {
+    var batch = new ArrayList<StoredChunk>();
     long bytes = 0;
     while (!left.isEmpty()
         && ((bytes < BATCH_BYTES && batch.size() < MAX_BATCH_CHUNKS)
@@ -334,10 +334,11 @@ final class ArchiveSource implements RestoreSource {
     return batch;
   }
 
-  private void apply(List<ArchiveRepository.StoredChunk> batch, UUID target) {
+  private void apply(List<StoredChunk> batch, UUID target) {
     var byKey = new HashMap<Optional<ShardKey>, List<ReplicatedPoint>>();
     try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
-      for (var chunk : reporting(onDamage, () -> node.repository().read(batch, reserved))) {
+      for (var chunk :
+          reporting(onDamage, () -> node.repository().chunks().read(batch, reserved))) {
         for (var section : chunk.sections()) {
           var key = section.log().key();
           if (key == null

@@ -34,7 +34,7 @@ record ChainExpirer(ArchiveContext node) {
     }
     // Base backups keep failing, and only the change stream can use the chunks.
     long first = chain.firstChunk();
-    for (var chunks = node.repository().iterate(chain, first); chunks.hasNext(); ) {
+    for (var chunks = node.repository().chunks().iterate(chain, first); chunks.hasNext(); ) {
       var name = chunks.next().name();
       if (name.completeMillis() >= ArchivePolicy.horizon(chain, now)) {
         break;
@@ -57,7 +57,7 @@ record ChainExpirer(ArchiveContext node) {
 
   /** Deletes the chunks and backups that a stored chain no longer lists. */
   void removeTrimmed(Chain before, Chain stored) {
-    node.repository().removeExpiredChunks(stored);
+    node.repository().chunks().removeExpired(stored);
     removeUnusedBases(before);
   }
 

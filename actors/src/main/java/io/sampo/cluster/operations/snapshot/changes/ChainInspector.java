@@ -25,7 +25,7 @@ record ChainInspector(ArchiveContext node) {
                 base ->
                     base.with(node.backups().damageOf(base.backup(), period).orElse(null), null))
             .toList();
-    var holes = node.repository().holes(chain.retaining(chain.firstChunk(), bases), last);
+    var holes = node.repository().chunks().holes(chain.retaining(chain.firstChunk(), bases), last);
     return bases.stream()
         .map(base -> base.damage() == null ? base.with(null, holes.apply(base).orElse(null)) : base)
         .toList();
@@ -58,17 +58,17 @@ record ChainInspector(ArchiveContext node) {
    */
   BackupsApi.Verification verify(Chain chain, Chain.Base base, long storedMillis) {
     long until = chain.supersededMillis(base);
-    var line = node.repository().line(chain, base.chunk(), until);
-    var batch = new ArrayList<ArchiveRepository.StoredChunk>();
+    var line = node.repository().chunks().line(chain, base.chunk(), until);
+    var batch = new ArrayList<StoredChunk>();
     long bytes = 0;
     for (var chunk : line.chunks()) {
       batch.add(chunk);
       bytes += chunk.sizeBytes();
       if (batch.size() == ArchiveRepository.MAX_CONCURRENT_READS
-          || batch.stream().mapToLong(ArchiveRepository.StoredChunk::sizeBytes).sum() >= BATCH_BYTES
+          || batch.stream().mapToLong(StoredChunk::sizeBytes).sum() >= BATCH_BYTES
           || chunk.equals(line.chunks().getLast())) {
         try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
-          node.repository().read(batch, reserved);
+          node.repository().chunks().read(batch, reserved);
         }
         batch.clear();
       }

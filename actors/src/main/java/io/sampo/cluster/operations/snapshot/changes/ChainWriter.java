@@ -107,6 +107,7 @@ final class ChainWriter {
       var first = new Chunk(head.encode(), List.of(), List.of());
       var stored =
           node.repository()
+              .chunks()
               .add(
                   chain,
                   first,
@@ -123,20 +124,20 @@ final class ChainWriter {
       Chain chain,
       long term,
       BooleanSupplier linksChunks) {
-    var chunks = node.repository().recentChunks(chain);
+    var chunks = node.repository().chunks().recent(chain);
     if (chunks.isEmpty()) {
       return Optional.empty();
     }
-    var last = Collections.max(chunks, ArchiveRepository.StoredChunk.BY_WRITER);
+    var last = Collections.max(chunks, StoredChunk.BY_WRITER);
     try {
-      var cursor = FeedCursor.decode(node.repository().readHeader(last).cursor());
+      var cursor = FeedCursor.decode(node.repository().chunks().readHeader(last).cursor());
       var writer =
           new ChainWriter(node, definitions, chain, term, linksChunks, cursor, last.name());
       writer.bytes =
           chunks.stream()
               .filter(one -> one.name().number() > chain.recentChunk())
               .filter(one -> one.name().has(ChunkName.OPERATIONS))
-              .mapToLong(ArchiveRepository.StoredChunk::sizeBytes)
+              .mapToLong(StoredChunk::sizeBytes)
               .sum();
       return Optional.of(writer);
     } catch (RejectedException e) {
@@ -223,6 +224,7 @@ final class ChainWriter {
     var parent = linksChunks.getAsBoolean() ? Integer.valueOf(last.id()) : null;
     var stored =
         node.repository()
+            .chunks()
             .add(chain, next, sum -> next.name(number, term, complete, sum, parent), buffer);
     last = stored.name();
     return stored.sizeBytes();

@@ -1,6 +1,5 @@
 package io.sampo.cluster.operations.snapshot.changes;
 
-import io.sampo.cluster.operations.snapshot.changes.ArchiveRepository.StoredChunk;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;

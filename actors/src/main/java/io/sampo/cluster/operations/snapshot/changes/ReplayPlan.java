@@ -22,7 +22,7 @@ import java.util.Set;
  * @param content the collection's definition at that moment
  * @param chunks those with operations of that time or an earlier one, in order
  */
-record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, VectorDrops drops) {
+record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) {
 
   /** How long after the moment a replica that was cut off may have delivered its writes. */
   private static final Duration MAX_LATENESS = Duration.ofDays(1);
@@ -48,7 +48,7 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
 
   private static ChunkLine line(
       ArchiveRepository repository, Chain chain, long baseChunk, long atMillis) {
-    return repository.line(chain, baseChunk, atMillis + MAX_LATENESS.toMillis());
+    return repository.chunks().line(chain, baseChunk, atMillis + MAX_LATENESS.toMillis());
   }
 
   static RejectedException lacks(Chain chain, long chunk, long sinceMillis) {
@@ -70,7 +70,7 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
             .filter(chunk -> chunk.name().number() <= source.lastChunk())
             .filter(chunk -> chunk.name().oldestMillis() <= source.atMillis())
             .toList();
-    var byWriter = needed.stream().sorted(ArchiveRepository.StoredChunk.BY_WRITER).toList();
+    var byWriter = needed.stream().sorted(StoredChunk.BY_WRITER).toList();
     var content = definition(repository, byWriter, source).orElse(base);
     return new ReplayPlan(
         content,
@@ -79,27 +79,23 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
   }
 
   private static Optional<Content> definition(
-      ArchiveRepository repository,
-      List<ArchiveRepository.StoredChunk> chunks,
-      RestoreEntry.Source.Archive source) {
+      ArchiveRepository repository, List<StoredChunk> chunks, RestoreEntry.Source.Archive source) {
     return chunks.reversed().stream()
         .filter(chunk -> chunk.name().has(ChunkName.DEFINITIONS))
-        .flatMap(chunk -> repository.readHeader(chunk).definitions().reversed().stream())
+        .flatMap(chunk -> repository.chunks().readHeader(chunk).definitions().reversed().stream())
         .filter(version -> version.sinceMillis() <= source.atMillis())
         .findFirst()
         .map(Chunk.Definition::content);
   }
 
   private static VectorDrops drops(
-      ArchiveRepository repository,
-      List<ArchiveRepository.StoredChunk> chunks,
-      long atMillis,
-      Content content) {
+      ArchiveRepository repository, List<StoredChunk> chunks, long atMillis, Content content) {
     var drops = new ArrayList<VectorDrops.Drop>();
     for (var chunk : chunks) {
       if (chunk.name().has(ChunkName.VECTOR_DROPS)) {
         try (var reserved = repository.memory().open(MemoryBudget.Use.REQUEST)) {
           repository
+              .chunks()
               .read(chunk, reserved)
               .vectorDrops()
               .filter(drop -> drop.time().toEpochMilli() <= atMillis)
@@ -112,7 +108,7 @@ record ReplayPlan(Content content, List<ArchiveRepository.StoredChunk> chunks, V
     }
     // A shard id may have been used again. The cursor lists its latest incarnation last.
     var current = new HashMap<Integer, ShardLog>();
-    FeedCursor.decode(repository.readHeader(chunks.getLast()).cursor())
+    FeedCursor.decode(repository.chunks().readHeader(chunks.getLast()).cursor())
         .positions()
         .keySet()
         .forEach(log -> current.put(log.shard().value(), log));

@@ -38,13 +38,15 @@ class ArchiveRepositoryTest {
       // Chunks without operations need no room. A folder holds a thousand.
       for (long number : List.of(0L, 999L, 1000L, 1999L, 2000L, 2001L, 3000L)) {
         var chunk = new Chunk("", List.of(), List.of());
-        repository.add(CHAIN, chunk, sum -> chunk.name(number, 1, number, sum, null), buffer);
+        repository
+            .chunks()
+            .add(CHAIN, chunk, sum -> chunk.name(number, 1, number, sum, null), buffer);
       }
     }
     assertThat(numbers(repository, 999)).containsExactly(999L, 1000L, 1999L, 2000L, 2001L, 3000L);
 
     var trimmed = CHAIN.retaining(2001, List.of());
-    repository.removeExpiredChunks(trimmed);
+    repository.chunks().removeExpired(trimmed);
     assertThat(numbers(repository, 2000)).containsExactly(2001L, 3000L);
     assertThat(numbers(repository, 1000)).isEmpty();
     assertThat(numbers(repository, 0)).isEmpty();
@@ -115,7 +117,10 @@ class ArchiveRepositoryTest {
 
   private static List<Long> numbers(ArchiveRepository repository, long from) {
     var numbers = new ArrayList<Long>();
-    repository.iterate(CHAIN, from).forEachRemaining(chunk -> numbers.add(chunk.name().number()));
+    repository
+        .chunks()
+        .iterate(CHAIN, from)
+        .forEachRemaining(chunk -> numbers.add(chunk.name().number()));
     return numbers;
   }
 
@@ -141,7 +146,7 @@ class ArchiveRepositoryTest {
         new ArchiveRepository(FolderSnapshotStore.open(folder), MemoryBudget.unlimited(), () -> 0);
     try (var buffer = new ChunkBuffer()) {
       var chunk = new Chunk("", List.of(), List.of());
-      repository.add(CHAIN, chunk, sum -> chunk.name(0, 1, 0, sum, null), buffer);
+      repository.chunks().add(CHAIN, chunk, sum -> chunk.name(0, 1, 0, sum, null), buffer);
     }
 
     assertThat(repository.describeOrphans(ID, repository.list(ID))).isTrue();

@@ -206,7 +206,7 @@ class ChainWriterTest {
   }
 
   private List<Stamp> replayed(ReplayPlan plan) {
-    return repository().read(plan.chunks(), Reservation.UNLIMITED).stream()
+    return repository().chunks().read(plan.chunks(), Reservation.UNLIMITED).stream()
         .flatMap(Chunk::operations)
         .map(FeedOperation::stamp)
         .toList();
