@@ -123,6 +123,11 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why) implements Repl
   }
 
   @Override
+  public CompletionStage<Void> vacuum() {
+    return rejectedLater("Get Info");
+  }
+
+  @Override
   public CompletionStage<ShardSnapshotFiles> freeze(Path folder) {
     return rejectedLater("create snapshot");
   }

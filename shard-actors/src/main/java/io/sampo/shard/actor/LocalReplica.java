@@ -654,6 +654,11 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
+  public CompletionStage<Void> vacuum() {
+    return whileOpen(() -> settled().thenComposeAsync(_ -> engine().vacuum(), reads));
+  }
+
+  @Override
   public CompletionStage<Void> adopt(VersionVector versionVector, long latestHlt) {
     return whileOpen(
         () -> ask(done -> new ShardReplica.Command.Adopt(versionVector, latestHlt, done)));

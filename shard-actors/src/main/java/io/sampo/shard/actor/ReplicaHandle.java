@@ -215,6 +215,9 @@ public interface ReplicaHandle {
   /** Takes a point-in-time copy of the shard's files in {@code folder}, with all logged writes. */
   CompletionStage<ShardSnapshotFiles> freeze(Path folder);
 
+  /** Opens the replica, and rewrites the segments that hold any deleted or overwritten data. */
+  CompletionStage<Void> vacuum();
+
   /**
    * Records in the WAL that this replica has merged all points of another replica. This replica's
    * state then includes the other's version vector and latest timestamp.

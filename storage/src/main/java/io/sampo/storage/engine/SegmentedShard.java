@@ -284,6 +284,16 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   @Override
+  public CompletionStage<Void> vacuum() {
+    writing.lock();
+    try {
+      return optimizer.vacuum();
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  @Override
   public ShardSearcher view() {
     return current;
   }

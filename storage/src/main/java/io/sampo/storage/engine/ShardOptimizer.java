@@ -18,6 +18,7 @@ import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.WritableSegmentSet;
 import io.sampo.storage.shard.OptimizerReport;
 import io.sampo.storage.shard.OptimizerReport.Outcome;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -59,6 +61,9 @@ final class ShardOptimizer {
   /** Heap bytes per row of a graph build. Links and quantized vectors are off heap. */
   private static final int GRAPH_HEAP_BYTES_PER_ROW = 64;
 
+  private static final String CLOSED = "the shard was closed";
+  private static final String TURNED_OFF = "optimizations were turned off";
+
   private static final Duration PAUSE_POLL = Duration.ofMillis(50);
   private static final Duration UPLOAD_POLL = BulkUploadDetector.WINDOW.dividedBy(4);
 
@@ -81,6 +86,7 @@ final class ShardOptimizer {
   private boolean scheduled;
   private boolean paused;
   private final BulkUploadDetector uploads = new BulkUploadDetector();
+  private final VacuumRequest vacuum = new VacuumRequest();
   private boolean isTimerSet;
 
   /** Totals of completed merges. Written only by the running merge task. */
@@ -186,7 +192,7 @@ final class ShardOptimizer {
     thresholds = changed;
     var now = running;
     if (now != null && !changed.enabled()) {
-      now.cancelled = "optimizations were turned off";
+      now.cancelled = TURNED_OFF;
     } else if (now != null && !now.graphs.equals(graphs(now.merge))) {
       now.cancelled = "the settings of the index have changed";
     }
@@ -224,6 +230,30 @@ final class ShardOptimizer {
     resume();
   }
 
+  /** Rewrites the segments that hold any deleted data. Requires the lock. */
+  CompletionStage<Void> vacuum() {
+    var done = vacuum.start(writer.nextSegment());
+    if (closed) {
+      vacuum.fail(CLOSED);
+    }
+    wake();
+    return done;
+  }
+
+  /** Ends a requested vacuum that is done or cannot go on. No merge may be running. */
+  private void settleVacuum() {
+    if (!vacuum.isPending()) {
+      return;
+    }
+    if (vacuum.isDone(owner.view().segments()) && vacuum.isDone(owner.view().tombstones())) {
+      vacuum.complete();
+    } else if (!thresholds.enabled()) {
+      vacuum.fail(TURNED_OFF);
+    } else if (paused || owner.hasFailed()) {
+      vacuum.fail(Objects.requireNonNullElse(error, "the shard has failed"));
+    }
+  }
+
   /** Returns true if a merge that was denied memory should be tried again. Thread-safe. */
   boolean isRetryDue() {
     return lacksMemory && running == null && memoryDelay.hasElapsed();
@@ -235,6 +265,7 @@ final class ShardOptimizer {
     if (scheduled || closed) {
       return;
     }
+    settleVacuum();
     uploads.tick(settings.clock().instant());
     var next = next();
     due = next.isPresent();
@@ -303,12 +334,14 @@ final class ShardOptimizer {
 
   private Optional<DueMerge> next() {
     var view = owner.view();
-    return MergePolicy.next(MergeHistory.mergeStats(view.segments()), thresholds)
-        .map(merge -> new DueMerge(writer.points(), merge))
-        .or(
-            () ->
-                MergePolicy.next(MergeHistory.mergeStats(view.tombstones()), thresholds)
-                    .map(rewrite -> new DueMerge(writer.tombstones(), rewrite)));
+    return next(writer.points(), view.segments())
+        .or(() -> next(writer.tombstones(), view.tombstones()));
+  }
+
+  private Optional<DueMerge> next(WritableSegmentSet group, List<SegmentView> views) {
+    return vacuum
+        .plan(MergePolicy.next(MergeHistory.mergeStats(views), thresholds), views)
+        .map(merge -> new DueMerge(group, merge));
   }
 
   private void run() {
@@ -317,7 +350,7 @@ final class ShardOptimizer {
     if (now == null) {
       return;
     }
-    Outcome outcome = new Outcome.Cancelled("the shard was closed");
+    Outcome outcome = new Outcome.Cancelled(CLOSED);
     try (var scratch = settings.memory().open(MemoryBudget.Use.BUILD)) {
       reserve(scratch, points(now.merge) * heapBytesPerRow(now));
       if (merge(now)) {
@@ -455,6 +488,7 @@ final class ShardOptimizer {
   private @Nullable RunningMerge begin() {
     writing.lock();
     try {
+      settleVacuum();
       var next = closed ? Optional.<DueMerge>empty() : next(); // closed segments cannot be read
       if (owner.hasFailed() || !thresholds.enabled() || next.isEmpty()) {
         scheduled = false;
@@ -480,6 +514,7 @@ final class ShardOptimizer {
       error = e.failure().describe();
       paused = true;
       scheduled = false;
+      settleVacuum();
       return null;
     } finally {
       writing.unlock();
@@ -558,6 +593,7 @@ final class ShardOptimizer {
   /** Stops background work and waits for the running merge to end. Requires the lock. */
   void close() {
     closed = true;
+    vacuum.fail(CLOSED);
     while (running != null) {
       idle.awaitUninterruptibly();
     }

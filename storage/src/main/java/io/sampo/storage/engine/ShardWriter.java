@@ -156,6 +156,11 @@ final class ShardWriter {
         settings.disk(), SegmentFiles.folder(folder, number), settings.vectorChunkBytes(), usage);
   }
 
+  /** Returns a number above those of all segments so far. */
+  int nextSegment() {
+    return nextSegment;
+  }
+
   Path folder() {
     return folder;
   }

@@ -122,6 +122,13 @@ public record Manifest(
     return allSegments().stream().allMatch(SegmentEntry::isChecked);
   }
 
+  /** Returns true if the files may hold deleted or overwritten points, payloads or vectors. */
+  public boolean hasDeletedData() {
+    return allSegments().stream()
+        .filter(entry -> entry.files.extent(SegmentFiles.ROWS).lengthBytes() > 0)
+        .anyMatch(entry -> entry.files.hasLoggedChanges() || !schema.hasAll(entry.vectors));
+  }
+
   /** Returns the point segments followed by the tombstone segments. */
   public List<SegmentEntry> allSegments() {
     var all = new ArrayList<>(segments);

@@ -88,6 +88,12 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
     return List.of(DELETED, UPDATES, UPDATED_PAYLOADS, UPDATED_KEYS).contains(name);
   }
 
+  /** Returns true if a row has been deleted, or its payload updated. */
+  boolean hasLoggedChanges() {
+    return extents.entrySet().stream()
+        .anyMatch(file -> isLog(file.getKey()) && file.getValue().lengthBytes() > 0);
+  }
+
   /** Returns true for a file that holds payload indexes. */
   public static boolean isPayloadIndex(String name) {
     return name.startsWith("index");

@@ -35,6 +35,11 @@ public record VectorSchema(List<VectorField> fields, int nextNumber, VectorVersi
     return null;
   }
 
+  /** Returns true unless one of a segment's vectors has been deleted. */
+  public boolean hasAll(List<VectorField> slots) {
+    return slots.stream().allMatch(slot -> find(slot.number()) != null);
+  }
+
   public @Nullable VectorField find(int number) {
     for (var field : fields) {
       if (field.number() == number) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -57,6 +58,14 @@ public interface ShardEngine extends AutoCloseable {
    *     shard with one replica
    */
   void purgeTombstones(long hltBelow);
+
+  /**
+   * Has the optimizer rewrite every segment that holds deleted or overwritten points, payloads or
+   * vectors, whatever its thresholds. Fails if it is turned off, or a merge fails. Thread-safe.
+   */
+  default CompletionStage<Void> vacuum() {
+    return CompletableFuture.completedStage(null);
+  }
 
   /** Returns a consistent read view of exactly the operations applied so far. */
   LocalShardReader view();

@@ -19,19 +19,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata keys that name the peer that archives each collection. A key outlives its collection
- * until the archive has expired, and a cluster never expires an archive for which it has none. Two
- * further keys per collection hold the last {@link ArchiveSession}, and the times at which changes
- * of its settings were announced.
+ * until the archive has expired, and a cluster never expires an archive for which it has none.
+ * Further keys per collection hold the last {@link ArchiveSession}, the last {@link Vacuum}, and
+ * the times at which changes of its settings were announced.
  */
 public final class ArchiveClaims {
   private static final String PREFIX = "sampo/archives/";
   private static final String SESSION = "/session";
+  private static final String VACUUM = "/vacuum";
   private static final String ANNOUNCEMENTS = "/announcements";
 
   /** Enough to see that an archiver has missed several. */
   private static final int MAX_ANNOUNCEMENTS = 16;
 
   private record Announcements(List<Long> millis, boolean lastIsMetadata) {}
+
+  /**
+   * The last removal of deleted data from a collection's segments.
+   *
+   * @param startedMillis before the first one, when a base first held such data
+   * @param endedMillis 0 before the first one
+   */
+  public record Vacuum(long startedMillis, long endedMillis) {}
 
   private ArchiveClaims() {}
 
@@ -71,6 +80,7 @@ public final class ArchiveClaims {
     return List.of(
         new CatalogCommand.SetKey(PREFIX + collection + SESSION, null),
         new CatalogCommand.SetKey(PREFIX + collection + ANNOUNCEMENTS, null),
+        new CatalogCommand.SetKey(PREFIX + collection + VACUUM, null),
         set(collection, null));
   }
 
@@ -80,6 +90,14 @@ public final class ArchiveClaims {
 
   public static CatalogCommand begin(UUID collection, ArchiveSession session) {
     return write(PREFIX + collection + SESSION, session);
+  }
+
+  public static Optional<Vacuum> vacuum(CatalogState state, UUID collection) {
+    return read(state, PREFIX + collection + VACUUM, Vacuum.class);
+  }
+
+  public static CatalogCommand setVacuum(UUID collection, Vacuum vacuum) {
+    return write(PREFIX + collection + VACUUM, vacuum);
   }
 
   /** Returns when the last changes of settings, indexes or vectors were sent, oldest first. */

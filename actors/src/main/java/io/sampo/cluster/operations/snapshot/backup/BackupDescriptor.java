@@ -12,6 +12,7 @@ import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.snapshot.BadSnapshotException;
@@ -67,12 +68,19 @@ record BackupDescriptor(
       var byShard = new HashMap<Integer, VersionVector>();
       manifests.forEach(
           (shard, manifest) ->
-              byShard.put(
-                  shard,
-                  ReplicaStateCodec.versionVector(
-                      ManifestCodec.decodeCopy(Path.of(Manifest.NAME), bytes(manifest))
-                          .replicaState())));
+              byShard.put(shard, ReplicaStateCodec.versionVector(decode(manifest).replicaState())));
       return byShard;
+    }
+
+    List<ShardId> shardsWithDeletedData() {
+      return manifests.entrySet().stream()
+          .filter(shard -> decode(shard.getValue()).hasDeletedData())
+          .map(shard -> new ShardId(shard.getKey()))
+          .toList();
+    }
+
+    private static Manifest decode(String manifest) {
+      return ManifestCodec.decodeCopy(Path.of(Manifest.NAME), bytes(manifest));
     }
 
     static byte[] bytes(String manifest) {

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(name = "run_step", value = BackupRequest.RunStep.class),
   @JsonSubTypes.Type(name = "fork", value = BackupRequest.Fork.class),
   @JsonSubTypes.Type(name = "discard", value = BackupRequest.Discard.class),
+  @JsonSubTypes.Type(name = "vacuum", value = BackupRequest.Vacuum.class),
   @JsonSubTypes.Type(name = "list_ranges", value = BackupRequest.ListRanges.class),
   @JsonSubTypes.Type(name = "list_archiving", value = BackupRequest.ListArchiving.class),
   @JsonSubTypes.Type(name = "has_chain", value = BackupRequest.HasChain.class),
@@ -183,6 +184,12 @@ public sealed interface BackupRequest<R> {
 
   /** Deletes the shards that were staged for a restore. */
   record Discard(UUID operation) implements BooleanRequest {}
+
+  /**
+   * Rewrites a replica without its deleted data; false if the peer does not have it. Only for peers
+   * of 0.4.0 or later.
+   */
+  record Vacuum(UUID collection, ShardId shard) implements BooleanRequest {}
 
   /** A request for a peer's part in the archives of operations. A peer of 0.2.0 fails it. */
   sealed interface OfArchive<R> extends BackupRequest<R> {}

@@ -27,6 +27,7 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -295,11 +296,21 @@ public final class BackupService implements BackupsApi {
 
   /** Returns the definition of the collection in a base, unless that cannot be read. Blocks. */
   public Optional<SnapshotHeader.Content> definitionIn(String base) {
+    return collectionIn(base).map(BackupDescriptor.CollectionBackup::content);
+  }
+
+  /** Returns the shards whose files in a base hold deleted or overwritten data. Blocks. */
+  public List<ShardId> shardsWithDeletedData(String base) {
+    return collectionIn(base)
+        .map(BackupDescriptor.CollectionBackup::shardsWithDeletedData)
+        .orElse(List.of());
+  }
+
+  private Optional<BackupDescriptor.CollectionBackup> collectionIn(String base) {
     return repository
         .find(base)
         .flatMap(repository::readIfValid)
-        .flatMap(descriptor -> descriptor.collections().stream().findFirst())
-        .map(BackupDescriptor.CollectionBackup::content);
+        .flatMap(descriptor -> descriptor.collections().stream().findFirst());
   }
 
   /** Returns the client with which this peer's supervisors drive restores. */
@@ -461,6 +472,11 @@ public final class BackupService implements BackupsApi {
               () ->
                   files.replace(
                       new ReplicaId(collection, target), staging.folder(shard), keepsKeys, index));
+      case BackupRequest.Vacuum(var collection, var shard) ->
+          node.replicas()
+              .find(new ReplicaId(collection, shard))
+              .map(replica -> replica.vacuum().thenApply(_ -> true))
+              .orElseGet(() -> CompletableFuture.completedStage(false));
       case BackupRequest.Discard(var operation) ->
           shortTask(done(() -> staging.discard(operation)));
     };

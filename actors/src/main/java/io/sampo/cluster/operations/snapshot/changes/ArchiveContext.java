@@ -88,6 +88,10 @@ public record ArchiveContext(
     return ArchiveClaims.session(catalog.state(), collection);
   }
 
+  Optional<ArchiveClaims.Vacuum> lastVacuum(UUID collection) {
+    return ArchiveClaims.vacuum(catalog.state(), collection);
+  }
+
   /** Returns true if a copy of this cluster has the chain, or had it before they parted. */
   boolean isForeign(Chain chain) {
     return session(chain.collection()).filter(chain::isForeignTo).isPresent();

@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.snapshot.changes;
 
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.operations.schedule.ArchiveClaims;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import java.time.Duration;
 import java.util.Objects;
@@ -20,6 +21,12 @@ record ArchivePolicy(Duration interval) {
   private static final Duration MAX_BASE_AGE = Duration.ofDays(1);
 
   private static final Duration INSPECTION_INTERVAL = Duration.ofHours(1);
+
+  /** A vacuum may rewrite and upload a whole collection, so vacuums are a day apart per GiB. */
+  private static final long VACUUM_BYTES_PER_SECOND = (1L << 30) / Duration.ofDays(1).toSeconds();
+
+  /** The longest period between vacuums that size alone causes. */
+  private static final Duration LARGE_VACUUM_PERIOD = Duration.ofDays(7);
 
   /**
    * What a restore would have to add to the newest base.
@@ -83,6 +90,23 @@ record ArchivePolicy(Duration interval) {
     return age >= minBaseAge().toMillis()
         && (backlog.isReshaped()
             || ((backlog.bytes() > 0 || backlog.hasRemoval()) && age >= maxAge));
+  }
+
+  /**
+   * Returns true if the period between vacuums has passed. It is at least the retention, so that
+   * they cause no more than one further copy of the collection in the store.
+   */
+  boolean isVacuumDue(Chain chain, Chain.Base base, long sinceMillis, long nowMillis) {
+    long bySizeSec =
+        Math.min(base.sizeBytes() / VACUUM_BYTES_PER_SECOND, LARGE_VACUUM_PERIOD.toSeconds());
+    long periodSec = Math.max(chain.retainSec(), Math.max(bySizeSec, minBaseAge().toSeconds()));
+    return Math.abs(nowMillis - sinceMillis) / 1000 >= periodSec;
+  }
+
+  /** Returns true if a base may hold data that a vacuum has removed since. */
+  static boolean precedes(Chain.Base base, ArchiveClaims.Vacuum vacuum, long nowMillis) {
+    // While the clock is set back, a new base would seem to precede the vacuum too.
+    return base.startedMillis() < vacuum.endedMillis() && vacuum.endedMillis() <= nowMillis;
   }
 
   /** Returns the earliest moment that must stay restorable. */

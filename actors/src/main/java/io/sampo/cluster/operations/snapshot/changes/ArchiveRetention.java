@@ -20,6 +20,7 @@ final class ArchiveRetention {
 
   private volatile boolean isOutdated = true;
   private long dueNanos;
+  private boolean hasSeenOpenChain;
 
   /** The open chain before a trim, until the files that it gave up are deleted. */
   private @Nullable Chain untrimmed;
@@ -44,6 +45,11 @@ final class ArchiveRetention {
 
   void applyIfDue() {
     var chain = open.get().orElse(null);
+    if (chain != null && !hasSeenOpenChain) {
+      hasSeenOpenChain = true;
+      // The former writer may have stopped between a trim and the deletion of its files.
+      untrimmed = chain.stored().firstChunk() > 0 ? chain.stored() : null;
+    }
     var retention = node.retentionOf(collection).orElse(null);
     if (chain != null && retention != null && retention.toSeconds() != chain.stored().retainSec()) {
       chain.update(stored -> stored.retainedFor(retention));

@@ -47,12 +47,17 @@ final class BaseTaker {
             checkpoint ->
                 ArchivePolicy.lacksBase(stored)
                     ? isBeyondHole(stored, checkpoint)
-                    : node.policy()
-                        .needsBase(
-                            stored,
-                            backlog(stored.bases().getLast(), checkpoint),
-                            node.nowMillis()))
+                    : isOutdated(stored, checkpoint))
         .isPresent();
+  }
+
+  private boolean isOutdated(Chain stored, ChainWriter.Checkpoint checkpoint) {
+    var base = stored.bases().getLast();
+    long now = node.nowMillis();
+    return node.policy().needsBase(stored, backlog(base, checkpoint), now)
+        || node.lastVacuum(stored.collection())
+            .filter(vacuum -> ArchivePolicy.precedes(base, vacuum, now))
+            .isPresent();
   }
 
   /** A base before the hole would have the same one. */

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Archives one collection that this peer has claimed. Rounds append chunks. Upkeep takes bases and
- * applies the retention, which can take hours, so rounds and inspections run beside it.
+ * applies the retention, which can take hours, so rounds, inspections and vacuums run beside it.
  * Thread-safe.
  */
 final class CollectionArchiver {
@@ -44,6 +44,7 @@ final class CollectionArchiver {
   private final RepeatedTask rounds;
   private final RepeatedTask upkeep;
   private final RepeatedTask inspections;
+  private final RepeatedTask vacuums;
   private final Object roundLock = new Object();
 
   private volatile @Nullable OpenChain open;
@@ -77,6 +78,9 @@ final class CollectionArchiver {
     upkeep = new RepeatedTask(node, node.policy().minBaseAge(), this::maintain, this::warn);
     inspections =
         new RepeatedTask(node, node.policy().minBaseAge(), this::inspectIfDue, this::warn);
+    var runner = new VacuumRunner(node, collection);
+    vacuums =
+        new RepeatedTask(node, node.policy().upkeepPause(), () -> vacuumIfDue(runner), this::warn);
     coveredMillis = node.nowMillis();
     var state = node.catalog().state();
     state
@@ -100,6 +104,7 @@ final class CollectionArchiver {
     rounds.startIfDue();
     upkeep.startIfDue();
     inspections.startIfDue();
+    vacuums.startIfDue();
   }
 
   /**
@@ -161,6 +166,13 @@ final class CollectionArchiver {
   private void inspectIfDue() {
     if (!isClosed && node.members().isUpToDate()) {
       watch.inspectIfDue();
+    }
+  }
+
+  private void vacuumIfDue(VacuumRunner runner) {
+    var chain = open;
+    if (!isClosed && chain != null && node.members().isUpToDate()) {
+      runner.runIfDue(chain.stored());
     }
   }
 
@@ -342,6 +354,7 @@ final class CollectionArchiver {
             .or(() -> Optional.ofNullable(chain).flatMap(known -> known.writer().obstacle()))
             .or(upkeep::error)
             .or(inspections::error)
+            .or(vacuums::error)
             .or(() -> damage);
     return new BackupRequest.Archiving(
         collection,
