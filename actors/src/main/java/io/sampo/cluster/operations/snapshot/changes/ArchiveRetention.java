@@ -1,6 +1,5 @@
 package io.sampo.cluster.operations.snapshot.changes;
 
-import io.sampo.cluster.operations.schedule.ArchiveClaims;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -16,6 +15,7 @@ final class ArchiveRetention {
   private final UUID collection;
   private final Supplier<Optional<OpenChain>> open;
   private final ArchiveWatch watch;
+  private final Runnable releaseClaim;
   private final ChainExpirer expirer;
 
   private volatile boolean isOutdated = true;
@@ -29,11 +29,13 @@ final class ArchiveRetention {
       ArchiveContext node,
       UUID collection,
       Supplier<Optional<OpenChain>> open,
-      ArchiveWatch watch) {
+      ArchiveWatch watch,
+      Runnable releaseClaim) {
     this.node = node;
     this.collection = collection;
     this.open = open;
     this.watch = watch;
+    this.releaseClaim = releaseClaim;
     expirer = new ChainExpirer(node);
     dueNanos = node.scheduler().nanoTime();
   }
@@ -95,7 +97,7 @@ final class ArchiveRetention {
       untrimmed = null;
     }
     if (isGone(listing, current)) {
-      ArchiveClaims.release(collection).forEach(node::commit);
+      releaseClaim.run();
     }
   }
 

@@ -177,6 +177,11 @@ record Chain(
     return session != null && !session.owner().equals(own.owner());
   }
 
+  /** Returns true if its writer has the session's owner, but did not lead to that session. */
+  boolean hasRivalOf(ArchiveSession own) {
+    return session != null && !isForeignTo(own) && !own.continues(session);
+  }
+
   /** Adds a base, whose name may be that of a missing one. */
   Chain with(Base base) {
     var others = bases.stream().filter(other -> !other.backup().equals(base.backup()));

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,12 +64,12 @@ final class ChainOpener {
   }
 
   private ArchiveSession begin(List<Chain> chains, long term) {
+    if (hasRival(chains)) {
+      // A former archiver may have committed that session after this peer's last confirmation.
+      node.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
+    }
+    boolean hasParted = hasRival(chains);
     var known = node.session(collection).orElse(null);
-    boolean hasParted =
-        chains.stream()
-            .filter(chain -> known == null || !chain.isForeignTo(known))
-            .flatMap(chain -> Stream.ofNullable(chain.session()))
-            .anyMatch(other -> known == null || !known.continues(other));
     if (hasParted) {
       report(FOREIGN_WRITER);
     } else if (known != null && known.equals(pending)) {
@@ -79,6 +78,20 @@ final class ChainOpener {
     return commit(
         new ArchiveSession(
             known == null || hasParted ? node.ids().get() : known.owner(), node.ids().get(), term));
+  }
+
+  /**
+   * Returns true if a chain has a session that this cluster's metadata lack. They forget the last
+   * one when an archive expires, of which the store of another peer may still have ended chains.
+   */
+  private boolean hasRival(List<Chain> chains) {
+    var known = node.session(collection).orElse(null);
+    return chains.stream()
+        .anyMatch(
+            chain ->
+                known == null
+                    ? chain.session() != null && chain.end() == null
+                    : chain.hasRivalOf(known));
   }
 
   private ArchiveSession commit(ArchiveSession session) {

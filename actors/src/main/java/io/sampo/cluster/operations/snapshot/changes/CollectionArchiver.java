@@ -73,7 +73,9 @@ final class CollectionArchiver {
     this.followCatalog = followCatalog;
     opener = new ChainOpener(node, collection, definitions, () -> isClosed);
     watch = new ArchiveWatch(node, collection, () -> Optional.ofNullable(open));
-    retention = new ArchiveRetention(node, collection, () -> Optional.ofNullable(open), watch);
+    retention =
+        new ArchiveRetention(
+            node, collection, () -> Optional.ofNullable(open), watch, this::releaseClaim);
     rounds = new RepeatedTask(node, node.interval(), () -> archive(false), this::warn);
     upkeep = new RepeatedTask(node, node.policy().minBaseAge(), this::maintain, this::warn);
     inspections =
@@ -302,15 +304,20 @@ final class CollectionArchiver {
     }
   }
 
+  /** Excludes rounds, because a chain whose session is deleted looks like that of a copy. */
+  private void releaseClaim() {
+    synchronized (roundLock) {
+      if (open == null && node.archived(collection).isEmpty()) {
+        ArchiveClaims.release(collection).forEach(node::commit);
+      }
+    }
+  }
+
   /** A former archiver's commit may have come late. A successor would take this one for a copy. */
   private void repairSession(OpenChain chain) {
     var own = chain.session();
     if (node.session(collection)
-        .filter(
-            other ->
-                !other.equals(own)
-                    && other.owner().equals(own.owner())
-                    && other.term() <= own.term())
+        .filter(other -> !other.equals(own) && other.term() <= own.term())
         .isPresent()) {
       node.commit(ArchiveClaims.begin(collection, own));
     }
