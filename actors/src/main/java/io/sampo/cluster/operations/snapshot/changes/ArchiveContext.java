@@ -94,7 +94,9 @@ public record ArchiveContext(
 
   /** Returns true if a copy of this cluster has the chain, or had it before they parted. */
   boolean isForeign(Chain chain) {
-    return session(chain.collection()).filter(chain::isForeignTo).isPresent();
+    return session(chain.collection())
+        .filter(own -> chain.isForeignTo(own) || chain.hasRivalOf(own))
+        .isPresent();
   }
 
   /** Returns false while a peer may run release 0.3.0. */

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The ranges in the stores of all peers. It selects the one that a request means.
@@ -203,6 +204,28 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
           new Rejection.BadInput(
               "A cluster and its copy have both archived `%s`. Pass one of these ids instead, and check the result: %s"
                   .formatted(found.name(), list(choices))));
+    }
+  }
+
+  /**
+   * Throws if deleting all ranges could hit those of a copy of this cluster, or of its original.
+   *
+   * @param source the name or id in the request; that of an owner leaves no doubt
+   * @param own this cluster's owner of the archive, if it has one
+   */
+  void requireOwn(String source, Optional<UUID> own) {
+    var owners =
+        ranges.stream().flatMap(range -> Stream.ofNullable(range.owner())).distinct().toList();
+    if (Stream.concat(owners.stream(), own.stream()).distinct().count() > 1
+        && owners.stream().noneMatch(owner -> source.equals(owner.toString()))) {
+      var choices =
+          owners.stream()
+              .map(owner -> owner + (own.equals(Optional.of(owner)) ? " (this cluster's)" : ""))
+              .toList();
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "A cluster and its copy have both archived `%s`, and the other may need its ranges. To delete those of one, pass its id instead: %s"
+                  .formatted(ranges.getFirst().name(), list(choices))));
     }
   }
 

@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.snapshot.changes;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.cluster.operations.schedule.ArchiveSession;
 import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.backup.BackupPeers;
@@ -119,6 +120,9 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
         () -> {
           var index = lister.index(List.of()).only(nameOrId);
           index.requireOneCollection();
+          index.requireOwn(
+              nameOrId,
+              node.session(index.ranges().getFirst().collection()).map(ArchiveSession::owner));
           for (var range : index.ranges()) {
             peers
                 .ask(range.peer(), new BackupRequest.DeleteChain(range.collection(), range.chain()))
@@ -139,8 +143,16 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
           new Rejection.BadRequest("The archive is being restored; abort that first"));
     }
     archivers.find(collection).ifPresent(CollectionArchiver::flush); // ends the chain first
+    var listing = node.repository().list(collection);
+    var own = node.session(collection).orElse(null);
+    if (own != null
+        && listing.chains().stream().anyMatch(one -> one.end() == null && one.hasRivalOf(own))) {
+      throw new RejectedException(
+          new Rejection.BadRequest(
+              "A copy of this cluster, or its original, is writing the archive; delete it there, or three days after that has stopped"));
+    }
     var expirer = new ChainExpirer(node);
-    node.repository().list(collection).damaged().forEach(expirer::remove);
+    listing.damaged().forEach(expirer::remove);
     node.repository().find(collection, chain).ifPresent(expirer::remove);
     return true;
   }

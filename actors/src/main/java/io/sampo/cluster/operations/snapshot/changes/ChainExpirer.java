@@ -17,6 +17,9 @@ record ChainExpirer(ArchiveContext node) {
   /** A writer that has given no sign of life for so long is gone. */
   private static final Duration ABANDONED_AFTER = ArchivePolicy.ALIVE_INTERVAL.multipliedBy(3);
 
+  /** The longest time from the publication of a base until its chain lists it. */
+  private static final Duration MAX_UNLISTED_AGE = Duration.ofHours(1);
+
   /** Returns true if {@link #trim} has something to do. Does not block. */
   boolean needsTrim(Chain open) {
     long now = node.nowMillis();
@@ -123,17 +126,23 @@ record ChainExpirer(ArchiveContext node) {
 
   /**
    * Deletes the bases that a chain has given up, even damaged ones, and those that a failure has
-   * left in no chain. A damaged chain may list any of the latter that is not newer than itself.
+   * left in no chain. A damaged chain may list any of the latter that is not newer than itself, and
+   * a copy of this cluster may be about to list a new one.
    */
   private void removeUnusedBases(Chain before) {
     var all = node.backups().basesOf(before.collection());
     var listing = node.repository().list(before.collection());
+    boolean isShared =
+        listing.chains().stream().anyMatch(chain -> chain.end() == null && node.isForeign(chain));
+    var settled =
+        isShared ? Instant.ofEpochMilli(node.nowMillis()).minus(MAX_UNLISTED_AGE) : Instant.MAX;
     var unused = new HashSet<String>();
     before.bases().forEach(base -> unused.add(base.backup()));
     all.forEach(
         (name, written) -> {
-          if (listing.damaged().stream()
-              .allMatch(damaged -> written.isAfter(damaged.file().written()))) {
+          if (written.isBefore(settled)
+              && listing.damaged().stream()
+                  .allMatch(damaged -> written.isAfter(damaged.file().written()))) {
             unused.add(name);
           }
         });
