@@ -124,7 +124,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why) implements Repl
 
   @Override
   public CompletionStage<Void> vacuum() {
-    return rejectedLater("Get Info");
+    return rejectedLater("Vacuum");
   }
 
   @Override

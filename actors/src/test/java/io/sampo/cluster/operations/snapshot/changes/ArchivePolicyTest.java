@@ -51,6 +51,23 @@ class ArchivePolicyTest {
     assertThat(POLICY.needsBase(chain(retainSec), backlog, NOW)).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    // retain_sec, MiB in the base, period in seconds
+    "1, 0, 300",
+    "3600, 1, 3600",
+    "3600, 1024, 86400",
+    "3600, 1000000, 604800",
+    "2592000, 1000000, 2592000"
+  })
+  void spacesVacuumsByTheRetentionAndTheSize(long retainSec, long mebibytes, long periodSec) {
+    var chain = chain(retainSec);
+    var base = new Chain.Base("b", 0, 0, mebibytes << 20, 0, 1);
+
+    assertThat(POLICY.isVacuumDue(chain, base, NOW - periodSec * 999, NOW)).isFalse();
+    assertThat(POLICY.isVacuumDue(chain, base, NOW - periodSec * 1001, NOW)).isTrue();
+  }
+
   @Test
   void keepsTheBaseOfTheOldestRetainedMoment() {
     var chain = chain(7200, 9 * HOUR, 3 * HOUR, HOUR);
