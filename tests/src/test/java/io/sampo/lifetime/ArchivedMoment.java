@@ -2,6 +2,8 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** A moment that a site's archive has listed, with the state that it must restore. */
@@ -18,13 +20,30 @@ record ArchivedMoment(Site site, String collection, Instant time, Model model) {
         .members("collection", collection, "at", time.toString(), "as", target);
   }
 
-  /** Restores the moment, which must succeed. */
-  void check(SiteLife owner) {
-    tryRestore(owner).require(200);
+  /** Requires the archive to repair itself, and never to restore a wrong state meanwhile. */
+  static ArchivedMoment awaitRestorable(Site site, SiteLife owner) {
+    var last = new AtomicReference<ArchivedMoment>();
+    Waits.until(
+        "the archive restores a new moment",
+        () -> {
+          var moment = mark(site, owner.life());
+          last.set(moment);
+          return Waits.unless(moment.checkClaim(owner), moment.collection());
+        });
+    return Objects.requireNonNull(last.get());
   }
 
-  /** Restores the moment from a store that may be damaged. A failure must then show. */
-  boolean checkClaim(SiteLife owner) {
+  /** Restores the moment, which must succeed unless a step has damaged the store. */
+  void check(SiteLife owner) {
+    if (site.hasDamagedStore) {
+      checkClaim(owner);
+    } else {
+      tryRestore(owner).require(200);
+    }
+  }
+
+  /** Restores the moment, and returns whether that has succeeded. A failure must show. */
+  private boolean checkClaim(SiteLife owner) {
     var response = tryRestore(owner);
     if (response.status() != 200) {
       Waits.until(

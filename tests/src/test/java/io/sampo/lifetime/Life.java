@@ -154,6 +154,7 @@ final class Life {
   List<Model> check(List<Model> outcomes) {
     var matching = checkDefinition(outcomes);
     model = matching.getLast();
+    shards.checkReplicatedKeys();
     checkPoints(matching, Request.ANY_PEER);
     return matching;
   }

@@ -31,6 +31,9 @@ final class Model {
   /** The shard keys that serve requests. */
   final NavigableSet<String> keys = new TreeSet<>();
 
+  /** Those of them that were created with a replica on each peer, whatever the factor is. */
+  final NavigableSet<String> replicatedKeys = new TreeSet<>();
+
   final NavigableMap<Place, Point> points = new TreeMap<>();
 
   /** The points that have expired, and that the server may or may not have deleted. */
@@ -47,6 +50,7 @@ final class Model {
     copy.indexes.putAll(indexes);
     copy.settings.putAll(settings);
     copy.keys.addAll(keys);
+    copy.replicatedKeys.addAll(replicatedKeys);
     copy.points.putAll(points);
     copy.expired.putAll(expired);
     change.accept(copy);

@@ -65,7 +65,8 @@ record Options(
             sites,
             siteSteps);
     if (sites > 2 || (sites == 2 && (peers > 1 || options.standalone()))) {
-      throw new IllegalArgumentException("there are one or two sites, and two have one peer each");
+      throw new IllegalArgumentException(
+          "there are one or two sites, and two start with one peer each");
     }
     if (options.standalone() && peers > 1) {
       throw new IllegalArgumentException("several peers need a cluster");

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The peers that all lives share. One thread restarts them; any thread may send requests. */
 final class Servers implements AutoCloseable {
@@ -33,10 +34,11 @@ final class Servers implements AutoCloseable {
   private static final String BOUNDARY = "lifetime-7f3a9c1e5b";
 
   /** The archives of all lives. */
-  final SharedRead archives = new SharedRead();
+  final SharedRead archives = new SharedRead(Duration.ofSeconds(1));
 
   private final LocalCluster cluster;
-  private final List<Peer> peers;
+  private final List<Peer> peers = new CopyOnWriteArrayList<>();
+  private final Map<String, String> settings = new HashMap<>();
   private final boolean standalone;
   private final List<Long> ids = new ArrayList<>();
   private final Set<Route> used = ConcurrentHashMap.newKeySet();
@@ -44,20 +46,30 @@ final class Servers implements AutoCloseable {
   Servers(Path folder, int count, boolean standalone) {
     this.standalone = standalone;
     cluster = LocalCluster.direct(folder, count);
-    peers = cluster.peers();
-    for (var peer : peers) {
-      peer.heap(HEAP_MEGABYTES);
-      peer.set("service.api_key", Tokens.KEY);
-      peer.set("service.jwt_rbac", "true");
-      peer.set("storage.residency.idle_sec", Long.toString(IDLE.toSeconds()));
-      peer.set("storage.snapshots_config.archive_interval_sec", "1");
-      peer.set("cluster.consensus.silence_limit_ms", Long.toString(SILENCE.toMillis()));
-    }
+    cluster.peers().forEach(this::add);
+    set("service.api_key", Tokens.KEY);
+    set("service.jwt_rbac", "true");
+    set("storage.residency.idle_sec", Long.toString(IDLE.toSeconds()));
+    set("storage.snapshots_config.archive_interval_sec", "1");
+    set("cluster.consensus.silence_limit_ms", Long.toString(SILENCE.toMillis()));
+  }
+
+  private void add(Peer peer) {
+    peer.heap(HEAP_MEGABYTES);
+    settings.forEach(peer::set);
+    peers.add(peer);
   }
 
   /** Sets a configuration key of all peers for later starts. */
   void set(String key, String value) {
+    settings.put(key, value);
     peers.forEach(peer -> peer.set(key, value));
+  }
+
+  /** Lets another peer join, while no life sends requests. */
+  void addPeer() {
+    add(cluster.add());
+    start();
   }
 
   /** Starts the peers that are down, and waits until they all follow one leader. */
@@ -69,9 +81,7 @@ final class Servers implements AutoCloseable {
     if (!standalone) {
       Waits.until("the peers agree", this::disagreement);
     }
-    if (ids.isEmpty()) {
-      peers.forEach(peer -> ids.add(view(peer).path("peer_id").asLong()));
-    }
+    peers.stream().skip(ids.size()).forEach(peer -> ids.add(view(peer).path("peer_id").asLong()));
   }
 
   private Optional<String> disagreement() {

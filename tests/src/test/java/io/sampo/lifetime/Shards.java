@@ -185,18 +185,50 @@ final class Shards {
         model -> model.keys.add(key));
   }
 
+  /** Creates a plain key anew, with a replica on each peer. */
+  void createReplicatedKey(Dice dice) {
+    var key = dice.pick(Keys.PLAIN);
+    if (life.model.keys.contains(key)) {
+      dropKey(dice, key);
+    }
+    var body = Json.object("shard_key", Keys.json(key), "shards_number", dice.between(1, 2));
+    body.put("replication_factor", life.servers.count());
+    life.define(
+        dice,
+        Route.CREATE_KEY.at(life.collection).patient().body(body),
+        model -> {
+          model.keys.add(key);
+          model.replicatedKeys.add(key);
+        });
+    life.writer.fill(dice, key);
+  }
+
+  void checkReplicatedKeys() {
+    for (var key : life.model.replicatedKeys) {
+      var layout = layout();
+      if (layout.byShard().values().stream()
+          .anyMatch(
+              shard -> shard.getFirst().key().equals(key) && shard.size() < life.servers.count())) {
+        throw new Violation("a shard key lacks replicas", key + " in " + layout);
+      }
+    }
+  }
+
   void dropKey(Dice dice) {
     awaitQuiet();
-    for (var key : dice.some(ownKeys(), 1)) {
-      life.define(
-          dice,
-          Route.DELETE_KEY.at(life.collection).patient().members("shard_key", Keys.json(key)),
-          model -> {
-            model.keys.remove(key);
-            model.removeIf((place, _) -> place.key().equals(key));
-          });
-      life.writer.forgetKeysOf(key);
-    }
+    dice.some(ownKeys(), 1).forEach(key -> dropKey(dice, key));
+  }
+
+  private void dropKey(Dice dice, String key) {
+    life.define(
+        dice,
+        Route.DELETE_KEY.at(life.collection).patient().members("shard_key", Keys.json(key)),
+        model -> {
+          model.keys.remove(key);
+          model.replicatedKeys.remove(key);
+          model.removeIf((place, _) -> place.key().equals(key));
+        });
+    life.writer.forgetKeysOf(key);
   }
 
   private List<String> ownKeys() {

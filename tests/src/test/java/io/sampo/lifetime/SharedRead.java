@@ -7,13 +7,16 @@ import org.jspecify.annotations.Nullable;
 
 /** A costly read that many lives poll. They share its latest result. Thread-safe. */
 final class SharedRead {
-  private static final Duration MAX_AGE = Duration.ofSeconds(1);
-
+  private final Duration maxAge;
   private @Nullable JsonNode latest;
   private long readNanos;
 
+  SharedRead(Duration maxAge) {
+    this.maxAge = maxAge;
+  }
+
   synchronized JsonNode get(Supplier<JsonNode> read) {
-    if (latest == null || System.nanoTime() - readNanos > MAX_AGE.toNanos()) {
+    if (latest == null || System.nanoTime() - readNanos > maxAge.toNanos()) {
       latest = read.get();
       readNanos = System.nanoTime();
     }

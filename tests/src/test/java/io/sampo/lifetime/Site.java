@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A cluster of one peer, which is the primary or the standby of all lives. */
+/** A cluster that starts with one peer, and is the primary or the standby of all lives. */
 final class Site implements AutoCloseable {
   private static final Duration RESPONSE_LIMIT = Waits.LIMIT.plusMinutes(2);
 
@@ -22,8 +22,11 @@ final class Site implements AutoCloseable {
   /** The way by which the other site reaches this one. */
   final Relay link;
 
+  /** Whether a step has deleted or changed files in its store, which nobody may have read yet. */
+  boolean hasDamagedStore;
+
   private final Outages outages;
-  private final SharedRead status = new SharedRead();
+  private final SharedRead status = new SharedRead(Duration.ofMillis(250));
   private final AtomicInteger lives = new AtomicInteger();
 
   Site(Path folder, String name) {

@@ -1,15 +1,12 @@
 package io.sampo.lifetime;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One seed on two sites: its life on the primary, and its copies. One thread uses it at a time. */
 final class SiteLife {
@@ -42,6 +39,7 @@ final class SiteLife {
   private final List<String> log = new ArrayList<>();
   private Life life;
   private int taken;
+  private boolean hasFailed;
 
   SiteLife(Plan drawn, Site primary) {
     // Deferred points would hide on each copy for another time.
@@ -57,10 +55,48 @@ final class SiteLife {
     return life;
   }
 
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
   void create() {
-    DefinitionSteps.create(life, dice.fork());
+    createWithAlias(dice.oneIn(3) ? life.newName() : null);
+  }
+
+  /** Always draws the same definition: no failback replaces a collection's unnamed vector. */
+  private void createWithAlias(@Nullable String alias) {
+    life.alias = null;
+    DefinitionSteps.create(life, new Dice(plan.seed()));
     DefinitionSteps.patch(life, dice, Map.of(Setting.CHANGES, Json.object("retain_sec", 3_600)));
+    if (alias != null) {
+      AccessSteps.pointAlias(life, alias);
+    }
     life.check();
+  }
+
+  /** Deletes the collection, and creates another with its names. */
+  void recreate() {
+    var alias = life.alias;
+    life.abandon();
+    createWithAlias(alias);
+    reader.allowGap();
+  }
+
+  /** Goes on in a new collection, which takes the alias. Returns the former one. */
+  String moveAlias() {
+    var former = life.collection;
+    life.collection = life.newName();
+    createWithAlias(life.alias);
+    reader.allowGap();
+    return former;
+  }
+
+  /** Creates and fills a collection in which the life does not go on. */
+  Life createOther(Site site) {
+    var other = site.newLife("s" + plan.seed(), plan.traits());
+    DefinitionSteps.create(other, dice.fork());
+    other.check();
+    return other;
   }
 
   /** Takes the next of about so many equal parts of the plan. */
@@ -97,7 +133,10 @@ final class SiteLife {
 
   /** Deletes points, and undoes that as the manual says: restore, delete, alias. */
   void undoMistake(Site primary) {
-    var moment = ArchivedMoment.mark(primary, life);
+    var moment =
+        primary.hasDamagedStore
+            ? ArchivedMoment.awaitRestorable(primary, this)
+            : ArchivedMoment.mark(primary, life);
     var name = life.address();
     life.writer.write(dice.fork(), Route.DELETE);
     var target = life.newName();
@@ -105,33 +144,6 @@ final class SiteLife {
     Copies.goOnIn(life, target, new Original(name, List.of(moment.model()), null, null));
     AccessSteps.pointAlias(life, name);
     reader.allowGap();
-  }
-
-  /** Requires the files that {@code sampo follow --export} has written to have these points. */
-  void checkExport(Path folder, List<Place> places) {
-    var missing = new ArrayList<>(places);
-    var file = folder.resolve(life.collection + "-1.jsonl");
-    try {
-      for (var line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-        var point = Json.parse(line);
-        if (point.has("id") && !point.path("op").asText().equals("delete")) {
-          missing.remove(life.placeOf(point));
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    Violation.requireEqual("an export lacks points that were discarded", missing, List.of());
-  }
-
-  /** Returns the points of a later state that are new, or have another payload. */
-  static List<Place> writtenSince(Model earlier, Model later) {
-    return later.points.keySet().stream()
-        .filter(
-            place ->
-                !earlier.points.containsKey(place)
-                    || !earlier.point(place).payload().equals(later.point(place).payload()))
-        .toList();
   }
 
   /** Runs a comparison, and names the copy in its violation. */
@@ -143,7 +155,9 @@ final class SiteLife {
     }
   }
 
-  Failure failure(String during, RuntimeException e) {
+  /** Ends this life. */
+  Failure fail(String during, RuntimeException e) {
+    hasFailed = true;
     var kind = e instanceof Violation violation ? violation.kind() : "the test broke";
     var message = e instanceof Violation ? e.getMessage() : e + " " + List.of(e.getStackTrace());
     return new Failure(

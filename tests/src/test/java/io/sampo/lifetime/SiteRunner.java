@@ -3,7 +3,10 @@ package io.sampo.lifetime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
@@ -29,30 +32,35 @@ final class SiteRunner {
 
   private void run(List<Plan> plans) {
     long seed = plans.getFirst().seed();
-    try (var sites = new Sites(folder.resolve("from-" + seed), listener)) {
+    try (var sites = new Sites(folder.resolve("from-" + seed), plans, listener)) {
       try {
-        sites.start(plans);
-        takeSteps(sites, new Dice(seed));
+        take("START", sites, sites::start);
+        var dice = new Dice(seed);
+        for (var step : drawOrder(dice)) {
+          if (!sites.lives.living().isEmpty()) {
+            take(step.name(), sites, () -> step.action.accept(sites, dice.fork()));
+          }
+        }
       } catch (RuntimeException e) {
-        sites.failAll(e);
+        sites.lives.failAll(e);
       }
       sites.both().forEach(site -> loggedErrors.addAll(site.servers.loggedErrors()));
     }
   }
 
-  /** Takes each step once, in a random order. */
-  private void takeSteps(Sites sites, Dice dice) {
-    var steps = new SiteSteps(sites);
-    steps.checkCopies();
-    var left = new ArrayList<>(options.siteSteps());
-    while (!left.isEmpty() && sites.hasLives()) {
-      var step = left.remove(dice.below(left.size()));
-      long began = System.nanoTime();
-      sites.begin(step.name());
-      step.action.accept(steps, dice.fork());
-      steps.checkCopies();
-      System.out.printf(
-          "%s took %d s%n", step, Duration.ofNanos(System.nanoTime() - began).toSeconds());
-    }
+  private List<SiteStep> drawOrder(Dice dice) {
+    var steps = new ArrayList<>(options.siteSteps());
+    Collections.shuffle(steps, new SplittableRandom(dice.seed()));
+    steps.sort(Comparator.comparing(step -> step == SiteStep.SECOND_PEER));
+    return steps;
+  }
+
+  private static void take(String name, Sites sites, Runnable step) {
+    long began = System.nanoTime();
+    sites.begin(name);
+    step.run();
+    sites.checkCopies();
+    System.out.printf(
+        "%s took %d s%n", name, Duration.ofNanos(System.nanoTime() - began).toSeconds());
   }
 }

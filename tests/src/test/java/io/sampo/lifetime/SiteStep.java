@@ -2,19 +2,26 @@ package io.sampo.lifetime;
 
 import java.util.function.BiConsumer;
 
-/** What can happen to two sites. It hits all their lives at once. */
+/**
+ * What can happen to two sites. It hits all their lives at once. The rule is that every copy equals
+ * the model, or its status says that it does not. Each step ends with a standby that follows.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // the actions have no state
 enum SiteStep {
-  CUT_LINK(SiteSteps::cutLink),
-  SWITCHOVER(SiteSteps::switchOver),
-  FAILBACK(SiteSteps::promoteAndFailBack),
-  OLD_VOLUME(SiteSteps::rollBack),
-  CLONE(SiteSteps::startClone),
-  DAMAGED_STORE(SiteSteps::damageStore);
+  CUT_LINK(LinkSteps::cutLink),
+  MOVED_ALIAS(LinkSteps::moveAliases),
+  SWITCHOVER(LinkSteps::switchOver),
+  FAILBACK(LinkSteps::promoteAndFailBack),
+  OLD_VOLUME(DiskSteps::rollBack),
+  CLONE(DiskSteps::startClone),
+  DAMAGED_STORE(DiskSteps::damageStore),
 
-  final BiConsumer<SiteSteps, Dice> action;
+  /** Comes last, because only the volume of a single peer is a whole site. */
+  SECOND_PEER(LinkSteps::addPeers);
 
-  SiteStep(BiConsumer<SiteSteps, Dice> action) {
+  final BiConsumer<Sites, Dice> action;
+
+  SiteStep(BiConsumer<Sites, Dice> action) {
     this.action = action;
   }
 }

@@ -38,8 +38,7 @@ record StandbyCopy(Site standby, SiteLife owner) {
   /** Requires the copy to equal the model, or the status to say that it may not. */
   void checkClaim() {
     long now = System.nanoTime();
-    Waits.until("the status is new", () -> Waits.unless(askedAt(standby.status()) > now, now));
-    if (isInSyncSince(standby.status(), now)) {
+    if (isInSyncSince(statusAfter(now), now)) {
       check("a standby that is in sync", owner.life().model);
     }
   }
@@ -48,7 +47,7 @@ record StandbyCopy(Site standby, SiteLife owner) {
    * Waits until the standby has noticed that its source has returned from one state to an earlier
    * one. It may follow on only if that loses no point.
    */
-  void awaitRollback(Model lost, Model earlier) {
+  void awaitRollback(LostWrites lost) {
     long now = System.nanoTime();
     Waits.until(
         "the standby has noticed a rollback",
@@ -57,11 +56,21 @@ record StandbyCopy(Site standby, SiteLife owner) {
           return Waits.unless(isDiverged(status) || isInSyncSince(status, now), describe(status));
         });
     if (isDiverged(standby.status())) {
-      check("a diverged standby", lost);
+      check("a diverged standby", lost.life().model);
     } else {
-      Violation.requireEqual(
-          "a standby has discarded lost writes", SiteLife.writtenSince(earlier, lost), List.of());
+      Violation.requireEqual("a standby has discarded lost writes", lost.places(), List.of());
     }
+  }
+
+  /** Requires the status to name a collection of the life that only the standby has. */
+  void requireStopped(String collection) {
+    var state = find(statusAfter(System.nanoTime()), collection).path("state").asText();
+    Violation.requireEqual("a collection that the primary lacks is not reported", state, "stopped");
+  }
+
+  private JsonNode statusAfter(long nanos) {
+    Waits.until("the status is new", () -> Waits.unless(askedAt(standby.status()) > nanos, nanos));
+    return standby.status();
   }
 
   private void check(String what, Model model) {
@@ -85,10 +94,14 @@ record StandbyCopy(Site standby, SiteLife owner) {
   }
 
   private JsonNode find(JsonNode status) {
+    return find(status, owner.life().collection);
+  }
+
+  private static JsonNode find(JsonNode status, String collection) {
     return status
         .at("/link/collections")
         .valueStream()
-        .filter(copy -> copy.path("name").asText().equals(owner.life().collection))
+        .filter(copy -> copy.path("name").asText().equals(collection))
         .findFirst()
         .orElse(MissingNode.getInstance());
   }

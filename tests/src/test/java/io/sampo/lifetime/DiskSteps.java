@@ -1,0 +1,88 @@
+package io.sampo.lifetime;
+
+import java.time.Duration;
+
+/** Steps that roll back or copy the primary's volume, or damage its store. */
+final class DiskSteps {
+  /** Some rounds of the clone's archivers. The rule holds however many they complete. */
+  private static final Duration CLONE_TIME = Duration.ofSeconds(3);
+
+  /** These spare about half of the lives. */
+  private static final int CHUNKS_PER_DAMAGE = 8;
+
+  private static final int FILES_PER_DAMAGE = 40;
+
+  private DiskSteps() {}
+
+  /** Starts the primary on an older volume. It may accept writes before any copy notices. */
+  static void rollBack(Sites sites, Dice dice) {
+    var primary = sites.primary();
+    var volume = sites.folder.resolve("old-volume");
+    var earlier = sites.lives.map(one -> one.life().model);
+    primary.copyVolume(volume);
+    sites.advance();
+    sites.checkCopies();
+    var lost = sites.lives.map(one -> LostWrites.since(earlier.apply(one), one.life()));
+    var restoring = sites.lives.drawRestoring(dice);
+    var lostMoments = restoring.map(sites::mark);
+    // A restore also stores the end of an idle range, which a crash would otherwise lose.
+    restoring.forEach(one -> lostMoments.apply(one).check(one));
+    primary.link.cut();
+    primary.servers.kill(0);
+    primary.startOn(volume);
+    sites.lives.forEach(one -> one.goOn(primary, earlier.apply(one)));
+    for (int left = dice.below(3); left > 0; left--) {
+      sites.advance();
+    }
+    primary.link.heal();
+    sites.lives.forEach(one -> sites.standbyOf(one).awaitRollback(lost.apply(one)));
+    var export = sites.operator.exportAndFollow();
+    sites.lives.forEach(one -> lost.apply(one).requireIn(export));
+    restoring.forEach(
+        one -> (one.dice.oneIn(2) ? lostMoments.apply(one) : sites.mark(one)).check(one));
+  }
+
+  /** Starts a copy of the primary with the same store, and writes to both. */
+  static void startClone(Sites sites, Dice dice) {
+    var primary = sites.primary();
+    var volume = sites.folder.resolve("cloned-volume");
+    var restoring = sites.lives.drawRestoring(dice);
+    primary.copyVolume(volume);
+    try (var clone = new Site(sites.folder, "clone")) {
+      sites.bucket.serve(clone.servers, primary.name);
+      clone.startOn(volume);
+      restoring.forEach(
+          one -> {
+            var life = one.lifeOn(clone, one.life().model);
+            life.writer.write(one.dice.fork(), Route.UPSERT);
+            life.writer.write(one.dice.fork(), Route.DELETE);
+          });
+      if (dice.oneIn(2)) {
+        sites.advance();
+      }
+      Waits.pause(CLONE_TIME);
+    }
+    sites.advance();
+    restoring.forEach(one -> ArchivedMoment.awaitRestorable(primary, one));
+  }
+
+  /** Deletes or changes chunks and data files in the primary's store. */
+  static void damageStore(Sites sites, Dice dice) {
+    var primary = sites.primary();
+    sites.advance();
+    var restoring = sites.lives.drawRestoring(dice);
+    var moments = restoring.map(sites::mark);
+    var store = primary.name + "/backups/";
+    primary.hasDamagedStore = true;
+    sites.bucket.list(store + "archives/").stream()
+        .filter(name -> name.endsWith(".chunk"))
+        .filter(_ -> dice.oneIn(CHUNKS_PER_DAMAGE))
+        .forEach(name -> sites.bucket.damage(name, dice));
+    sites.bucket.list(store + "files/").stream()
+        .filter(_ -> dice.oneIn(FILES_PER_DAMAGE))
+        .forEach(name -> sites.bucket.damage(name, dice));
+    restoring.forEach(one -> moments.apply(one).check(one));
+    sites.advance();
+    restoring.forEach(one -> ArchivedMoment.awaitRestorable(primary, one));
+  }
+}

@@ -1,0 +1,61 @@
+package io.sampo.lifetime;
+
+import io.sampo.peers.LocalCluster;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs the standby as the manual says. */
+record Operator(Sites sites) {
+  /** Lets the standby follow these names, or all collections if there are none. */
+  void follow(List<String> names) {
+    sites.standby().call("PUT", "/standby", "remote", sites.primary().name, "collections", names);
+  }
+
+  /** Lets the standby save what only it has, and follow all collections. Returns the folder. */
+  Path exportAndFollow(String... options) {
+    var folder = sites.folder.resolve("export");
+    LocalCluster.delete(folder);
+    var command = new ArrayList<>(List.of("follow", sites.primary().name));
+    command.addAll(List.of("--export", folder.toString()));
+    command.addAll(List.of(options));
+    var life = sites.standby().newLife("operator", new Traits(1, false, false, false, false));
+    Commands.run(life, command.toArray(String[]::new));
+    return folder;
+  }
+
+  /** Swaps the roles as soon as the standby accepts that. The lives go on on the new primary. */
+  void switchOver() {
+    Waits.until(
+        "a switchover is accepted",
+        () -> {
+          deleteStopped();
+          var response = sites.standby().send("POST", "/standby/switchover");
+          return Waits.unless(response.isOk(), response.text());
+        });
+    sites.swapRoles();
+    sites.lives.forEach(one -> one.goOn(sites.primary(), one.life().model));
+  }
+
+  /** Deletes the standby's collections that the primary lacks. */
+  void deleteStopped() {
+    Waits.until(
+        "the standby has only the primary's collections",
+        () -> {
+          var extra = extraCollections();
+          extra.forEach(name -> sites.standby().send("DELETE", "/collections/" + name));
+          return Waits.unless(extra.isEmpty(), extra);
+        });
+  }
+
+  /** Returns the collections that only the standby has. */
+  List<String> extraCollections() {
+    var extra = new ArrayList<>(collectionsOf(sites.standby()));
+    extra.removeAll(collectionsOf(sites.primary()));
+    return extra;
+  }
+
+  private static List<String> collectionsOf(Site site) {
+    return site.call("GET", "/collections").findValuesAsText("name");
+  }
+}
