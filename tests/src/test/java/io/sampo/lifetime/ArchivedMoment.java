@@ -2,14 +2,21 @@ package io.sampo.lifetime;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/** A moment that a site's archive has listed, with the state that it must restore. */
+/** A moment in a site's archive, with the state that it must restore. */
 record ArchivedMoment(Site site, String collection, Instant time, Model model) {
+  /** Waits until the status says that the present state can be restored, and returns a moment. */
   static ArchivedMoment mark(Site site, Life life) {
-    var time = Moments.mark(life);
+    site.archiveStatus.await(
+        "the archive is up to date",
+        status -> {
+          var own = named(life.collection, status.result()).toList();
+          return Waits.unless(
+              own.stream().anyMatch(one -> status.isRecent(one.path("age_sec"))), own);
+        });
+    var time = Instant.ofEpochMilli(System.currentTimeMillis());
+    Waits.pause(Moments.MARGIN);
     life.client.note("# the archive has " + time);
     return new ArchivedMoment(site, life.collection, time, life.model);
   }
@@ -22,15 +29,10 @@ record ArchivedMoment(Site site, String collection, Instant time, Model model) {
 
   /** Requires the archive to repair itself, and never to restore a wrong state meanwhile. */
   static ArchivedMoment awaitRestorable(Site site, SiteLife owner) {
-    var last = new AtomicReference<ArchivedMoment>();
-    Waits.until(
+    return Waits.until(
         "the archive restores a new moment",
-        () -> {
-          var moment = mark(site, owner.life());
-          last.set(moment);
-          return Waits.unless(moment.checkClaim(owner), moment.collection());
-        });
-    return Objects.requireNonNull(last.get());
+        () -> mark(site, owner.life()),
+        moment -> Waits.unless(moment.checkClaim(owner), moment.collection()));
   }
 
   /** Restores the moment, which must succeed unless a step has damaged the store. */
@@ -69,12 +71,12 @@ record ArchivedMoment(Site site, String collection, Instant time, Model model) {
   }
 
   private boolean hasError() {
-    return own(site.call("GET", "/archives/status"))
+    return named(collection, site.archiveStatus.next().result())
         .anyMatch(status -> status.has("error") || status.has("damage"));
   }
 
   private boolean isListed() {
-    return own(site.servers.archives.get(() -> site.call("GET", "/archives")))
+    return named(collection, site.servers.archives.get(() -> site.call("GET", "/archives")))
         .flatMap(archive -> archive.path("ranges").valueStream())
         .anyMatch(
             range ->
@@ -82,7 +84,7 @@ record ArchivedMoment(Site site, String collection, Instant time, Model model) {
                     && !Instant.parse(range.path("to").asText()).isBefore(time));
   }
 
-  private Stream<JsonNode> own(JsonNode all) {
+  private static Stream<JsonNode> named(String collection, JsonNode all) {
     return all.valueStream().filter(one -> one.path("collection").asText().equals(collection));
   }
 }

@@ -1,12 +1,8 @@
 package io.sampo.lifetime;
 
-import java.time.Duration;
 
 /** Steps that roll back or copy the primary's volume, or damage its store. */
 final class DiskSteps {
-  /** Some rounds of the clone's archivers. The rule holds however many they complete. */
-  private static final Duration CLONE_TIME = Duration.ofSeconds(3);
-
   /** These spare about half of the lives. */
   private static final int CHUNKS_PER_DAMAGE = 8;
 
@@ -42,25 +38,28 @@ final class DiskSteps {
         one -> (one.dice.oneIn(2) ? lostMoments.apply(one) : sites.mark(one)).check(one));
   }
 
-  /** Starts a copy of the primary with the same store, and writes to both. */
+  /** Starts a copy of the primary with the same store, until it has archived writes of its own. */
   static void startClone(Sites sites, Dice dice) {
     var primary = sites.primary();
     var volume = sites.folder.resolve("cloned-volume");
     var restoring = sites.lives.drawRestoring(dice);
+    var copied = restoring.map(one -> one.life().model);
     primary.copyVolume(volume);
     try (var clone = new Site(sites.folder, "clone")) {
       sites.bucket.serve(clone.servers, primary.name);
+      // The clone finds these archives ahead of it, and can continue the others.
+      sites.advance(restoring.where(one -> one.dice.oneIn(3)));
       clone.startOn(volume);
       restoring.forEach(
           one -> {
-            var life = one.lifeOn(clone, one.life().model);
+            var life = one.lifeOn(clone, copied.apply(one));
             life.writer.write(one.dice.fork(), Route.UPSERT);
             life.writer.write(one.dice.fork(), Route.DELETE);
+            ArchivedMoment.mark(clone, life);
           });
       if (dice.oneIn(2)) {
-        sites.advance();
+        sites.advance(restoring);
       }
-      Waits.pause(CLONE_TIME);
     }
     sites.advance();
     restoring.forEach(one -> ArchivedMoment.awaitRestorable(primary, one));

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 /** Lives on two sites that act side by side. One that has failed takes no further part. */
 record Lives(List<SiteLife> members, BiConsumer<SiteLife, RuntimeException> onFailure) {
   /** Each restore lists the whole store and adds an archive to it, so their cost is quadratic. */
-  private static final int MAX_RESTORING = 10;
+  private static final int MAX_RESTORING = 8;
 
   List<SiteLife> living() {
     return members.stream().filter(one -> !one.hasFailed()).toList();

@@ -8,7 +8,7 @@ import java.util.Collections;
 /** Finds moments that the archive can restore. */
 final class Moments {
   /** Keeps the next write out of a moment's millisecond. */
-  private static final Duration MARGIN = Duration.ofMillis(5);
+  static final Duration MARGIN = Duration.ofMillis(5);
 
   private Moments() {}
 

@@ -14,6 +14,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A cluster that starts with one peer, and is the primary or the standby of all lives. */
 final class Site implements AutoCloseable {
+  /** A collection whose shape changes gets a base after 60 intervals, and bases are costly. */
+  private static final Duration ARCHIVE_INTERVAL = Duration.ofSeconds(2);
+
+  /** Lives wait for each other, so a shorter time would close most replicas in each step. */
+  private static final Duration IDLE = Duration.ofSeconds(10);
+
   private static final Duration RESPONSE_LIMIT = Waits.LIMIT.plusMinutes(2);
 
   final String name;
@@ -22,16 +28,20 @@ final class Site implements AutoCloseable {
   /** The way by which the other site reaches this one. */
   final Relay link;
 
+  final Status standbyStatus = new Status(() -> call("GET", "/standby"));
+  final Status archiveStatus = new Status(() -> call("GET", "/archives/status"));
+
   /** Whether a step has deleted or changed files in its store, which nobody may have read yet. */
   boolean hasDamagedStore;
 
   private final Outages outages;
-  private final SharedRead status = new SharedRead(Duration.ofMillis(250));
   private final AtomicInteger lives = new AtomicInteger();
 
   Site(Path folder, String name) {
     this.name = name;
     servers = new Servers(folder.resolve(name), 1, false);
+    servers.set("storage.snapshots_config.archive_interval_sec", "" + ARCHIVE_INTERVAL.toSeconds());
+    servers.set("storage.residency.idle_sec", "" + IDLE.toSeconds());
     outages = new Outages(servers, 1, 0); // never started: site steps restart the servers
     link = new Relay(servers.url(0).getPort());
   }
@@ -65,25 +75,23 @@ final class Site implements AutoCloseable {
     return response.result();
   }
 
-  /** Returns a recent {@code GET /standby}, with the time at which it was requested. */
-  JsonNode status() {
-    return status.get(
-        () -> Json.object("asked_nanos", System.nanoTime(), "link", call("GET", "/standby")));
-  }
-
   /** Copies the volume of the running peer at one instant, as a snapshot of its disk does. */
   void copyVolume(Path target) {
-    servers.whilePaused(
-        0,
-        () -> {
-          try (var files = Files.walk(volume())) {
-            for (var file : files.toList()) {
-              Files.copy(file, target.resolve(volume().relativize(file)));
-            }
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    servers.whilePaused(0, () -> copy(volume(), target));
+  }
+
+  /** Unlike {@link Files#copy}, it keeps the holes of the WALs, which add up to gigabytes. */
+  private static void copy(Path source, Path target) {
+    try {
+      var command = new ProcessBuilder("cp", "-R", source.toString(), target.toString());
+      if (command.inheritIO().start().waitFor() != 0) {
+        throw new IllegalStateException("cannot copy " + source);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      throw Waits.interrupted(e);
+    }
   }
 
   /** Starts the peer, which must be down, on a copy of a volume. That uses the copy up. */

@@ -76,7 +76,11 @@ final class Sites implements AutoCloseable {
 
   /** Lets each life take the next part of its plan. */
   void advance() {
-    lives.forEach(one -> one.advance(PARTS));
+    advance(lives);
+  }
+
+  void advance(Lives some) {
+    some.forEach(one -> one.advance(PARTS));
   }
 
   StandbyCopy standbyOf(SiteLife one) {

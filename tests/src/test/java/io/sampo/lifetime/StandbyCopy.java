@@ -6,20 +6,10 @@ import java.util.List;
 
 /** The standby's copy of one life's collection. */
 record StandbyCopy(Site standby, SiteLife owner) {
-  private static final double NANOS_PER_SECOND = 1e9;
-
-  /** Covers the rounding of the lag, and of the clock from which it is computed. */
-  private static final double MARGIN_SECONDS = 0.01;
-
   /** Waits until the status says that the copy has all writes. */
   void awaitInSync() {
-    long now = System.nanoTime();
-    Waits.until(
-        "the standby is in sync",
-        () -> {
-          var status = standby.status();
-          return Waits.unless(isInSyncSince(status, now), describe(status));
-        });
+    standby.standbyStatus.await(
+        "the standby is in sync", status -> Waits.unless(isInSync(status), describe(status)));
   }
 
   /** Like {@link #awaitInSync}, after which the copy must equal the model. */
@@ -37,40 +27,31 @@ record StandbyCopy(Site standby, SiteLife owner) {
 
   /** Requires the copy to equal the model, or the status to say that it may not. */
   void checkClaim() {
-    long now = System.nanoTime();
-    if (isInSyncSince(statusAfter(now), now)) {
+    if (isInSync(standby.standbyStatus.next())) {
       check("a standby that is in sync", owner.life().model);
     }
   }
 
   /**
-   * Waits until the standby has noticed that its source has returned from one state to an earlier
-   * one. It may follow on only if that loses no point.
+   * Waits until the standby has noticed that its source has returned to an earlier state. It may
+   * follow on only if that loses no point.
    */
   void awaitRollback(LostWrites lost) {
-    long now = System.nanoTime();
-    Waits.until(
-        "the standby has noticed a rollback",
-        () -> {
-          var status = standby.status();
-          return Waits.unless(isDiverged(status) || isInSyncSince(status, now), describe(status));
-        });
-    if (isDiverged(standby.status())) {
+    var noticed =
+        standby.standbyStatus.await(
+            "the standby has noticed a rollback",
+            status -> Waits.unless(isDiverged(status) || isInSync(status), describe(status)));
+    if (isDiverged(noticed)) {
       check("a diverged standby", lost.life().model);
     } else {
       Violation.requireEqual("a standby has discarded lost writes", lost.places(), List.of());
     }
   }
 
-  /** Requires the status to name a collection of the life that only the standby has. */
+  /** Requires the status to name another collection of the life, which only the standby has. */
   void requireStopped(String collection) {
-    var state = find(statusAfter(System.nanoTime()), collection).path("state").asText();
+    var state = find(standby.standbyStatus.next(), collection).path("state").asText();
     Violation.requireEqual("a collection that the primary lacks is not reported", state, "stopped");
-  }
-
-  private JsonNode statusAfter(long nanos) {
-    Waits.until("the status is new", () -> Waits.unless(askedAt(standby.status()) > nanos, nanos));
-    return standby.status();
   }
 
   private void check(String what, Model model) {
@@ -78,35 +59,33 @@ record StandbyCopy(Site standby, SiteLife owner) {
     SiteLife.checking(what, copy::check);
   }
 
-  private boolean isInSyncSince(JsonNode status, long nanos) {
+  private boolean isInSync(Status.Reading status) {
     var own = find(status);
-    double lag = own.path("lag_sec").asDouble(Double.MAX_VALUE) + MARGIN_SECONDS;
-    return own.path("state").asText().equals("following")
-        && lag < (askedAt(status) - nanos) / NANOS_PER_SECOND;
+    return own.path("state").asText().equals("following") && status.isRecent(own.path("lag_sec"));
   }
 
-  private boolean isDiverged(JsonNode status) {
+  private boolean isDiverged(Status.Reading status) {
     return find(status).path("state").asText().equals("diverged");
   }
 
-  private static long askedAt(JsonNode status) {
-    return status.path("asked_nanos").asLong();
-  }
-
-  private JsonNode find(JsonNode status) {
+  private JsonNode find(Status.Reading status) {
     return find(status, owner.life().collection);
   }
 
-  private static JsonNode find(JsonNode status, String collection) {
+  private static JsonNode find(Status.Reading status, String collection) {
     return status
-        .at("/link/collections")
+        .result()
+        .path("collections")
         .valueStream()
         .filter(copy -> copy.path("name").asText().equals(collection))
         .findFirst()
         .orElse(MissingNode.getInstance());
   }
 
-  private String describe(JsonNode status) {
-    return find(status) + " " + status.at("/link/error").asText();
+  private String describe(Status.Reading status) {
+    var own = find(status);
+    return (own.isMissingNode() ? "it does not list " + owner.life().collection : own.toString())
+        + " "
+        + status.result().path("error").asText();
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Pauses, and polls within a limit that only a failing server reaches. */
@@ -17,12 +18,18 @@ final class Waits {
 
   /** Polls until there is no obstacle. */
   static void until(String what, Supplier<Optional<String>> obstacle) {
+    until(what, obstacle, found -> found);
+  }
+
+  /** Polls until a value shows no obstacle, and returns it. */
+  static <T> T until(String what, Supplier<T> poll, Function<T, Optional<String>> obstacle) {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     for (int pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
       boolean last = System.nanoTime() > deadline;
-      var found = obstacle.get();
+      var value = poll.get();
+      var found = obstacle.apply(value);
       if (found.isEmpty()) {
-        return;
+        return value;
       }
       if (last) {
         throw new Violation("waited in vain until " + what, found.get());
