@@ -1,6 +1,5 @@
 package io.sampo.lifetime;
 
-
 /** Steps that roll back or copy the primary's volume, or damage its store. */
 final class DiskSteps {
   /** These spare about half of the lives. */

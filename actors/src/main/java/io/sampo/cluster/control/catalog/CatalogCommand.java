@@ -377,7 +377,8 @@ public sealed interface CatalogCommand {
 
   /**
    * Commits the commands in order as one change, even for read-only collections. It is rejected if
-   * the standby's link has changed.
+   * the standby's link has changed. An {@link UpdateCollection} in it gives a source its default
+   * {@code sampo_changes}, and is skipped if the collection has that setting.
    *
    * @param link the expected link, or {@code null} for none
    * @param following if set, a collection whose follower must have {@code term}

@@ -87,6 +87,9 @@ public final class StandbyRules {
     var events = new ArrayList<CatalogEvent>();
     var now = state;
     for (var command : change.commands()) {
+      if (replacesRetention(now, command)) {
+        continue;
+      }
       var decision = decideOne.apply(now, command);
       if (decision.rejection().isPresent()) {
         return CatalogCommandDecision.reject(decision.rejection().get());
@@ -97,6 +100,15 @@ public final class StandbyRules {
       }
     }
     return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  /** A client may have set its own {@code sampo_changes} since the standby found none. */
+  private static boolean replacesRetention(CatalogState state, CatalogCommand command) {
+    return command instanceof CatalogCommand.UpdateCollection(var name, _)
+        && state
+            .resolve(name)
+            .flatMap(entry -> entry.config().settings().changeRetention())
+            .isPresent();
   }
 
   static CatalogCommandDecision mirror(CatalogState state, CatalogCommand.MirrorConfig mirror) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.standby;
 
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.StandbyKey;
@@ -267,12 +268,9 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
     }
     var metadata = new HashMap<String, @Nullable Object>();
     metadata.put(CollectionSetting.CHANGES.key(), DEFAULT_CHANGES);
-    return Site.await(
-        site.apis()
-            .collections()
-            .update(
-                entry.name(),
-                new CollectionDiff(null, null, null, null, null, null, null, metadata),
-                null));
+    var diff = new CollectionDiff(null, null, null, null, null, null, null, metadata);
+    site.commit(site.link().orElse(null), new CatalogCommand.UpdateCollection(entry.name(), diff));
+    site.awaitPropagation();
+    return true;
   }
 }

@@ -10,9 +10,11 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionDiff;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +88,26 @@ class StandbyRulesTest {
         CatalogFixtures.entry(primary).config(),
         Map.of(new ShardId(0), List.of(new PeerId(1))),
         ReplicaState.ACTIVE);
+  }
+
+  @Test
+  void aStandbysDefaultRetentionNeverReplacesAClients() {
+    var byDefault = change(null, retention(Duration.ofDays(1)));
+    var set = CatalogFixtures.after(primary, retention(Duration.ofDays(7)));
+
+    assertThat(retentionIn(CatalogFixtures.after(primary, byDefault))).contains(Duration.ofDays(1));
+    assertThat(retentionIn(CatalogFixtures.after(set, byDefault))).contains(Duration.ofDays(7));
+  }
+
+  private static CatalogCommand retention(Duration time) {
+    var metadata = new HashMap<String, @Nullable Object>();
+    metadata.put("sampo_changes", Map.of("retain_sec", time.toSeconds()));
+    return new CatalogCommand.UpdateCollection(
+        "c", new CollectionDiff(null, null, null, null, null, null, null, metadata));
+  }
+
+  private static Optional<Duration> retentionIn(CatalogState state) {
+    return CatalogFixtures.entry(state).config().settings().changeRetention();
   }
 
   @Test
