@@ -9,6 +9,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.operations.schedule.BackupSchedule;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
@@ -29,6 +30,7 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
@@ -188,6 +190,8 @@ class BackupsTest {
       first.create(2, 2, null);
       write(first, "c", 0, POINTS, 1);
       var before = points(first, "c");
+      awaitCurrent(first);
+      awaitCurrent(second);
       var backup = backup(first);
       assertThat(folder.resolve("peer-2/snapshots/tmp/unfinished"))
           .as("the folder of its uploads")
@@ -396,6 +400,17 @@ class BackupsTest {
 
   static Catalog catalog(TestNode peer) {
     return peer.node().metadataPlane().metadata().catalog();
+  }
+
+  /** Waits until a backup would copy the peer's replicas. It passes over those that just opened. */
+  private static void awaitCurrent(TestNode peer) {
+    var registry = peer.node().dataPlane().registry();
+    var entry = entry(peer);
+    for (int shard : entry.shards().keySet()) {
+      var id = entry.replica(new ShardId(shard));
+      Polling.await(
+          () -> registry.find(id).filter(ReplicaFileSnapshotStore::isCurrent).isPresent());
+    }
   }
 
   static CollectionEntry entry(TestNode peer) {
