@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +77,30 @@ class ArchiveExpiryTest extends ArchiveFixture {
     assertThat(lastVacuum(node)).isEqualTo(vacuum);
     assertThat(bases(node)).isEqualTo(bases);
     assertRestores(node, state(node));
+  }
+
+  @Test
+  void aVacuumWaitsForRoomForASecondCopy() {
+    var room = new AtomicLong(Long.MAX_VALUE);
+    disk = new TestNode.DiskLimits(Map.of(), _ -> room.get());
+    var node = start(1);
+    node.create(1, 1, null);
+    writeMarked(node, 1);
+    archive(node, 3600);
+    delete(node, 0);
+    awaitArchived(node);
+    awaitBaseAfterRetention(node);
+    Polling.await(() -> lastVacuum(node).isPresent());
+    var before = lastVacuum(node);
+    room.set(1);
+
+    passRetention();
+
+    Polling.await(() -> hasError(node, "second copy") || !lastVacuum(node).equals(before));
+    assertThat(lastVacuum(node)).isEqualTo(before);
+    room.set(Long.MAX_VALUE);
+    passRetention();
+    Polling.await(() -> !lastVacuum(node).equals(before));
   }
 
   /** Lets the period of the vacuum pass, and then the retention of the base before it. */

@@ -253,4 +253,9 @@ abstract class ArchiveFixture {
           .toList();
     }
   }
+
+  static boolean hasError(TestNode peer, String text) {
+    return get(archives(peer).status()).stream()
+        .anyMatch(status -> String.valueOf(status.error()).contains(text));
+  }
 }

@@ -67,11 +67,6 @@ class ArchiveOutageTest extends ArchiveFixture {
     assertRestores(first, state(first));
   }
 
-  private static boolean hasError(TestNode peer, String text) {
-    return get(archives(peer).status()).stream()
-        .anyMatch(status -> String.valueOf(status.error()).contains(text));
-  }
-
   @Test
   void theRangeDoesNotGrowWhileTheArchivingPeerLacksAMajority() {
     var first = start(1, 2);

@@ -236,7 +236,7 @@ final class ShardOptimizer {
     if (closed) {
       vacuum.fail(CLOSED);
     }
-    wake();
+    resume();
     return done;
   }
 
@@ -251,6 +251,11 @@ final class ShardOptimizer {
       vacuum.fail(TURNED_OFF);
     } else if (paused || owner.hasFailed()) {
       vacuum.fail(Objects.requireNonNullElse(error, "the shard has failed"));
+      if (next().isEmpty()) {
+        // Only the request has failed. An idle shard would otherwise keep the error for good.
+        paused = false;
+        error = null;
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -47,9 +48,11 @@ class VacuumRequestTest {
 
   @TempDir Path folder;
 
+  private final ScriptedDisk disk = new ScriptedDisk();
+
   /** Opens a shard with 100 points, of which point 7 has the markers. */
   private EngineHarness open(OptimizersConfig optimizers) {
-    var rig = new EngineHarness(folder, EngineHarness.config(VECTORS, optimizers));
+    var rig = new EngineHarness(folder, EngineHarness.config(VECTORS, optimizers), disk, 1 << 20);
     var marked = new float[2];
     ByteBuffer.wrap(IN_VECTOR.getBytes(ISO_8859_1))
         .order(ByteOrder.LITTLE_ENDIAN)
@@ -144,6 +147,21 @@ class VacuumRequestTest {
       rig.apply(new UpdateOperation.DeletePoints(ids(7)));
 
       assertThatThrownBy(() -> vacuum(rig)).hasMessageContaining("turned off");
+    }
+  }
+
+  @Test
+  void aFailureLeavesAnIdleShardHealthyAndIsRetried() {
+    try (var rig = open(OptimizersConfig.DEFAULTS)) {
+      rig.apply(new UpdateOperation.DeletePoints(ids(7)));
+      disk.room(0);
+      assertThatThrownBy(() -> vacuum(rig)).hasMessageContaining("no space left");
+      disk.room(Long.MAX_VALUE);
+
+      assertThat(rig.engine().summary().status()).isNotEqualTo(CollectionInfo.Status.RED);
+      vacuum(rig);
+
+      assertThat(flush(rig).hasDeletedData()).isFalse();
     }
   }
 

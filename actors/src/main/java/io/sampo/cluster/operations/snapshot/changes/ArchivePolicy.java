@@ -94,7 +94,7 @@ record ArchivePolicy(Duration interval) {
 
   /**
    * Returns true if the period between vacuums has passed. It is at least the retention, so that
-   * they cause no more than one further copy of the collection in the store.
+   * the copy that one has replaced expires about when the next one begins.
    */
   boolean isVacuumDue(Chain chain, Chain.Base base, long sinceMillis, long nowMillis) {
     long bySizeSec =

@@ -211,9 +211,13 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
         new Rejection.ShardUnavailable("another writer has changed the archive meanwhile"));
   }
 
-  /** Throws if so many more bytes could leave no room for the collections beside the store. */
+  /** Returns false if so many more bytes could leave no room for the collections on that disk. */
+  boolean hasRoom(long bytes) {
+    return roomBytes.getAsLong() > bytes;
+  }
+
   void requireRoom(long bytes) {
-    if (roomBytes.getAsLong() <= bytes) {
+    if (!hasRoom(bytes)) {
       throw new RejectedException(
           new Rejection.InsufficientStorage("the disk of storage.snapshots_path is nearly full"));
     }

@@ -59,10 +59,22 @@ final class VacuumRunner {
     } else if (!ArchivePolicy.precedes(base, last, now)
         && node.policy().isVacuumDue(chain, base, last.startedMillis(), now)) {
       if (attempt == null || node.policy().isVacuumDue(chain, base, attempt.startedMillis(), now)) {
+        requireRoom(base);
         attempt = new Attempt(now, ConcurrentHashMap.newKeySet());
       }
       run(attempt, entry, shardsToVacuum(base));
       attempt = null;
+    }
+  }
+
+  /** A local store links the old files, so rewriting them frees nothing until the base expires. */
+  private void requireRoom(Chain.Base base) {
+    if (!node.repository().hasRoom(base.sizeBytes())) {
+      throw new RejectedException(
+          new Rejection.InsufficientStorage(
+              "deleted data stay in the archive, because the disk of storage.snapshots_path has no"
+                  + " room for a second copy of the collection (%d bytes)"
+                      .formatted(base.sizeBytes())));
     }
   }
 
