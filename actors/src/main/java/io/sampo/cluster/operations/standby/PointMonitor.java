@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.standby;
 
+import io.sampo.cluster.operations.standby.PointComparison.Version;
 import io.sampo.cluster.operations.standby.remote.Remote;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
@@ -15,7 +16,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +43,9 @@ final class PointMonitor {
   /** How long a switchover compares, while the primary still accepts writes. */
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final Duration CATCH_UP_TURN = Duration.ofMillis(500);
   private static final int MAX_CONCURRENT_COLLECTIONS = 4;
-  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+  private static final Duration ROUND_PAUSE = Duration.ofMillis(100);
   private static final Duration POLL = Duration.ofMillis(10);
 
   private final Site site;
@@ -75,15 +79,34 @@ final class PointMonitor {
       var current = Set.copyOf(followers.values());
       scans.keySet().retainAll(current);
       for (var follower : current) {
-        if (isRunning() && isSupported.getAsBoolean()) {
-          long startNanos = nanos();
-          boolean _ = tryVisit(follower, false, during(TURN));
-          long pauseNanos = (nanos() - startNanos) * PAUSE_FACTOR;
-          pause(Duration.ofNanos(Math.clamp(pauseNanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos())));
-        }
+        takeTurn(follower);
+        // Every second turn, so that many idle collections do not slow down a large one's pass.
+        findUnfinished().ifPresent(this::takeTurn);
       }
       pause(MIN_PAUSE);
     }
+  }
+
+  private void takeTurn(Follower follower) {
+    if (isRunning() && isSupported.getAsBoolean()) {
+      long startNanos = nanos();
+      boolean _ = tryVisit(follower, (scan, version) -> scan.isDue(version, nanos()), during(TURN));
+      long pauseNanos = (nanos() - startNanos) * PAUSE_FACTOR;
+      pause(Duration.ofNanos(Math.clamp(pauseNanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos())));
+    }
+  }
+
+  /** Returns the follower of the unfinished pass that has waited longest. */
+  private Optional<Follower> findUnfinished() {
+    return scans.entrySet().stream()
+        .filter(known -> known.getKey().received().isPresent())
+        .flatMap(
+            known ->
+                known.getValue().values().stream()
+                    .filter(scan -> !scan.ended())
+                    .map(scan -> Map.entry(known.getKey(), scan.atNanos())))
+        .min(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey);
   }
 
   /** Compares what has changed without a pause, as far as a limited time allows. Blocks. */
@@ -92,25 +115,29 @@ final class PointMonitor {
       return;
     }
     var hasTime = during(CATCH_UP_TIMEOUT);
-    var visits =
-        CompletableFuture.supplyAsync(
-            () ->
-                followers.values().stream()
-                    .gather(
-                        Gatherers.mapConcurrent(
-                            MAX_CONCURRENT_COLLECTIONS, follower -> catchUp(follower, hasTime)))
-                    .toList(),
-            site.threads());
+    long sinceNanos = nanos();
+    var visits = CompletableFuture.runAsync(() -> catchUp(sinceNanos, hasTime), site.threads());
     while (!visits.isDone() && hasTime.getAsBoolean()) {
       Site.pause(POLL);
     }
   }
 
-  private Follower catchUp(Follower follower, BooleanSupplier hasTime) {
-    while (hasTime.getAsBoolean() && !tryVisit(follower, true, hasTime)) {
-      pause(RETRY_DELAY);
+  /** Goes round in short turns, so that large collections leave time for the small ones. */
+  private void catchUp(long sinceNanos, BooleanSupplier hasTime) {
+    BiPredicate<PointScan, Version> isDue = (scan, version) -> scan.isBehind(version, sinceNanos);
+    Predicate<Follower> isDone =
+        follower -> !hasTime.getAsBoolean() || tryVisit(follower, isDue, during(CATCH_UP_TURN));
+    var left = List.copyOf(followers.values());
+    while (!left.isEmpty()) {
+      left =
+          left.stream()
+              .gather(
+                  Gatherers.mapConcurrent(
+                      MAX_CONCURRENT_COLLECTIONS, one -> Optional.of(one).filter(isDone.negate())))
+              .flatMap(Optional::stream)
+              .toList();
+      pause(left.isEmpty() ? Duration.ZERO : ROUND_PAUSE);
     }
-    return follower;
   }
 
   /** Returns at most one difference per collection, and none of one that is being repaired. */
@@ -141,10 +168,11 @@ final class PointMonitor {
         Remedies.overwrite(collection));
   }
 
-  private boolean tryVisit(Follower follower, boolean urgent, BooleanSupplier hasTime) {
+  /** Returns true if nothing is due afterwards. */
+  private boolean tryVisit(
+      Follower follower, BiPredicate<PointScan, Version> isDue, BooleanSupplier hasTime) {
     try {
-      visit(follower, urgent, hasTime);
-      return true;
+      return visit(follower, isDue, hasTime);
     } catch (RejectedException e) {
       LOG.debug("Cannot compare collection {} now: {}", follower.name(), Site.describe(e));
     } catch (RuntimeException e) {
@@ -156,7 +184,8 @@ final class PointMonitor {
   }
 
   /** Begins with the key that has waited longest, so a large or failing one delays no other. */
-  private void visit(Follower follower, boolean urgent, BooleanSupplier hasTime) {
+  private boolean visit(
+      Follower follower, BiPredicate<PointScan, Version> isDue, BooleanSupplier hasTime) {
     var known = scans.computeIfAbsent(follower, _ -> new ConcurrentHashMap<>());
     if (follower.progress().comparison() != null) {
       known.clear();
@@ -169,10 +198,11 @@ final class PointMonitor {
         Map.copyOf(known).entrySet().stream()
             .sorted(Comparator.comparingLong(entry -> entry.getValue().atNanos()))
             .toList();
+    boolean isDone = true;
     for (var entry : oldestFirst) {
       var key = entry.getKey();
       var version = versions.get(key);
-      if (version == null || !entry.getValue().isDue(version, urgent, nanos())) {
+      if (version == null || !isDue.test(entry.getValue(), version)) {
         continue;
       }
       var scan = entry.getValue().resume(version, nanos());
@@ -185,10 +215,12 @@ final class PointMonitor {
         scan = scan.advance(page, version, nanos());
         known.put(key, scan);
         if (!hasTime.getAsBoolean()) {
-          return;
+          return false;
         }
       } while (!scan.ended());
+      isDone &= !isDue.test(scan, version);
     }
+    return isDone;
   }
 
   private BooleanSupplier during(Duration time) {

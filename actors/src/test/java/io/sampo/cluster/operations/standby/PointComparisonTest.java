@@ -73,10 +73,19 @@ class PointComparisonTest {
   void aKeyIsReadAgainOnlyAfterAChangeAndARest() {
     var scan = PointScan.start(OLD, 0).advance(LAST, OLD, 0);
 
-    assertThat(scan.isDue(OLD, true, 1000 * REST)).isFalse();
-    assertThat(scan.isDue(NEW, false, REST - 1)).isFalse();
-    assertThat(scan.isDue(NEW, false, REST)).isTrue();
-    assertThat(scan.isDue(NEW, true, 0)).isTrue();
+    assertThat(scan.isBehind(OLD, 1000 * REST)).isFalse();
+    assertThat(scan.isDue(NEW, REST - 1)).isFalse();
+    assertThat(scan.isDue(NEW, REST)).isTrue();
+    assertThat(scan.isBehind(NEW, 1)).isTrue();
+  }
+
+  @Test
+  void aSwitchoverNeedsOnePassThatBeganAfterItsStart() {
+    var straddling = PointScan.start(OLD, 0).resume(NEW, 5).advance(LAST, NEW, 6);
+    var repeated = straddling.resume(NEW, 7).advance(LAST, NEW, 8);
+
+    assertThat(straddling.isBehind(NEW, 5)).isTrue();
+    assertThat(repeated.isBehind(new Version(Map.of(), Map.of(), 3), 5)).isFalse();
   }
 
   @Test
@@ -86,7 +95,7 @@ class PointComparisonTest {
 
     var ended = begun.advance(LAST, NEW, 0);
 
-    assertThat(ended.isDue(NEW, false, REST)).isTrue();
+    assertThat(ended.isDue(NEW, REST)).isTrue();
     assertThat(ended.resume(NEW, REST)).isEqualTo(PointScan.start(NEW, REST));
   }
 
@@ -97,8 +106,9 @@ class PointComparisonTest {
         PointScan.start(OLD, 0)
             .advance(new Page(ID, 16, null), OLD, 0)
             .advance(new Page(null, 16, wrong), OLD, 0);
-    assertThat(found.isDue(OLD, false, 1000 * REST)).isFalse();
-    assertThat(found.isDue(OLD, true, 0)).isTrue();
+    assertThat(found.isDue(OLD, 1000 * REST)).isFalse();
+    assertThat(found.isBehind(OLD, 1)).isTrue();
+    assertThat(found.isBehind(OLD, 0)).isFalse();
 
     var again = found.resume(NEW, REST);
 
