@@ -152,6 +152,12 @@ public record BalancerState(
     return keys.containsKey(REPLICA_TARGETS_PREFIX + name);
   }
 
+  /** Returns the target replica counts under {@code name}, if there are any. */
+  public static Optional<Map<ReplicaId, Integer>> orderOf(Map<String, String> keys, String name) {
+    return Optional.ofNullable(keys.get(REPLICA_TARGETS_PREFIX + name))
+        .map(text -> order(read(text)));
+  }
+
   public PeerAttributes traits(PeerId peer) {
     return traits.getOrDefault(peer, PeerAttributes.NONE);
   }

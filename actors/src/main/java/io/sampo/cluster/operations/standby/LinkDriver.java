@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -178,9 +179,10 @@ final class LinkDriver implements Runnable {
     var sources = now.byName();
     sources.keySet().removeIf(name -> !link.covers(name));
     obstacles.keySet().retainAll(sources.keySet());
+    var earlier = known == null ? Map.<String, Listing.Item>of() : known.byName();
     for (var source : sources.values()) {
       if (ownLink().equals(Optional.of(link))) {
-        assign(roles, source)
+        assign(roles, source, earlier.get(source.name()))
             .ifPresentOrElse(
                 obstacle -> obstacles.put(source.name(), obstacle),
                 () -> obstacles.remove(source.name()));
@@ -190,7 +192,8 @@ final class LinkDriver implements Runnable {
     roles.mirrorAliases();
   }
 
-  private Optional<Obstacle> assign(RoleAssigner roles, Listing.Item source) {
+  private Optional<Obstacle> assign(
+      RoleAssigner roles, Listing.Item source, Listing.@Nullable Item earlier) {
     Optional<Obstacle> obstacle = Optional.empty();
     try {
       // The history starts before the first cursor, unless the key may not set it.
@@ -202,7 +205,10 @@ final class LinkDriver implements Runnable {
       }
       site.state().resolve(source.name()).ifPresent(this::follow);
       site.state().resolve(source.name()).ifPresent(entry -> findUnsent(entry, source));
-      roles.mirrorReplicas(source);
+      // Just after a factor is lowered, one listing can show every key above it.
+      if (earlier != null && Objects.equals(earlier.keys(), source.keys())) {
+        roles.mirrorReplicas(source);
+      }
       return obstacle;
     } catch (RejectedException e) {
       return Optional.of(new Obstacle(false, Site.describe(e)));

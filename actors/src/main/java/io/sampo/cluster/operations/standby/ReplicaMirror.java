@@ -38,12 +38,16 @@ record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
                     null));
   }
 
-  /** Returns the command that has the balancer add the replicas, unless it is doing so. */
+  /**
+   * Returns the command that has the balancer add the replicas, unless it is doing so. It replaces
+   * an order that has too few peers left.
+   */
   Optional<CatalogCommand> command(CatalogState catalog) {
     // The collection's own id is the name under which a new replication factor is ordered.
     var name = entry.uuid() + "-keys";
+    var pending = BalancerState.orderOf(catalog.keys(), name);
     if (StandbyRules.writerTerm(catalog, entry.uuid()) == 0
-        || BalancerState.isOrdered(catalog.keys(), name)) {
+        || pending.filter(this::isFeasible).isPresent()) {
       return Optional.empty();
     }
     var targets = new HashMap<ReplicaId, Integer>();
@@ -56,7 +60,13 @@ record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
         }
       }
     }
-    return targets.isEmpty() ? Optional.empty() : Optional.of(BalancerState.order(name, targets));
+    return targets.isEmpty() && pending.isEmpty()
+        ? Optional.empty()
+        : Optional.of(BalancerState.order(name, targets));
+  }
+
+  private boolean isFeasible(Map<ReplicaId, Integer> targets) {
+    return targets.values().stream().allMatch(replicas -> replicas <= peers);
   }
 
   private Stream<Shortage> shortages() {

@@ -180,8 +180,9 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
 
   void mirrorReplicas(Listing.Item source) {
     var state = site.state();
+    int peers = site.peers().placementCandidates().size();
     Optional.ofNullable(state.collections().get(source.name()))
-        .map(entry -> new ReplicaMirror(entry, source, site.peers().known().size()))
+        .map(entry -> new ReplicaMirror(entry, source, peers))
         .flatMap(replicas -> replicas.command(state))
         .ifPresent(command -> site.commit(link, command));
   }

@@ -243,6 +243,21 @@ class SiteComparisonTest {
   }
 
   @Test
+  void anOrderForMoreReplicasThanPeersIsWithdrawn() {
+    copy("c");
+    east.apply(
+        ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(1, 2, 3))));
+    west.apply(
+        ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(1, 2))));
+    west.apply(addReplicas(3).orElseThrow());
+
+    west.apply(addReplicas(2).orElseThrow());
+
+    assertThat(BalancerState.of(west.state.keys()).orders()).isEmpty();
+    assertThat(addReplicas(2)).isEmpty();
+  }
+
+  @Test
   void aReplicaThatReplacesALostOneIsNotCopied() {
     copy("c");
     east.apply(
