@@ -93,7 +93,7 @@ public final class ShardKeyFixtures {
     return state;
   }
 
-  static CatalogState evolve(CatalogState state, CatalogCommand command) {
+  public static CatalogState evolve(CatalogState state, CatalogCommand command) {
     var decision = CatalogStateMachine.decide(state, command, Long.MAX_VALUE);
     decision
         .rejection()

@@ -1,12 +1,18 @@
 package io.sampo.cluster.data.collection.read;
 
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -77,6 +83,7 @@ public record ReshardingReadRetrier(
       return CompletableFuture.failedFuture(resharded(collection));
     }
     long version = routes.readVersion(collection);
+    var before = routes.find(collection);
     CompletionStage<T> response;
     try {
       response = read.get();
@@ -91,14 +98,28 @@ public record ReshardingReadRetrier(
                     .thenCompose(
                         _ ->
                             routes.readVersion(collection) == version
-                                    && !(wasInDoubt && mayHaveMissedAMove(collection))
+                                    && !(wasInDoubt && hasOtherKeys(collection, before))
                                 ? response
                                 : read(collection, read, attempts - 1)));
   }
 
   /** A peer that has just caught up may have read a fallback key that its tenant has left. */
-  private boolean mayHaveMissedAMove(String collection) {
-    return !peers.mayHaveMissedMetadata() && routes.of(collection).entry().isKeyed();
+  private boolean hasOtherKeys(String collection, Optional<CollectionEntry> before) {
+    var now = routes.find(collection);
+    return !now.equals(before)
+        && !now.map(ReshardingReadRetrier::readableKeys)
+            .equals(before.map(ReshardingReadRetrier::readableKeys));
+  }
+
+  private static List<ShardKeyEntry> readableKeys(CollectionEntry entry) {
+    return entry.keys().stream()
+        .filter(key -> key.shards().stream().allMatch(shard -> servesReads(entry, shard)))
+        .toList();
+  }
+
+  private static boolean servesReads(CollectionEntry entry, int shard) {
+    return entry.shards().getOrDefault(shard, Map.of()).values().stream()
+        .anyMatch(ReplicaState::servesReads);
   }
 
   /**

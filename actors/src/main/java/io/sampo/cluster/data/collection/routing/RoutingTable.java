@@ -10,6 +10,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,9 +81,14 @@ public final class RoutingTable {
         origins.incrementAndGet());
   }
 
+  /** Returns the collection as this peer knows it now. */
+  public Optional<CollectionEntry> find(String nameOrAlias) {
+    return catalog.state().resolve(nameOrAlias);
+  }
+
   /** Returns a version that changes whenever resharding moves reads to another shard. */
   public long readVersion(String nameOrAlias) {
-    return catalog.state().resolve(nameOrAlias).map(RoutingTable::readVersion).orElse(0L);
+    return find(nameOrAlias).map(RoutingTable::readVersion).orElse(0L);
   }
 
   private static long readVersion(CollectionEntry entry) {

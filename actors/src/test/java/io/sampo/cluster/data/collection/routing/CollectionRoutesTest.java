@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CollectionRoutesTest {
   private static final PeerId SELF = new PeerId(1);
 
-  private static RoutingTable table(Catalog catalog) {
+  static RoutingTable table(Catalog catalog) {
     var peers = ClusterMembershipView.alone(SELF);
     var replication = StubReplication.of(catalog, SELF, peers);
     var remote =
