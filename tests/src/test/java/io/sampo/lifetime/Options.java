@@ -57,7 +57,7 @@ record Options(
             number(given, "--from", 1, 0),
             number(given, "--steps", 100, 1),
             peers,
-            number(given, "--parallel", sites == 1 && peers == 1 ? 100 : 50, 1),
+            number(given, "--parallel", peers == 1 ? 50 : 20, 1),
             number(given, "--shrink", 8, 0),
             !names.remove("KILLS"),
             names.remove("CLUSTER"),
