@@ -66,6 +66,7 @@ public final class Main {
     loaded.notes().forEach(log::info);
     loaded.warnings().forEach(log::warn);
     loaded.errors().forEach(log::error);
+    var _ = CarrierGuard.start();
     var shutdown = Shutdown.onSignal();
     var initFile = new ReadyMarkerFile(workingFolder, System.getenv());
     try {
