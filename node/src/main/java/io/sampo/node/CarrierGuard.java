@@ -20,6 +20,9 @@ final class CarrierGuard implements Runnable, AutoCloseable {
   /** The scheduler's own default limit. */
   private static final int MAX_CARRIERS = 256;
 
+  /** A task without effect, which is linked before any stall. */
+  private static final Runnable PROBE = Thread::onSpinWait;
+
   private final VirtualThreadSchedulerMXBean scheduler =
       ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
   private final int usualCarriers = scheduler.getParallelism();
@@ -52,7 +55,7 @@ final class CarrierGuard implements Runnable, AutoCloseable {
 
   private boolean isStalled() throws InterruptedException {
     return scheduler.getQueuedVirtualThreadCount() > 0
-        && !Thread.startVirtualThread(Thread::onSpinWait).join(INTERVAL);
+        && !Thread.startVirtualThread(PROBE).join(INTERVAL);
   }
 
   private void restore() {
