@@ -42,6 +42,9 @@ public final class ShardUpdateDispatcher {
    */
   private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(10);
 
+  /** No retry begins later than this after the request, however long its timeout is. */
+  private static final Duration MAX_RETRY_TIME = Duration.ofSeconds(60);
+
   private static final Duration POLL = Duration.ofMillis(10);
 
   private static final UpdateRequest NO_OP =
@@ -110,9 +113,9 @@ public final class ShardUpdateDispatcher {
   }
 
   private long deadlineNanos(WriteOptions options) {
-    var limit = Objects.requireNonNullElse(options.timeout(), FENCE_TIMEOUT);
+    var limit = Objects.requireNonNullElse(options.timeout(), MAX_RETRY_TIME);
     return scheduler.nanoTime()
-        + (limit.compareTo(FENCE_TIMEOUT) < 0 ? limit : FENCE_TIMEOUT).toNanos();
+        + (limit.compareTo(MAX_RETRY_TIME) < 0 ? limit : MAX_RETRY_TIME).toNanos();
   }
 
   /**
@@ -126,8 +129,10 @@ public final class ShardUpdateDispatcher {
       this(id, options, untilNanos, false, false);
     }
 
-    RetryContext retry() {
-      return new RetryContext(id, options, untilNanos, isClaim, true);
+    /** Counts from the first fence, because the update may have waited for a leader before it. */
+    RetryContext retry(long nowNanos) {
+      long leftNanos = Math.min(untilNanos - nowNanos, FENCE_TIMEOUT.toNanos());
+      return new RetryContext(id, options, nowNanos + leftNanos, isClaim, true);
     }
   }
 
@@ -179,7 +184,7 @@ public final class ShardUpdateDispatcher {
         .exceptionallyCompose(
             failure ->
                 FutureExceptionUnwrapper.cause(failure) instanceof PointsMovedException
-                    ? later(target, part, way.retry())
+                    ? later(target, part, way.retry(scheduler.nanoTime()))
                     : CompletableFuture.failedFuture(failure));
   }
 
