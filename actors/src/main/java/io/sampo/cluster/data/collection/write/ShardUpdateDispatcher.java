@@ -123,7 +123,7 @@ public final class ShardUpdateDispatcher {
    *
    * @param isClaim whether the parts only select the shards, which store nothing but a receipt
    */
-  private record RetryContext(
+  record RetryContext(
       RequestId id, WriteOptions options, long untilNanos, boolean isClaim, boolean retried) {
     RetryContext(RequestId id, WriteOptions options, long untilNanos) {
       this(id, options, untilNanos, false, false);
