@@ -145,14 +145,9 @@ public record BalancerState(
   }
 
   /**
-   * Returns true if the cluster metadata holds target replica counts under {@code name}. The name
-   * is the id of the collection or peer that caused those targets.
+   * Returns the target replica counts under {@code name}, if there are any. The name is the id of
+   * the collection or peer that caused them.
    */
-  public static boolean isOrdered(Map<String, String> keys, String name) {
-    return keys.containsKey(REPLICA_TARGETS_PREFIX + name);
-  }
-
-  /** Returns the target replica counts under {@code name}, if there are any. */
   public static Optional<Map<ReplicaId, Integer>> orderOf(Map<String, String> keys, String name) {
     return Optional.ofNullable(keys.get(REPLICA_TARGETS_PREFIX + name))
         .map(text -> order(read(text)));

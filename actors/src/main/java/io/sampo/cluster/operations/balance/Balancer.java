@@ -129,7 +129,7 @@ public final class Balancer {
   private void follow(CatalogState next) {
     var before = last;
     last = next;
-    changed.keySet().removeIf(uuid -> BalancerState.isOrdered(next.keys(), uuid.toString()));
+    changed.entrySet().removeIf(change -> isOrdered(next, change.getKey(), change.getValue()));
     for (var change : next.changesSince(before)) {
       var entry = change.entry();
       if (change.after() == null) {
@@ -138,6 +138,13 @@ public final class Balancer {
         changed.put(entry.uuid(), factor(entry));
       }
     }
+  }
+
+  /** The targets of an earlier change may still be stored, and do not count. */
+  private static boolean isOrdered(CatalogState catalog, UUID collection, int factor) {
+    return BalancerState.orderOf(catalog.keys(), collection.toString())
+        .filter(targets -> targets.values().stream().allMatch(target -> target == factor))
+        .isPresent();
   }
 
   private static int factor(CollectionEntry entry) {

@@ -388,6 +388,21 @@ class BalancerTest {
   }
 
   @Test
+  void aFactorThatChangesAgainMeanwhileIsCarriedOut() {
+    collection(2);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+    factor(3);
+    look(balancer, 1);
+
+    factor(4);
+    execute(new CatalogCommand.SetKey("unrelated", "1"));
+    look(balancer, 30);
+
+    assertThat(replicas()).allMatch(peers -> peers.size() == 4);
+  }
+
+  @Test
   void aPeerIsEmptiedAndThenRemovedAndItsKeysWithIt() {
     collection(3);
     var balancer = balancer(BalanceMode.OFF);
