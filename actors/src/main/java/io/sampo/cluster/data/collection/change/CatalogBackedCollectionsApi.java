@@ -284,10 +284,9 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
    */
   public CompletionStage<Void> usable(String collection, UUID uuid, Duration limit) {
     var group = ShardReadinessWaiter.Group.all(uuid);
+    var opened = shards.awaitInitialized(group, limit).thenCompose(_ -> shards.opened(group));
     return shards
-        .awaitInitialized(group, limit)
-        .thenCompose(_ -> shards.opened(group))
-        .thenCompose(_ -> shards.awaitPropagated(limit))
+        .propagatedAfter(opened, () -> limit)
         .toCompletableFuture()
         .copy()
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)

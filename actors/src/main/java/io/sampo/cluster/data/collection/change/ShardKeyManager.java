@@ -104,10 +104,10 @@ record ShardKeyManager(
       NewShardKey wanted,
       ShardReadinessWaiter.Group group,
       Supplier<Duration> left) {
+    var indexed =
+        shards.opened(group).thenCompose(_ -> index(collection.uuid(), wanted.key(), left.get()));
     return shards
-        .opened(group)
-        .thenCompose(_ -> index(collection.uuid(), wanted.key(), left.get()))
-        .thenCompose(_ -> shards.awaitPropagated(left.get()))
+        .propagatedAfter(indexed, left)
         .toCompletableFuture()
         .copy()
         .orTimeout(left.get().toMillis(), TimeUnit.MILLISECONDS)

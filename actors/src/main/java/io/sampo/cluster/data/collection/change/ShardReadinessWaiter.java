@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -75,8 +76,14 @@ record ShardReadinessWaiter(
     return opened;
   }
 
-  /** Completes when all live peers have applied this peer's current catalog index. */
-  CompletionStage<Void> awaitPropagated(Duration limit) {
-    return peers.awaitCatalog(catalog.state().index(), limit);
+  /**
+   * Completes like the step, but only when all live peers have applied this peer's catalog. The
+   * client's next request may go to any of them, even if a replica here has failed to open.
+   */
+  CompletionStage<Void> propagatedAfter(CompletionStage<?> step, Supplier<Duration> limit) {
+    return step.handle((_, _) -> catalog.state().index())
+        .thenCompose(index -> peers.awaitCatalog(index, limit.get()))
+        .thenCompose(_ -> step)
+        .thenApply(_ -> null);
   }
 }
