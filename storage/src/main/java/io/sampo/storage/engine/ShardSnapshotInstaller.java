@@ -26,8 +26,8 @@ public final class ShardSnapshotInstaller {
    * the shard has either the old or the new data.
    *
    * @param folder directory of the shard, which must be closed
-   * @param frozen the snapshot directory, validated by {@link ValidatedShardSnapshot}; may be
-   *     deleted afterwards
+   * @param frozen the snapshot directory, validated by {@link ValidatedShardSnapshot}. The shard
+   *     takes its files over, and the directory is deleted
    * @param replicaState combines the shard's own replica state with the snapshot's
    * @throws StorageException on an I/O error, which leaves the shard unchanged
    */
@@ -63,6 +63,11 @@ public final class ShardSnapshotInstaller {
           segment.files());
     }
     new ManifestFile(DISK, folder).write(adopted);
+    try {
+      DISK.delete(frozen);
+    } catch (StorageException _) {
+      // The shard then copies the files that it appends to when it opens them.
+    }
   }
 
   /**

@@ -64,9 +64,15 @@ public final class AppendFile implements AutoCloseable {
         disk, path, chunkBytes, disk.create(path), new Checksums(), new MemorySegment[0], 0);
   }
 
-  /** Opens a file for appending, verifies its checksums and truncates it to the given length. */
+  /**
+   * Opens a file for appending, verifies its checksums and truncates it to the given length.
+   *
+   * <p>Its other hard links keep their content. A backup, snapshot or fork may have linked the file
+   * after it was sealed, and a crash may have come before a manifest recorded that.
+   */
   public static AppendFile open(
       Disk disk, Path path, long chunkBytes, FileLengthAndChecksums extent) {
+    disk.unshare(path, extent.lengthBytes());
     var file = disk.open(path);
     try {
       var checksums = Checksums.verify(file, extent);

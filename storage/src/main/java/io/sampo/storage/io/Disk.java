@@ -19,6 +19,12 @@ public interface Disk {
   DiskFile open(Path file);
 
   /**
+   * Makes a file safe to change. If it has other hard links, durably replaces it with a copy of its
+   * first {@code lengthBytes}.
+   */
+  void unshare(Path file, long lengthBytes);
+
+  /**
    * Reads a range of a file and passes it to {@code chunks}. Bypasses the page cache if the file
    * system allows. An unreadable range is reported as {@code Corrupt}.
    *

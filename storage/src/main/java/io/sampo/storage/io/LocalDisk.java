@@ -63,6 +63,27 @@ public final class LocalDisk implements Disk {
     }
   }
 
+  @Override
+  public void unshare(Path file, long lengthBytes) {
+    if (isShared(file)) {
+      var copy = temporary(file);
+      delete(copy);
+      ImmutableFileOperations.copy(
+          file, Math.min(lengthBytes, ImmutableFileOperations.size(file)), copy);
+      ImmutableFileOperations.publish(copy, file);
+    }
+  }
+
+  private static boolean isShared(Path file) {
+    try {
+      return (int) Files.getAttribute(file, "unix:nlink") > 1;
+    } catch (UnsupportedOperationException _) {
+      return true; // the file system does not count links
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
   /**
    * Allocates memory backed by a temporary file. The file is filled with zeros rather than left
    * sparse, so that a full disk throws here instead of raising SIGBUS later.
@@ -112,8 +133,7 @@ public final class LocalDisk implements Disk {
   }
 
   private void put(Path file, ByteBuffer content, boolean force) {
-    var temporary =
-        PortableFileNames.resolve(file.resolveSibling(""), PortableFileNames.name(file) + ".new");
+    var temporary = temporary(file);
     try (var to = create(temporary)) {
       to.write(content, 0);
       if (force) {
@@ -126,6 +146,11 @@ public final class LocalDisk implements Disk {
     } catch (IOException e) {
       throw StorageException.of(file, e);
     }
+  }
+
+  private static Path temporary(Path file) {
+    return PortableFileNames.resolve(
+        file.resolveSibling(""), PortableFileNames.name(file) + ".new");
   }
 
   private static Path parent(Path file) {

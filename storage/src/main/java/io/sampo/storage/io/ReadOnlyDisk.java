@@ -21,6 +21,9 @@ public final class ReadOnlyDisk implements Disk, AutoCloseable {
   }
 
   @Override
+  public void unshare(Path file, long lengthBytes) {}
+
+  @Override
   public boolean exists(Path file) {
     return DISK.exists(file);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -97,5 +98,34 @@ class HardLinkSnapshotTest {
         assertThat(sum(copy)).isEqualTo(expected);
       }
     }
+  }
+
+  @Test
+  void linkedCopySurvivesACrashBeforeTheSealIsDurable() {
+    var config = EngineHarness.plain(2, Distance.DOT);
+    try (var rig = new EngineHarness(folder.resolve("shard"), config, LocalDisk.INSTANCE, 512)) {
+      rig.apply(upsert(0, 0));
+      rig.flush();
+      for (int id = 1; id < 40; id++) {
+        rig.apply(upsert(id, id));
+      }
+      var frozen = freeze(rig);
+      var files = ShardSnapshotFileEntry.of(LocalDisk.INSTANCE.read(frozen.manifest()));
+      files.forEach(file -> file.place(frozen.folder().resolve(file.path()), copyOf(file)));
+      LocalDisk.INSTANCE.delete(frozen.folder());
+
+      rig.reopen();
+      rig.apply(upsert(99, 99));
+      rig.flush();
+
+      assertThat(files).anyMatch(ShardSnapshotFileEntry::settled);
+      assertThat(files).allMatch(file -> file.isAt(copyOf(file)));
+      rig.reopen();
+      assertThat(rig.all()).hasSize(2);
+    }
+  }
+
+  private Path copyOf(ShardSnapshotFileEntry file) {
+    return folder.resolve(file.path().replace('/', '-'));
   }
 }

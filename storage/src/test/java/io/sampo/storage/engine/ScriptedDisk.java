@@ -44,6 +44,11 @@ public final class ScriptedDisk implements Disk {
   }
 
   @Override
+  public void unshare(Path file, long lengthBytes) {
+    LocalDisk.INSTANCE.unshare(file, lengthBytes);
+  }
+
+  @Override
   public MemorySegment scratch(Path file, long bytes, Arena arena) {
     take(file, bytes);
     return LocalDisk.INSTANCE.scratch(file, bytes, arena);
