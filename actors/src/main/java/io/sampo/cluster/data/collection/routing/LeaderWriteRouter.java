@@ -405,8 +405,10 @@ final class LeaderWriteRouter {
       case DEFER -> tryLeader(leaders.defer());
       case SKIP -> tryLeader(leaders.skip());
       case REPEAT -> tryLeader(leaders);
-      case AWAIT_LOCAL -> retryLater(failedElsewhere.orElseThrow(), () -> tryLeader(leaders));
-      case RESTART -> retryLater(((RejectedException) error).rejection());
+      case AWAIT_LOCAL ->
+          retryLater(failedElsewhere.orElseThrow(), leaderWaitTimeout(), () -> tryLeader(leaders));
+      case RESTART ->
+          retryLater(((RejectedException) error).rejection(), restartTimeout(), this::attempt);
       case FAIL_STRONG -> {
         var cause =
             error instanceof RejectedException e
@@ -486,17 +488,25 @@ final class LeaderWriteRouter {
         LEADER_WAIT_TIMEOUT, Objects.requireNonNullElse(options.timeout(), LEADER_WAIT_TIMEOUT));
   }
 
+  /** With a majority, a leader is on its way, so a client that allows it waits longer for one. */
+  private Duration restartTimeout() {
+    var timeout = options.timeout();
+    return timeout != null && dependencies.peers().hasQuorum()
+        ? shorter(timeout, FORWARD_TIMEOUT)
+        : leaderWaitTimeout();
+  }
+
   private CompletionStage<UpdateResult> retryLater(Rejection orElse) {
-    return retryLater(orElse, this::attempt);
+    return retryLater(orElse, leaderWaitTimeout(), this::attempt);
   }
 
   /**
    * Retries the write by running {@code attempt} after a pause. Fails with {@code orElse} if the
-   * time limit for finding a leader has passed.
+   * write has waited for {@code limit}.
    */
   private CompletionStage<UpdateResult> retryLater(
-      Rejection orElse, Supplier<CompletionStage<UpdateResult>> attempt) {
-    if (hasWaited(leaderWaitTimeout())) {
+      Rejection orElse, Duration limit, Supplier<CompletionStage<UpdateResult>> attempt) {
+    if (hasWaited(limit)) {
       return reject(orElse);
     }
     return dependencies.scheduler().pause(RETRY_DELAY).thenCompose(_ -> attempt.get());

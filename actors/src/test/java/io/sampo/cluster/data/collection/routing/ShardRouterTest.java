@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.MissingShards;
@@ -38,10 +39,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ShardRouterTest {
   private static final ShardWriteRequest NOTHING =
@@ -85,6 +91,10 @@ class ShardRouterTest {
   private final ShardRouter router = router();
 
   private ShardRouter router() {
+    return router(SystemClockScheduler.INSTANCE);
+  }
+
+  private ShardRouter router(Scheduler scheduler) {
     var alone = ClusterMembershipView.alone(SELF);
     var peers =
         (ClusterMembershipView)
@@ -110,7 +120,7 @@ class ShardRouterTest {
             replication.verifier(),
             replication.deactivation(),
             new ReshardingWriteFence(catalog),
-            SystemClockScheduler.INSTANCE));
+            scheduler));
   }
 
   /** A stub of the replicas on other peers. */
@@ -433,6 +443,58 @@ class ShardRouterTest {
         .hasMessageContaining("the peers do not agree on who leads shard 0");
     assertThat(own.operations).isZero();
     assertThat(handedTo).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({", 4, true", ", 8, false", "30, 8, true", "30, 40, false", "240, 70, false"})
+  void writeWaitsForAStartingLeaderWithinItsTimeout(
+      @Nullable Long timeoutSeconds, int startSeconds, boolean succeeds) {
+    catalog.publish(state(2, Map.of(0, Map.of(1L, ACTIVE))));
+    var time = new SteppedScheduler();
+    var timeout = timeoutSeconds == null ? null : Duration.ofSeconds(timeoutSeconds);
+
+    var write =
+        router(time).write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.WEAK, timeout));
+    time.pass(startSeconds);
+    own.leads = true;
+    time.pass(1);
+
+    assertThat(write.state()).isEqualTo(succeeds ? Future.State.SUCCESS : Future.State.FAILED);
+  }
+
+  /** Runs its tasks once per second of virtual time, whatever their delays. */
+  private static final class SteppedScheduler implements Scheduler {
+    private final List<Runnable> tasks = new ArrayList<>();
+    private long nanos;
+
+    void pass(int seconds) {
+      for (int i = 0; i < seconds; i++) {
+        nanos += TimeUnit.SECONDS.toNanos(1);
+        var due = List.copyOf(tasks);
+        tasks.clear();
+        due.forEach(Runnable::run);
+      }
+    }
+
+    @Override
+    public long nanoTime() {
+      return nanos;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      tasks.add(task);
+    }
+
+    @Override
+    public void later(Duration delay, Executor executor, Runnable task) {
+      execute(task);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
+      return future;
+    }
   }
 
   @Test
