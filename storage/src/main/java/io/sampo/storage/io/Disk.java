@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * and throw {@link StorageException}.
  */
 public interface Disk {
-  /** Creates or truncates a file and opens it for reading and writing. */
+  /** Creates a file for reading and writing. Other links to a replaced file keep its content. */
   DiskFile create(Path file);
 
   /** Opens an existing file for reading and writing. */

@@ -99,11 +99,16 @@ public final class ImmutableFileOperations {
     }
   }
 
-  /** Copies a prefix of a file to a new file. */
+  /** Copies a prefix, which must be within the file, to a new file. */
   public static void copy(Path file, long lengthBytes, Path to) {
     try (var in = read(file, 0, lengthBytes);
         var out = write(to)) {
-      in.transferTo(out);
+      long copied = in.transferTo(out);
+      if (copied < lengthBytes) {
+        throw new StorageException(
+            new StorageFailure.Corrupt(
+                file, copied, "the file ends " + (lengthBytes - copied) + " bytes early"));
+      }
     } catch (IOException e) {
       throw StorageException.of(to, e);
     }

@@ -42,6 +42,7 @@ public final class LocalDisk implements Disk {
   }
 
   private static LocalFile make(Path file) {
+    deleteFile(file);
     return open(
         file,
         StandardOpenOption.CREATE,
@@ -67,10 +68,22 @@ public final class LocalDisk implements Disk {
   public void unshare(Path file, long lengthBytes) {
     if (isShared(file)) {
       var copy = temporary(file);
-      delete(copy);
-      ImmutableFileOperations.copy(
-          file, Math.min(lengthBytes, ImmutableFileOperations.size(file)), copy);
-      ImmutableFileOperations.publish(copy, file);
+      deleteFile(copy);
+      try {
+        ImmutableFileOperations.copy(
+            file, Math.min(lengthBytes, ImmutableFileOperations.size(file)), copy);
+        ImmutableFileOperations.publish(copy, file);
+      } finally {
+        deleteFile(copy);
+      }
+    }
+  }
+
+  private static void deleteFile(Path file) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
     }
   }
 

@@ -153,4 +153,23 @@ class AppendFileTest {
       }
     }
   }
+
+  @Test
+  void createLeavesOtherLinksAlone() throws IOException {
+    var linked = Files.write(folder.resolve("linked"), random(1, 10));
+    Files.createLink(path, linked);
+
+    AppendFile.create(LocalDisk.INSTANCE, path, CHUNK).close();
+
+    assertThat(linked).hasBinaryContent(random(1, 10));
+  }
+
+  @Test
+  void copyOfAShortFileFails() throws IOException {
+    Files.write(path, random(1, 10));
+
+    assertThatThrownBy(() -> ImmutableFileOperations.copy(path, 11, folder.resolve("copy")))
+        .isInstanceOf(StorageException.class)
+        .hasMessageContaining("ends 1 bytes early");
+  }
 }
