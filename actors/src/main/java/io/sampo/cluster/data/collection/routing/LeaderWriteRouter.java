@@ -406,7 +406,7 @@ final class LeaderWriteRouter {
       case SKIP -> tryLeader(leaders.skip());
       case REPEAT -> tryLeader(leaders);
       case AWAIT_LOCAL ->
-          retryLater(failedElsewhere.orElseThrow(), leaderWaitTimeout(), () -> tryLeader(leaders));
+          retryLater(failedElsewhere.orElseThrow(), restartTimeout(), () -> tryLeader(leaders));
       case RESTART ->
           retryLater(((RejectedException) error).rejection(), restartTimeout(), this::attempt);
       case FAIL_STRONG -> {
