@@ -45,12 +45,15 @@ record ArchivedMoment(Site site, String collection, Instant time, Model model) {
   }
 
   /** Restores the moment, and returns whether that has succeeded. A failure must show. */
-  private boolean checkClaim(SiteLife owner) {
+  boolean checkClaim(SiteLife owner) {
     var response = tryRestore(owner);
     if (response.status() != 200) {
       Waits.until(
           "an archive reports the moment that it cannot restore",
-          () -> Waits.unless(hasError() || !isListed(), response.text()));
+          () ->
+              Waits.unless(
+                  hasError() && (!isListed() || tryRestore(owner).status() == 200),
+                  response.text()));
     }
     return response.status() == 200;
   }

@@ -56,9 +56,11 @@ final class DiskSteps {
             life.writer.write(one.dice.fork(), Route.DELETE);
             ArchivedMoment.mark(clone, life);
           });
+      restoring.forEach(one -> sites.mark(one).checkClaim(one));
       if (dice.oneIn(2)) {
         sites.advance(restoring);
       }
+      sites.cloneErrors.addAll(clone.servers.loggedErrors());
     }
     sites.advance();
     restoring.forEach(one -> ArchivedMoment.awaitRestorable(primary, one));

@@ -9,8 +9,9 @@ final class LinkSteps {
     var restoring = sites.lives.drawRestoring(dice);
     var moments = restoring.map(sites::mark);
     sites.primary().link.cut();
+    long cutNanos = System.nanoTime();
     sites.advance();
-    sites.lives.forEach(one -> sites.standbyOf(one).checkClaim());
+    sites.lives.forEach(one -> sites.standbyOf(one).checkClaim(cutNanos));
     sites.primary().link.heal();
     if (dice.oneIn(2)) {
       sites.advance();
@@ -46,9 +47,8 @@ final class LinkSteps {
         .where(one -> one.dice.oneIn(2))
         .forEach(one -> one.undoMistake(sites.primary()));
     sites.lives.forEach(one -> sites.standbyOf(one).awaitInSync());
-    var extra = sites.operator.extraCollections();
-    if (!extra.isEmpty() && sites.standby().send("POST", "/standby/switchover").isOk()) {
-      throw new Violation("a switchover has revived deleted collections", extra.toString());
+    if (!sites.operator.extraCollections().isEmpty()) {
+      sites.operator.awaitRejectedSwitchover();
     }
     sites.checkCopies();
     if (dice.oneIn(2)) {

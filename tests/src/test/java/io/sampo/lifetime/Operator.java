@@ -1,6 +1,8 @@
 package io.sampo.lifetime;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.peers.LocalCluster;
+import io.sampo.peers.RequestOutcome;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,20 +32,58 @@ record Operator(Sites sites) {
         "a switchover is accepted",
         () -> {
           deleteStopped();
-          var response = sites.standby().send("POST", "/standby/switchover");
+          var response = trySwitchover();
           return Waits.unless(response.isOk(), response.text());
         });
     sites.swapRoles();
     sites.lives.forEach(one -> one.goOn(sites.primary(), one.life().model));
   }
 
-  /** Deletes the standby's collections that the primary lacks. */
+  /** Requires a switchover to be rejected, and to name a difference as the reason. */
+  void awaitRejectedSwitchover() {
+    Waits.until(
+        "a switchover names a difference",
+        () -> {
+          var response = trySwitchover();
+          if (response.isOk()) {
+            throw new Violation("a switchover has revived deleted collections", response.text());
+          }
+          return Waits.unless(response.text().contains("what clients read"), response.text());
+        });
+  }
+
+  private RequestOutcome.Responded trySwitchover() {
+    var response = sites.standby().send("POST", "/standby/switchover");
+    if (response.status() == 500) {
+      throw new Violation("a switchover got 500", response.text());
+    }
+    return response;
+  }
+
+  void awaitNoDifference() {
+    Waits.until(
+        "the standby reports no difference",
+        () -> {
+          deleteStopped();
+          var differences = differences();
+          return Waits.unless(differences.isEmpty(), differences);
+        });
+  }
+
+  private JsonNode differences() {
+    return sites.standby().standbyStatus.next().result().path("differences");
+  }
+
+  /** Deletes the standby's collections that the primary lacks, once it has reported them. */
   void deleteStopped() {
     Waits.until(
         "the standby has only the primary's collections",
         () -> {
           var extra = extraCollections();
-          extra.forEach(name -> sites.standby().send("DELETE", "/collections/" + name));
+          var reported = differences().findValuesAsText("name");
+          extra.stream()
+              .filter(reported::contains)
+              .forEach(name -> sites.standby().send("DELETE", "/collections/" + name));
           return Waits.unless(extra.isEmpty(), extra);
         });
   }

@@ -45,6 +45,7 @@ final class SiteRunner {
         sites.lives.failAll(e);
       }
       sites.both().forEach(site -> loggedErrors.addAll(site.servers.loggedErrors()));
+      loggedErrors.addAll(sites.cloneErrors);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.lifetime;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ final class Sites implements AutoCloseable {
   final Bucket bucket = new Bucket();
   final Operator operator = new Operator(this);
   final Lives lives;
+  final List<String> cloneErrors = new ArrayList<>();
 
   private Site primary;
   private Site standby;
@@ -99,6 +101,7 @@ final class Sites implements AutoCloseable {
           one.reader.check(primary, one.life(), one.dice);
           standbyOf(one).awaitEqual();
         });
+    operator.awaitNoDifference();
   }
 
   @Override

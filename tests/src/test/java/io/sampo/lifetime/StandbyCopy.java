@@ -25,9 +25,9 @@ record StandbyCopy(Site standby, SiteLife owner) {
     check("a standby that is in sync", life.model);
   }
 
-  /** Requires the copy to equal the model, or the status to say that it may not. */
-  void checkClaim() {
-    if (isInSync(standby.standbyStatus.next())) {
+  /** Requires the copy to equal the model, or its lag to reach back to the cut of the link. */
+  void checkClaim(long cutNanos) {
+    if (isInSync(standby.standbyStatus.nextSince(cutNanos))) {
       check("a standby that is in sync", owner.life().model);
     }
   }

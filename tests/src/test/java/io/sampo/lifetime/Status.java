@@ -37,6 +37,12 @@ final class Status {
     return await("the status is new", _ -> Optional.empty());
   }
 
+  /** Returns a new response for a wait that started at an earlier {@link System#nanoTime}. */
+  Reading nextSince(long nanos) {
+    next();
+    return readSince(nanos);
+  }
+
   /** Polls until a response that was requested after this call shows no obstacle. */
   Reading await(String what, Function<Reading, Optional<String>> obstacle) {
     long start = System.nanoTime();
