@@ -113,6 +113,33 @@ class MembershipClusterTest {
 
   @Test
   @Tag("long")
+  void restoresALostShardAfterTheLossOfAMajority() {
+    var cluster = clusters.direct(2);
+    cluster.start();
+    var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
+    var survivor = cluster.peer(0);
+    for (int point = 1; point <= 20; point++) {
+      assertThat(collection.upsert(survivor, point, 1, "weak")).matches(RequestOutcome::isOk);
+    }
+    var backup =
+        (RequestOutcome.Responded) survivor.send("POST", "/backups", Optional.empty(), LIMIT);
+    var lost = "/cluster/peer/" + ShardCommands.id(cluster.peer(1));
+    cluster.peers().forEach(Peer::kill);
+    survivor.launchAnew(Optional.empty());
+    cluster.awaitTrue(
+        "the removal of the lost peer",
+        LIMIT,
+        () -> survivor.send("DELETE", lost + "?force=true", Optional.empty(), LIMIT).isOk());
+
+    var restore = "/backups/%s/restore".formatted(backup.result().path("name").asText());
+    assertThat(survivor.send("POST", restore, Optional.of("{}"), LIMIT))
+        .matches(RequestOutcome::isOk);
+
+    assertThat(collection.count(survivor).toString()).contains("\"count\":20");
+  }
+
+  @Test
+  @Tag("long")
   void aPeerWithShardsGoesOnlyByForceAndAFreshOneTakesItsPlace() {
     var cluster = clusters.direct(3);
     cluster.start();

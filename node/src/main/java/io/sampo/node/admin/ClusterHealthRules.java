@@ -1,5 +1,6 @@
 package io.sampo.node.admin;
 
+import io.sampo.node.admin.ClusterReport.CollectionReport;
 import io.sampo.node.admin.ClusterReport.Problem;
 import io.sampo.node.admin.CollectionReplicaPlacement.Replica;
 import java.util.ArrayList;
@@ -51,6 +52,23 @@ final class ClusterHealthRules {
       }
     }
     return problems;
+  }
+
+  /** Reports the peers that have replicas but are no members, as after {@code --reinit}. */
+  static List<Problem> formerPeers(Membership cluster, List<CollectionReport> collections) {
+    return collections.stream()
+        .flatMap(collection -> collection.layout().replicas().stream())
+        .map(Replica::peerId)
+        .filter(peer -> cluster.enabled() && !cluster.peers().containsKey(peer))
+        .distinct()
+        .map(
+            peer ->
+                new Problem(
+                    Health.DEGRADED,
+                    "Peer %s has replicas, but is not a member".formatted(peer),
+                    "Start it with --reinit --bootstrap. If it is gone for good, send DELETE /cluster/peer/%s?force=true"
+                        .formatted(peer)))
+        .toList();
   }
 
   static Optional<Problem> overdueArchive(ArchiveClient.Status archive) {

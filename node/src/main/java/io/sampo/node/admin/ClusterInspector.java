@@ -105,6 +105,7 @@ public final class ClusterInspector {
         .peers()
         .forEach((id, uri) -> peers.add(peer(id, uri, draining.contains(id), collections)));
     peers.sort(Comparator.comparing(ClusterReport.Peer::uri));
+    problems.addAll(0, ClusterHealthRules.formerPeers(cluster, collections));
     problems.addAll(0, ClusterHealthRules.ofCluster(cluster, peers));
     var standby = StandbyReport.read(client).map(report -> report.about(named));
     standby.ifPresent(report -> problems.addAll(report.problems()));

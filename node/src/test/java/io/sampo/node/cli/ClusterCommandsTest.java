@@ -89,6 +89,14 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void statusNamesAFormerPeerThatHasReplicas() throws Exception {
+    cluster("123", "1:Active 7:Active");
+
+    assertThat(run("status").out())
+        .contains("Peer 7 has replicas, but is not a member", "/cluster/peer/7?force=true");
+  }
+
+  @Test
   void statusDoesNotCountReplicasOfAPeerThatIsDown() throws Exception {
     cluster("12", "1:Active 3:Active");
 

@@ -124,10 +124,13 @@ public final class DistributedClusterApi implements ClusterApi {
   public CompletionStage<Boolean> removePeer(
       PeerId peer, boolean force, @Nullable Duration timeout) {
     var known = dependencies.metadata().state().peers();
-    if (known.of(peer).isEmpty()) {
+    boolean isMember = known.of(peer).isPresent();
+    // After `--reinit`, the former members keep their replicas, so that they can rejoin.
+    if (!isMember
+        && !dependencies.metadata().catalog().state().hostingPeers().contains(peer.value())) {
       return awaitVoterRemoval(peer, true);
     }
-    if (known.known().size() == 1) {
+    if (isMember && known.known().size() == 1) {
       return rejected(new Rejection.BadRequest("Cannot remove the only peer of a cluster"));
     }
     if (!dependencies.voters().get().allowRemoval(peer, voter -> known.of(voter).isPresent())) {
