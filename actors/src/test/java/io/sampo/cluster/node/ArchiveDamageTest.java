@@ -63,6 +63,8 @@ class ArchiveDamageTest extends ArchiveFixture {
     var damaged = folder.resolve("peer-1/snapshots/backups/" + bases(node).getFirst() + ".json");
     Files.writeString(damaged, "{");
     passHour();
+    Polling.await(() -> damage(node) != null);
+    passHour();
 
     Polling.await(() -> !Files.exists(damaged) && !ranges(node).isEmpty());
     assertRestores(node, state(node));
@@ -148,7 +150,7 @@ class ArchiveDamageTest extends ArchiveFixture {
   }
 
   @Test
-  void anUnreadableOldBaseIsDeletedSoThatSweepsGoOn() throws IOException {
+  void deletesAnUnreadableBaseAfterADay() throws IOException {
     var node = start(1);
     node.create(1, 1, null);
     archive(node, 604_800);
@@ -161,6 +163,8 @@ class ArchiveDamageTest extends ArchiveFixture {
 
     Files.writeString(oldest, "{");
     passHour();
+    Polling.await(() -> damage(node) != null);
+    clockOffsetMillis.addAndGet(Duration.ofHours(25).toMillis());
 
     Polling.await(() -> !Files.exists(oldest) && !Files.exists(unneeded));
     assertRestores(node, state(node));

@@ -22,6 +22,9 @@ record ArchivePolicy(Duration interval) {
 
   private static final Duration INSPECTION_INTERVAL = Duration.ofHours(1);
 
+  /** The time that an operator has to put back the descriptor of a base. */
+  private static final Duration UNREADABLE_GRACE = Duration.ofDays(1);
+
   /** A vacuum may rewrite and upload a whole collection, so vacuums are a day apart per GiB. */
   private static final long VACUUM_BYTES_PER_SECOND = (1L << 30) / Duration.ofDays(1).toSeconds();
 
@@ -121,14 +124,17 @@ record ArchivePolicy(Duration interval) {
 
   /**
    * Returns the chain without what no moment since the horizon needs. Damaged bases stay, because
-   * their files may return, except for unreadable ones.
+   * their files may return. An unreadable one stops all sweeps, so it stays only for a day.
    */
   static Chain trim(Chain stored, long nowMillis) {
+    var incident = stored.incident();
+    long graceMillis = Math.min(stored.retainSec(), UNREADABLE_GRACE.toSeconds()) * 1000;
+    boolean mayReturn = incident != null && Math.abs(nowMillis - incident.millis()) < graceMillis;
     var chain =
         stored.retaining(
             stored.firstChunk(),
             stored.bases().stream()
-                .filter(base -> base.damage() == null || !base.damage().unreadable())
+                .filter(base -> mayReturn || base.damage() == null || !base.damage().unreadable())
                 .toList());
     return chain
         .baseAt(horizon(chain, nowMillis))

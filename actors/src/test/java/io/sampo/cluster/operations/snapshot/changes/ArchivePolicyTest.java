@@ -108,4 +108,15 @@ class ArchivePolicyTest {
     assertThat(ArchivePolicy.trim(chain, NOW).bases())
         .containsExactly(intact.bases().getFirst(), lost);
   }
+
+  @Test
+  void keepsAnUnreadableBaseForADay() {
+    var intact = chain(604_800, 9 * HOUR, HOUR);
+    var unreadable = intact.bases().getFirst().with(new BaseDamage("unreadable", true), null);
+    var chain = intact.inspected(List.of(unreadable), NOW);
+
+    assertThat(ArchivePolicy.trim(chain, NOW + 23 * HOUR)).isEqualTo(chain);
+    assertThat(ArchivePolicy.trim(chain, NOW + 25 * HOUR).bases())
+        .containsExactly(intact.bases().getLast());
+  }
 }
