@@ -23,10 +23,18 @@ final class SiteComparison {
   private final AliasMirror aliases;
   private final int peers;
 
+  /** True if a switchover may be running, in which both sites are standbys for a moment. */
+  private final boolean maySwitch;
+
   SiteComparison(CatalogState catalog, StandbyLink link, Listing listing, int peers) {
     this.catalog = catalog;
     this.peers = peers;
     followed = FollowedNames.of(catalog, link).resolve(listing);
+    maySwitch =
+        link.isSwitching()
+            || listing.takeover() != null
+            || listing.fence() != null
+            || !listing.countsPoints();
     remote = link.remote();
     sources = listing.byName();
     aliases = new AliasMirror(catalog, followed.link(), listing);
@@ -61,6 +69,12 @@ final class SiteComparison {
     }
     if (entry == null) {
       return missing(name);
+    }
+    if (role != null && entry.uuid().equals(source.follows()) && !maySwitch) {
+      return differs(
+          name,
+          "is read-only on both sites, because `%s` follows this cluster too".formatted(remote),
+          "Run `sampo promote` on the site whose points you want to keep");
     }
     if (role != null
         && (role.state() == StandbyRole.State.DIVERGED || role.isLeftover(entry.uuid()))) {

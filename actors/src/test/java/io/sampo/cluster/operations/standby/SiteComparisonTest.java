@@ -141,6 +141,20 @@ class SiteComparisonTest {
   }
 
   @Test
+  void sitesThatFollowEachOtherDifferExceptInASwitchover() {
+    copy("c");
+    var back = new StandbyLink(new UUID(6, 6), "west", List.of(), 1, null, null);
+    var role = new StandbyRole(back.id(), west.entry("c").uuid(), StandbyRole.State.FOLLOWING, 1);
+    east.apply(StandbyKey.LINK.set(back), StandbyKey.role(east.entry("c").uuid()).set(role));
+
+    assertThat(differences()).singleElement().asString().contains("both sites", "sampo promote");
+
+    var fence = new StandbyLink.Fence(new UUID(7, 7), ALL.id(), 1);
+    east.apply(StandbyKey.LINK.set(new StandbyLink(back.id(), "west", List.of(), 1, null, fence)));
+    assertThat(differences()).isEmpty();
+  }
+
+  @Test
   void ownNamesThatTheSourceUsesDiffer() {
     copy("c");
     east.alias("live", "c").alias("mine", "c").create("taken").create("both");

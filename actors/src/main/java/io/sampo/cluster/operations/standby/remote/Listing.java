@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param link its link, if it is a standby
  * @param takeover the switchover that is making it the primary
  * @param promotedBy the switchover that has ended its last link
+ * @param fence the switchover that is making it a standby; {@code null} from 0.3.0
  */
 public record Listing(
     long index,
@@ -29,7 +30,8 @@ public record Listing(
     Map<String, String> aliases,
     @Nullable UUID link,
     @Nullable UUID takeover,
-    @Nullable UUID promotedBy) {
+    @Nullable UUID promotedBy,
+    @Nullable UUID fence) {
   /**
    * One collection.
    *
@@ -71,7 +73,8 @@ public record Listing(
         known ? Map.of() : new TreeMap<>(state.aliases()),
         link.map(StandbyLink::id).orElse(null),
         link.map(StandbyLink::takeover).orElse(null),
-        promotion.map(Promotion::switchover).orElse(null));
+        promotion.map(Promotion::switchover).orElse(null),
+        link.map(StandbyLink::fence).map(StandbyLink.Fence::switchover).orElse(null));
   }
 
   private static @Nullable UUID sourceIn(Optional<StandbyRole> role, Optional<UUID> link) {
