@@ -26,6 +26,9 @@ final class PointRows {
   private static final Set<String> KEYS =
       Set.of("id", "vector", "vectors", PAYLOAD, SHARD_KEY, "order_value");
 
+  private static final String OP = "op";
+  private static final Set<String> DELETIONS = Set.of("delete", "delete_shard_key");
+
   private PointRows() {}
 
   /** Returns true if a row has nothing that a point lacks, apart from the skipped columns. */
@@ -53,6 +56,17 @@ final class PointRows {
         : values.get(PAYLOAD) != null
             || isNamedVectors(values.get("vector"))
             || values.containsKey(SHARD_KEY);
+  }
+
+  /**
+   * Returns true for a line of {@code sampo changes} that would be loaded wrongly: any deletion,
+   * and an upsert unless its {@code op} is skipped.
+   */
+  static boolean isChange(Row row, Collection<String> skipped) {
+    return row.values().get(OP) instanceof String op
+        && !row.origin().isUntyped()
+        && fits(row, List.of(OP))
+        && (op.equals("upsert") ? !skipped.contains(OP) : DELETIONS.contains(op));
   }
 
   static Row flatten(Row row) {

@@ -214,7 +214,12 @@ final class Surveyor {
         : column;
   }
 
-  private void classify(Row row) {
+  private void classify(Row row) throws DataException {
+    if (PointRows.isChange(row, focus.skipped())) {
+      throw new DataException(
+          row.location() + ": this is a change, as 'sampo changes' prints it, and not a point",
+          "Keep only the lines whose op is 'upsert', and load them with --skip op.");
+    }
     if (exportHeader != null) {
       points = tableRow == null;
     } else if (tableRow == null && PointRows.fits(row, focus.skipped())) {

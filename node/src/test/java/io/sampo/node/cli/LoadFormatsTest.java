@@ -235,6 +235,11 @@ class LoadFormatsTest {
             "{\"a\": 1}\n{\"a\": 1, \"a\": 2}",
             "",
             "line 2: invalid JSON: the key 'a' appears twice"),
+        arguments("{\"op\": \"upsert\", \"id\": 1}", "", "line 1: this is a change"),
+        arguments(
+            "{\"op\": \"upsert\", \"id\": 1}\n{\"op\": \"delete\", \"id\": 2}",
+            "--skip op",
+            "line 2: this is a change"),
         arguments("[{\"a\": 1},\n{\"a\": 2}", "", "line 2, character"),
         arguments("[{\"a\": 1},\n7]", "", "line 2: 7 is not a JSON object"),
         arguments("PAR1\u0015\0\0 and then nothing", "", "Cannot read"));
