@@ -64,6 +64,10 @@ record Shape(Kind kind, int size, String distance, String datatype) {
     };
   }
 
+  boolean isCoarse() {
+    return tolerance() > 0.001;
+  }
+
   /** Returns a value that is not zero, and that {@code float16} or {@code uint8} holds exactly. */
   JsonNode drawValue(Dice dice) {
     return switch (kind) {

@@ -46,7 +46,9 @@ final class Writer {
   /** Sends a random update through the route, with random options. */
   void write(Dice dice, Route route) {
     var key = dice.pick(life.model.writableKeys());
-    boolean waits = !dice.oneIn(8);
+    // A coarse vector can resemble its predecessor, so no read would show that it has arrived.
+    boolean waits =
+        !dice.oneIn(8) || life.model.vectors.values().stream().anyMatch(Shape::isCoarse);
     // A batch is the only request whose repetition can have another effect.
     boolean hasKey = dice.oneIn(3) || route == Route.BATCH;
     var write = draw(dice.fork(), life.model, route, key, hasKey, waits);
