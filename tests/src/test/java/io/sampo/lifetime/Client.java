@@ -76,8 +76,13 @@ final class Client {
     turn.done().run();
     boolean excused = outages.happenedSince(turn.epoch());
     return outcome instanceof RequestOutcome.Responded(int status, var text)
-        ? new Response(request, status, text, excused && (status >= 500 || status == 408))
+        ? new Response(request, status, text, excused && showsOutage(status, text))
         : new Response(request, 0, outcome.toString(), excused);
+  }
+
+  /** An archive in the store of a peer that is down is not found, and the error names that peer. */
+  private static boolean showsOutage(int status, String text) {
+    return status >= 500 || status == 408 || text.contains("do not respond, and may have more");
   }
 
   void note(String line) {
