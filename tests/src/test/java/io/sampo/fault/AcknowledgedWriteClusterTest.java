@@ -295,17 +295,17 @@ class AcknowledgedWriteClusterTest {
     var probe =
         new PointWrite(Kind.DELETE, Set.of(99L), 0, 0).request(collection.name(), "wait=true");
     victim.kill();
-    // Until the survivor notices the kill, a write fails only after it was logged there.
-    cluster.awaitTrue(
-        "a rejection",
-        LIMIT,
-        () -> {
-          var response = probe.send(survivor.process().url(), LIMIT);
-          assertThat(response.isOk()).isFalse();
-          return response.toString().contains("has fewer than sampo_min_in_sync");
-        });
 
     for (var peer : cluster.running()) {
+      // Until a peer notices the kill, a write through it fails only after it may have been logged.
+      cluster.awaitTrue(
+          "a rejection by " + peer,
+          LIMIT,
+          () -> {
+            var response = probe.send(peer.process().url(), LIMIT);
+            assertThat(response.isOk()).isFalse();
+            return response.toString().contains("has fewer than sampo_min_in_sync");
+          });
       for (var options : List.of("wait=true", "wait=false")) {
         var upsert = new PointWrite(Kind.UPSERT, POINTS, 1, 0).request(collection.name(), options);
         assertThat(status(upsert.send(peer.process().url(), LIMIT))).isEqualTo(503);
