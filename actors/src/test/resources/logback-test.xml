@@ -4,7 +4,7 @@
   </appender>
   <!-- Errors that a test causes on purpose. -->
   <logger name="io.microraft" level="OFF"/>
-  <logger name="io.sampo.cluster.control.consensus" level="OFF"/>
+  <logger name="io.sampo.cluster.raft" level="OFF"/>
   <logger name="io.sampo.shard.replication.ReplicaDeactivator" level="OFF"/>
   <logger name="io.sampo.transfer.actor" level="OFF"/>
   <root level="WARN"><appender-ref ref="console"/></root>

@@ -1,12 +1,12 @@
 package io.sampo.grpc;
 
 import io.grpc.ServiceDescriptor;
-import io.sampo.cluster.data.access.TenantPointsApi;
-import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.cluster.operations.cluster.ClusterApi;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
-import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.cluster.api.access.TenantPointsApi;
+import io.sampo.cluster.api.backup.SnapshotsApi;
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.collections.CollectionsApi;
+import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.grpc.call.GrpcHandlerDependencies;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.call.GrpcRouter;

@@ -1,6 +1,6 @@
 package io.sampo.grpc;
 
-import io.sampo.cluster.data.access.ClientSecuritySettings;
+import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.storage.memory.MemoryBudget;
 
 /**

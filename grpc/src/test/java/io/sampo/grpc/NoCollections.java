@@ -1,12 +1,12 @@
 package io.sampo.grpc;
 
-import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
-import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
-import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
-import io.sampo.storage.model.Alias;
-import io.sampo.storage.model.AliasAction;
+import io.sampo.cluster.api.collections.Alias;
+import io.sampo.cluster.api.collections.AliasAction;
+import io.sampo.cluster.api.collections.CollectionOptimizerReport;
+import io.sampo.cluster.api.collections.CollectionsApi;
+import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.api.collections.ReplicaChangeRequest;
+import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;

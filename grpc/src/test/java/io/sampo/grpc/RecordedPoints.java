@@ -1,22 +1,22 @@
 package io.sampo.grpc;
 
-import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.cluster.data.collection.api.QueryBatchRequest;
-import io.sampo.cluster.data.collection.api.QueryResult;
-import io.sampo.storage.model.DistanceMatrix;
+import io.sampo.cluster.api.points.DistanceMatrix;
+import io.sampo.cluster.api.points.FacetRequest;
+import io.sampo.cluster.api.points.GroupRequest;
+import io.sampo.cluster.api.points.MatrixRequest;
+import io.sampo.cluster.api.points.PointGroup;
+import io.sampo.cluster.api.points.PointRead;
+import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.api.points.QueryBatchRequest;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.QueryResult;
+import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ScrollPage;
 import io.sampo.storage.model.FacetHit;
-import io.sampo.storage.model.FacetRequest;
-import io.sampo.storage.model.GroupRequest;
-import io.sampo.storage.model.MatrixRequest;
-import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.ReadOptions;
-import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
@@ -56,19 +56,19 @@ final class RecordedPoints implements PointsApi {
 
   @Override
   public CompletionStage<List<PointRecord>> retrieve(
-      String collection, ReadRequest.Retrieve request, ReadOptions options) {
+      String collection, PointRead.Retrieve request, ReadOptions options) {
     return respond(request, options, records);
   }
 
   @Override
   public CompletionStage<ScrollPage> scroll(
-      String collection, ReadRequest.Scroll request, ReadOptions options) {
+      String collection, PointRead.Scroll request, ReadOptions options) {
     return respond(request, options, new ScrollPage(records, null));
   }
 
   @Override
   public CompletionStage<Long> count(
-      String collection, ReadRequest.Count request, ReadOptions options) {
+      String collection, PointRead.Count request, ReadOptions options) {
     return respond(request, options, (long) records.size());
   }
 

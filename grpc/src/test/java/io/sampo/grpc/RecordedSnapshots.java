@@ -1,14 +1,14 @@
 package io.sampo.grpc;
 
-import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
-import io.sampo.cluster.operations.snapshot.api.BackupsApi;
-import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
-import io.sampo.cluster.operations.snapshot.api.RestoresApi;
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.api.ShardManifest;
-import io.sampo.cluster.operations.snapshot.api.SnapshotEntry;
-import io.sampo.cluster.operations.snapshot.api.SnapshotSource;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.cluster.api.backup.RestoreOptions;
+import io.sampo.cluster.api.backup.RestoresApi;
+import io.sampo.cluster.api.backup.ShardManifest;
+import io.sampo.cluster.api.backup.SnapshotEntry;
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.api.backup.SnapshotSource;
+import io.sampo.cluster.api.backup.SnapshotsApi;
 import java.io.InputStream;
 import java.net.URI;
 import java.time.LocalDateTime;
@@ -37,39 +37,39 @@ final class RecordedSnapshots implements SnapshotsApi {
   }
 
   @Override
-  public CompletionStage<List<SnapshotEntry>> list(ShardCollectionOrNodeRef scope) {
+  public CompletionStage<List<SnapshotEntry>> list(SnapshotScope scope) {
     return respond("list " + scope, List.of(ONE));
   }
 
   @Override
-  public CompletionStage<SnapshotEntry> create(ShardCollectionOrNodeRef scope) {
+  public CompletionStage<SnapshotEntry> create(SnapshotScope scope) {
     return respond("create " + scope, ONE);
   }
 
   @Override
-  public CompletionStage<Download> file(ShardCollectionOrNodeRef scope, String name) {
+  public CompletionStage<Download> file(SnapshotScope scope, String name) {
     return respond("file " + scope + " " + name, download());
   }
 
   @Override
-  public CompletionStage<Download> createTemporary(ShardCollectionOrNodeRef scope) {
+  public CompletionStage<Download> createTemporary(SnapshotScope scope) {
     return respond("pass " + scope, download());
   }
 
   @Override
-  public CompletionStage<ShardManifest> manifest(ShardCollectionOrNodeRef.OfShard shard) {
+  public CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard) {
     return respond("manifest " + shard, new ShardManifest(Set.of(), null));
   }
 
   @Override
   public CompletionStage<Optional<Download>> createTemporary(
-      ShardCollectionOrNodeRef.OfShard shard, ShardManifest known) {
+      SnapshotScope.OfShard shard, ShardManifest known) {
     return respond("pass " + shard + " " + known, Optional.empty());
   }
 
   @Override
   public CompletionStage<Boolean> follow(
-      ShardCollectionOrNodeRef.OfShard shard, URI server, @Nullable String apiKey) {
+      SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
     return respond("follow " + shard + " " + server, false);
   }
 
@@ -94,12 +94,12 @@ final class RecordedSnapshots implements SnapshotsApi {
 
   @Override
   public CompletionStage<Boolean> recover(
-      ShardCollectionOrNodeRef scope, SnapshotSource source, RestoreOptions recovery) {
+      SnapshotScope scope, SnapshotSource source, RestoreOptions recovery) {
     return respond("recover " + scope, true);
   }
 
   @Override
-  public CompletionStage<Boolean> delete(ShardCollectionOrNodeRef scope, String name) {
+  public CompletionStage<Boolean> delete(SnapshotScope scope, String name) {
     return respond("delete " + scope + " " + name, true);
   }
 }

@@ -2,10 +2,10 @@ package io.sampo.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.http.json.JsonFragmentWriter;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.Payloads;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -103,8 +103,7 @@ final class ChunkedJsonResponseSerializer {
 
   private static void logFailure(@Nullable Void result, @Nullable Throwable failure) {
     if (failure != null) {
-      LOG.warn(
-          "Aborting a streamed response: {}", FutureExceptionUnwrapper.cause(failure).getMessage());
+      LOG.warn("Aborting a streamed response: {}", Futures.cause(failure).getMessage());
     }
   }
 

@@ -1,6 +1,6 @@
 package io.sampo.http;
 
-import io.sampo.cluster.data.listener.ClientListener;
+import io.sampo.cluster.listener.ClientListener;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sampo.cluster.operations.telemetry.LoggedRequestAbbreviator;
+import io.sampo.cluster.api.requests.LoggedRequestAbbreviator;
 import java.io.IOException;
 import java.util.function.Consumer;
 

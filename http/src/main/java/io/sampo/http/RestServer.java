@@ -1,10 +1,10 @@
 package io.sampo.http;
 
-import io.sampo.cluster.data.access.TenantPointsApi;
-import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.cluster.operations.cluster.ClusterApi;
-import io.sampo.cluster.operations.telemetry.NodeTelemetry;
-import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.cluster.api.access.TenantPointsApi;
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
+import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.http.routes.ArchiveRoutes;
 import io.sampo.http.routes.BackupRoutes;
 import io.sampo.http.routes.ChangeRoutes;

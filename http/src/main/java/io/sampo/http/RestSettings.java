@@ -1,6 +1,6 @@
 package io.sampo.http;
 
-import io.sampo.cluster.data.access.ClientSecuritySettings;
+import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import java.time.Duration;

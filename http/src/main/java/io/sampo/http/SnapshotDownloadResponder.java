@@ -1,6 +1,6 @@
 package io.sampo.http;
 
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi.Download;
+import io.sampo.cluster.api.backup.SnapshotsApi.Download;
 import java.io.InputStream;
 import java.math.BigInteger;
 import java.time.ZoneOffset;

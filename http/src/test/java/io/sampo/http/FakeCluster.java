@@ -1,11 +1,11 @@
 package io.sampo.http;
 
-import io.sampo.cluster.control.membership.BalanceMode;
-import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.control.membership.ClusterTelemetry;
-import io.sampo.cluster.control.membership.CollectionClusterInfo;
-import io.sampo.cluster.operations.balance.BalanceReport;
-import io.sampo.cluster.operations.cluster.ClusterApi;
+import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.cluster.BalanceReport;
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.cluster.ClusterTelemetry;
+import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;

@@ -3,16 +3,16 @@ package io.sampo.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.cluster.data.collection.api.InferenceApi;
-import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.cluster.data.feed.ChangesApi;
-import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
-import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
-import io.sampo.cluster.operations.overview.ClusterOverviewApi;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
-import io.sampo.cluster.operations.standby.StandbyApi;
-import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.cluster.api.backup.SnapshotsApi;
+import io.sampo.cluster.api.changes.ChangesApi;
+import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
+import io.sampo.cluster.api.collections.CollectionsApi;
+import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
+import io.sampo.cluster.api.monitoring.DiagnosticsApi;
+import io.sampo.cluster.api.points.InferenceApi;
+import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
+import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.UpdateResult;
@@ -101,7 +101,7 @@ class SlowClientsTest {
                 () -> true,
                 System::nanoTime,
                 "",
-                io.sampo.cluster.data.access.ClientSecuritySettings.OPEN),
+                io.sampo.cluster.api.access.ClientSecuritySettings.OPEN),
             new RestServerDependencies(
                 fake(CollectionsApi.class),
                 fake(PointsApi.class),

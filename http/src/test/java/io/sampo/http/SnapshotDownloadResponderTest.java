@@ -2,8 +2,8 @@ package io.sampo.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi.Download;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi.Stored;
+import io.sampo.cluster.api.backup.SnapshotsApi.Download;
+import io.sampo.cluster.api.backup.SnapshotsApi.Stored;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -1,12 +1,12 @@
 package io.sampo.http;
 
+import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
-import io.sampo.cluster.data.upkeep.QuotaConfig;
-import io.sampo.cluster.data.upkeep.ResourceUsage;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;

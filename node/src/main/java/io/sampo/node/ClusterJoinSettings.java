@@ -1,6 +1,6 @@
 package io.sampo.node;
 
-import io.sampo.cluster.node.LocalNode;
+import io.sampo.cluster.peer.LocalNode;
 import io.sampo.node.ClusterArguments.StartMode;
 import io.sampo.node.config.ClusterSettings;
 import io.sampo.node.config.PeerUri;

@@ -1,10 +1,10 @@
 package io.sampo.node;
 
-import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.operations.diagnostics.NodeHealth;
-import io.sampo.cluster.operations.schedule.ScheduleStatus;
-import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
-import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.api.backup.ScheduleStatus;
+import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.monitoring.diagnostics.NodeHealth;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.sampo.node;
 
-import io.sampo.cluster.operations.diagnostics.NodeHealth;
-import io.sampo.cluster.operations.standby.StandbyStatus;
-import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
-import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.monitoring.CollectionTelemetry;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.standby.StandbyStatus;
+import io.sampo.cluster.monitoring.diagnostics.NodeHealth;
 import io.sampo.node.config.KamonConfig;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.sampo.node;
 
-import io.sampo.cluster.node.LocalNode;
-import io.sampo.node.admin.Ticker;
+import io.sampo.cluster.peer.LocalNode;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PeerUri;
 import io.sampo.node.pod.KubernetesStatefulSet;
@@ -10,6 +9,7 @@ import io.sampo.node.pod.Pod;
 import io.sampo.node.pod.ScaleDownPeerDrainer;
 import io.sampo.node.pod.StatefulSet;
 import io.sampo.node.pod.TcpPodProber;
+import io.sampo.runtime.Ticker;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.util.Map;

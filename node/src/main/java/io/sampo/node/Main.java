@@ -3,7 +3,7 @@ package io.sampo.node;
 import io.sampo.node.cli.OperatorCommands;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
-import io.sampo.node.outbound.HttpProxy;
+import io.sampo.node.network.HttpProxy;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.Security;

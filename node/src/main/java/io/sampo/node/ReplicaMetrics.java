@@ -1,10 +1,10 @@
 package io.sampo.node;
 
-import io.sampo.cluster.data.recall.RecallReport;
-import io.sampo.cluster.operations.diagnostics.NodeHealth;
-import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
-import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
-import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.monitoring.CollectionTelemetry;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.upkeep.RecallReport;
+import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
+import io.sampo.cluster.monitoring.diagnostics.NodeHealth;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.ShardStats;

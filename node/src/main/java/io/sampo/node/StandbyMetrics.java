@@ -1,8 +1,8 @@
 package io.sampo.node;
 
-import io.sampo.cluster.operations.standby.Difference;
-import io.sampo.cluster.operations.standby.StandbyStatus;
-import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.standby.Difference;
+import io.sampo.cluster.api.standby.StandbyStatus;
 import java.util.Locale;
 import kamon.metric.MetricBuilding;
 

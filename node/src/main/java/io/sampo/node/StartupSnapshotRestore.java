@@ -1,9 +1,9 @@
 package io.sampo.node;
 
-import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.api.SnapshotSource;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.api.backup.RestoreOptions;
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.api.backup.SnapshotSource;
+import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ record StartupSnapshotRestore(List<SnapshotArgument> given, boolean overwrites) 
    * A snapshot file named on the command line. {@code scope} says whether it restores one
    * collection or the whole node.
    */
-  record SnapshotArgument(Path file, ShardCollectionOrNodeRef scope) {}
+  record SnapshotArgument(Path file, SnapshotScope scope) {}
 
   /** Validates the arguments before any restore. Fails on a missing file or collection name. */
   static StartupSnapshotRestore of(CommandLineArguments arguments, Path workingFolder)
@@ -39,7 +39,7 @@ record StartupSnapshotRestore(List<SnapshotArgument> given, boolean overwrites) 
     var given = new ArrayList<SnapshotArgument>();
     if (arguments.storageSnapshot().isPresent()) {
       var file = file(workingFolder, arguments.storageSnapshot().get());
-      given.add(new SnapshotArgument(file, new ShardCollectionOrNodeRef.OfNode()));
+      given.add(new SnapshotArgument(file, new SnapshotScope.OfNode()));
     }
     for (var text : arguments.snapshots()) {
       int colon = text.lastIndexOf(':');
@@ -49,7 +49,7 @@ record StartupSnapshotRestore(List<SnapshotArgument> given, boolean overwrites) 
       given.add(
           new SnapshotArgument(
               file(workingFolder, text.substring(0, colon)),
-              new ShardCollectionOrNodeRef.OfCollection(text.substring(colon + 1))));
+              new SnapshotScope.OfCollection(text.substring(colon + 1))));
     }
     return new StartupSnapshotRestore(given, arguments.forceSnapshot());
   }

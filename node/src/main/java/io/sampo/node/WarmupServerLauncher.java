@@ -1,10 +1,10 @@
 package io.sampo.node;
 
-import io.sampo.cluster.data.access.ApiKeyAuthenticator;
-import io.sampo.cluster.data.access.ClientSecuritySettings;
-import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.cluster.node.LocalNode;
-import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.cluster.api.access.ApiKeyAuthenticator;
+import io.sampo.cluster.api.access.ClientSecuritySettings;
+import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
+import io.sampo.cluster.peer.LocalNode;
 import io.sampo.grpc.GrpcServer;
 import io.sampo.http.RestServer;
 import io.sampo.node.config.ServiceSettings;

@@ -3,7 +3,7 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.placement.balance.BalanceSettings;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.node.config.ClusterSettings;

@@ -3,7 +3,7 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.data.access.AuditQuery;
+import io.sampo.cluster.api.access.AuditQuery;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.shard.Deadline;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.node.tls.TestCertificates;
-import io.sampo.node.tls.TestCertificates.Authority;
-import io.sampo.node.tls.TestCertificates.Issued;
+import io.sampo.node.network.TestCertificates;
+import io.sampo.node.network.TestCertificates.Authority;
+import io.sampo.node.network.TestCertificates.Issued;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.sampo.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.node.admin.ScriptedServer;
 import io.sampo.node.cli.CommandRun;
+import io.sampo.node.cli.admin.ScriptedServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.cluster.data.access.AuditEvent;
+import io.sampo.cluster.api.access.AuditEvent;
 import io.sampo.node.config.ServiceSettings;
 import io.sampo.node.config.ServiceSettings.AuditOutput;
 import io.sampo.storage.model.ShardKey;

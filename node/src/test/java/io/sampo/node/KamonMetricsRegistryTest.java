@@ -2,7 +2,7 @@ package io.sampo.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.node.NodeMetrics;
+import io.sampo.cluster.peer.NodeMetrics;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
-import io.sampo.cluster.operations.diagnostics.LogFilter;
-import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator;
+import io.sampo.cluster.api.monitoring.LogFilter;
+import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
 import io.sampo.node.config.LogSettings;
 import java.io.IOException;
 import java.nio.file.Files;

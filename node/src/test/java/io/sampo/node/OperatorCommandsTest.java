@@ -2,10 +2,10 @@ package io.sampo.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.node.admin.RestClient;
 import io.sampo.node.cli.CommandRun;
-import io.sampo.node.tls.ClientSslContexts;
-import io.sampo.node.tls.TestCertificates;
+import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.network.ClientSslContexts;
+import io.sampo.node.network.TestCertificates;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -9,7 +9,7 @@ import static io.sampo.node.QdrantFixtures.tar;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.snapshot.Sha256;

@@ -3,7 +3,7 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.api.backup.SnapshotScope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,9 +45,9 @@ class StartupSnapshotRestoreTest {
     assertThat(read.given())
         .containsExactly(
             new StartupSnapshotRestore.SnapshotArgument(
-                folder.resolve("a:b.snapshot"), new ShardCollectionOrNodeRef.OfNode()),
+                folder.resolve("a:b.snapshot"), new SnapshotScope.OfNode()),
             new StartupSnapshotRestore.SnapshotArgument(
-                folder.resolve("a:b.snapshot"), new ShardCollectionOrNodeRef.OfCollection("c")));
+                folder.resolve("a:b.snapshot"), new SnapshotScope.OfCollection("c")));
   }
 
   @ParameterizedTest

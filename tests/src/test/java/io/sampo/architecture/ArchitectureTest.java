@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /** Enforces the allowed dependencies between modules and packages. */
 class ArchitectureTest {
   private static final String[] PURE = {
-    "io.sampo..model..", "io.sampo..core..", "io.sampo..port..", "io.sampo..placement.."
+    "io.sampo..model..", "io.sampo..core..", "io.sampo..port..", "io.sampo..ring.."
   };
 
   @Test
@@ -86,7 +86,7 @@ class ArchitectureTest {
         .layer("operations")
         .definedBy("io.sampo.cluster.operations..")
         .layer("node")
-        .definedBy("io.sampo.cluster.node..")
+        .definedBy("io.sampo.cluster.peer..")
         .whereLayer("node")
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("operations")
@@ -169,7 +169,7 @@ class ArchitectureTest {
                 resideInAnyPackage(
                     "io.sampo.storage.io..",
                     "io.sampo.storage.journal..",
-                    "io.sampo.cluster.control.consensus..",
+                    "io.sampo.cluster.raft..",
                     "io.sampo.node..")))
         .should()
         .dependOnClassesThat(

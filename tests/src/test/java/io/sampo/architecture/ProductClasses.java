@@ -10,6 +10,7 @@ final class ProductClasses {
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages(
+              "io.sampo.runtime",
               "io.sampo.storage",
               "io.sampo.shard",
               "io.sampo.transfer",

@@ -3,7 +3,7 @@ package io.sampo.cluster.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sampo.cluster.wire.ServiceRegistry.Responses;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.runtime.Futures;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -320,7 +320,7 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   private static String reason(Throwable failure) {
-    return String.valueOf(FutureExceptionUnwrapper.cause(failure).getMessage());
+    return String.valueOf(Futures.cause(failure).getMessage());
   }
 
   private long nextNumber() {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.replication;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
@@ -15,7 +16,6 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -186,7 +186,7 @@ final class ClientWrites {
                 .max()
                 .orElseThrow();
       }
-      var error = failure == null ? null : FutureExceptionUnwrapper.cause(failure);
+      var error = failure == null ? null : Futures.cause(failure);
       if (error == null || isMissingPoint(error)) {
         boolean applied = result != null && !Long.valueOf(0).equals(result.changed());
         acknowledge(applied);

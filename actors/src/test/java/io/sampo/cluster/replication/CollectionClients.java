@@ -1,7 +1,7 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.data.collection.read.ReshardingReadRetrier;
-import io.sampo.cluster.data.collection.routing.ShardReadTarget;
+import io.sampo.cluster.data.read.ReshardingReadRetrier;
+import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;

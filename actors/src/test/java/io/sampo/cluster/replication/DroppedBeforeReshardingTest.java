@@ -4,7 +4,7 @@ import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;

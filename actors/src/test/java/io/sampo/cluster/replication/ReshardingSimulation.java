@@ -3,7 +3,7 @@ package io.sampo.cluster.replication;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointRecord;

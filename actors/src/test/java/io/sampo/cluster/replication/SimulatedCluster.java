@@ -1,6 +1,6 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.control.consensus.EventScheduler;
+import io.sampo.cluster.raft.EventScheduler;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.control.consensus.EventScheduler;
+import io.sampo.cluster.raft.EventScheduler;
 import io.sampo.storage.model.PeerId;
 import java.net.ConnectException;
 import java.util.ArrayList;

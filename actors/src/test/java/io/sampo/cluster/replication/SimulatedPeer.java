@@ -1,8 +1,8 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.shard.actor.ModelledDisk;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Payload;

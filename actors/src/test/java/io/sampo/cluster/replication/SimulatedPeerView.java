@@ -1,8 +1,8 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;

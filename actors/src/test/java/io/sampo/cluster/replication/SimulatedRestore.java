@@ -3,9 +3,9 @@ package io.sampo.cluster.replication;
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 
 import io.sampo.cluster.control.catalog.IncarnationRules;
-import io.sampo.cluster.data.collection.routing.ShardRouter;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
-import io.sampo.cluster.operations.incarnation.RestoreIncarnation;
+import io.sampo.cluster.data.incarnation.RestoreIncarnation;
+import io.sampo.cluster.data.routing.ShardRouter;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.shard.actor.ModelledPoints;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;

@@ -2,15 +2,15 @@ package io.sampo.cluster.replication;
 
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 
+import io.sampo.cluster.api.points.ReadOptions.Consistency;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.data.collection.routing.ReadQuorum;
+import io.sampo.cluster.data.routing.ReadQuorum;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
-import io.sampo.storage.model.ReadOptions.Consistency;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.WriteOptions;

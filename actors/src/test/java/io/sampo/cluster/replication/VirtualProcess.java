@@ -1,7 +1,7 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.control.consensus.EventScheduler;
-import io.sampo.shard.port.Scheduler;
+import io.sampo.cluster.raft.EventScheduler;
+import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.sampo.shard.actor;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaCommandHandler.Step;
 import io.sampo.shard.actor.ShardReplica.Command;
 import io.sampo.shard.model.ReplicaFsmState;
-import io.sampo.shard.port.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.sampo.shard.actor;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.sampo.grpc.call;
 
-import io.sampo.cluster.data.access.RequestAudit;
-import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.operations.telemetry.RequestProfile;
+import io.sampo.cluster.api.access.RequestAudit;
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.points.MissingShards;
+import io.sampo.cluster.api.points.WriteHeaders;
+import io.sampo.cluster.api.requests.RequestProfile;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.InferenceContext;
-import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.model.WriteHeaders;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.sampo.grpc.call;
 
-import io.sampo.cluster.data.access.AuditEvent;
-import io.sampo.cluster.data.access.AuthResult;
-import io.sampo.cluster.data.access.ClientSecuritySettings;
-import io.sampo.cluster.data.access.RequestAudit;
+import io.sampo.cluster.api.access.AuditEvent;
+import io.sampo.cluster.api.access.AuthResult;
+import io.sampo.cluster.api.access.ClientSecuritySettings;
+import io.sampo.cluster.api.access.RequestAudit;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpHeader;

@@ -1,6 +1,6 @@
 package io.sampo.grpc.call;
 
-import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.api.access.Rights;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;

@@ -1,6 +1,6 @@
 package io.sampo.grpc.call;
 
-import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.grpc.error.GrpcStatusMapper;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.ArrayList;

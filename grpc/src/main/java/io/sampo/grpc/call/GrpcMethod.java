@@ -7,7 +7,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.api.access.RequiredAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;

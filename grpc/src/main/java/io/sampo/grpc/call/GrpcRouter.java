@@ -1,10 +1,10 @@
 package io.sampo.grpc.call;
 
 import io.grpc.Status;
-import io.sampo.cluster.data.access.AuthResult;
-import io.sampo.cluster.data.access.ClientSecuritySettings;
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.api.access.AuthResult;
+import io.sampo.cluster.api.access.ClientSecuritySettings;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.access.Rights;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
-import io.sampo.cluster.operations.telemetry.LoggedRequestAbbreviator;
+import io.sampo.cluster.api.requests.LoggedRequestAbbreviator;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.sampo.grpc.call;
 
 import com.google.protobuf.MessageLite;
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.grpc.error.GrpcStatusMapper;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.Reservation;

@@ -1,9 +1,9 @@
 package io.sampo.grpc.call;
 
-import io.sampo.cluster.operations.telemetry.ProfileWriter;
-import io.sampo.cluster.operations.telemetry.RequestProfile;
-import io.sampo.cluster.operations.telemetry.RequestProfiler;
-import io.sampo.storage.model.MissingShards;
+import io.sampo.cluster.api.points.MissingShards;
+import io.sampo.cluster.api.requests.ProfileWriter;
+import io.sampo.cluster.api.requests.RequestProfile;
+import io.sampo.cluster.api.requests.RequestProfiler;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.Trailer;

@@ -1,7 +1,7 @@
 package io.sampo.grpc.error;
 
 import io.grpc.Status;
-import io.sampo.cluster.data.access.ErrorTextTruncator;
+import io.sampo.runtime.ErrorTextTruncator;
 import java.util.Map;
 
 /** The status and trailers of a failed call. Trailer names are lower-case. */

@@ -1,17 +1,17 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.cluster.api.points.DistanceMatrix;
+import io.sampo.cluster.api.points.FacetRequest;
+import io.sampo.cluster.api.points.GroupRequest;
+import io.sampo.cluster.api.points.GroupRequest.WithLookup;
+import io.sampo.cluster.api.points.MatrixRequest;
+import io.sampo.cluster.api.points.PointGroup;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.proto.Points;
-import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
-import io.sampo.storage.model.FacetRequest;
 import io.sampo.storage.model.FacetValue;
-import io.sampo.storage.model.GroupRequest;
-import io.sampo.storage.model.GroupRequest.WithLookup;
-import io.sampo.storage.model.MatrixRequest;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.PointGroup;
-import io.sampo.storage.model.QueryRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.proto.Collections;
 import io.sampo.shard.model.ReplicaState;
 

@@ -3,8 +3,8 @@ package io.sampo.grpc.mapping;
 import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
 
 import com.google.protobuf.Timestamp;
+import io.sampo.cluster.api.collections.Alias;
 import io.sampo.proto.Collections;
-import io.sampo.storage.model.Alias;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;

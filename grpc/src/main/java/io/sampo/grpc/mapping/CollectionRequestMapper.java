@@ -2,10 +2,10 @@ package io.sampo.grpc.mapping;
 
 import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.bool;
 
+import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.proto.JsonWithInt;
-import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.NewCollection;
 import io.sampo.storage.schema.ShardingMethod;

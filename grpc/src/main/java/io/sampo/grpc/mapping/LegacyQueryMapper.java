@@ -1,13 +1,13 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.Query.ContextPair;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.Query.ContextPair;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.VectorInput;
 import java.util.ArrayList;
 import java.util.List;
 

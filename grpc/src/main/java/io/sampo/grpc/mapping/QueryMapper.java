@@ -1,19 +1,19 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.QueryBatchRequest;
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.QueryBatchRequest;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.QueryRequest.LookupLocation;
+import io.sampo.cluster.api.points.QueryRequest.Prefetch;
+import io.sampo.cluster.api.points.VectorInput;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.QueryRequest.LookupLocation;
-import io.sampo.storage.model.QueryRequest.Prefetch;
 import io.sampo.storage.model.SearchParams;
-import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.payload.Datetimes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,15 +1,15 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.api.points.PointRead;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.ReadRequest;
 
 /** Maps get, scroll and count requests. */
 public final class ReadRequestMapper {
   private ReadRequestMapper() {}
 
-  public static ReadRequest.Retrieve retrieve(Points.GetPoints get) {
-    return new ReadRequest.Retrieve(
+  public static PointRead.Retrieve retrieve(Points.GetPoints get) {
+    return new PointRead.Retrieve(
         PointIdMapper.ids(get.getIdsList()),
         PointAndFieldSelectorMapper.payload(
             get.hasWithPayload(), get.getWithPayload(), PayloadSelector.NONE),
@@ -17,8 +17,8 @@ public final class ReadRequestMapper {
         get.hasShardKeySelector() ? ShardKeyMapper.selector(get.getShardKeySelector()) : null);
   }
 
-  public static ReadRequest.Scroll scroll(Points.ScrollPoints scroll) {
-    return new ReadRequest.Scroll(
+  public static PointRead.Scroll scroll(Points.ScrollPoints scroll) {
+    return new PointRead.Scroll(
         scroll.hasOffset() ? PointIdMapper.id(scroll.getOffset()) : null,
         scroll.hasLimit()
             ? RequestOptionsMapper.count(Integer.toUnsignedLong(scroll.getLimit()))
@@ -33,8 +33,8 @@ public final class ReadRequestMapper {
             : null);
   }
 
-  public static ReadRequest.Count count(Points.CountPoints count) {
-    return new ReadRequest.Count(
+  public static PointRead.Count count(Points.CountPoints count) {
+    return new PointRead.Count(
         FilterMapper.filter(count.hasFilter(), count.getFilter()),
         !count.hasExact() || count.getExact(),
         count.hasShardKeySelector() ? ShardKeyMapper.selector(count.getShardKeySelector()) : null);

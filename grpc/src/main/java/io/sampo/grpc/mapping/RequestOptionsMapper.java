@@ -2,11 +2,11 @@ package io.sampo.grpc.mapping;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ReadOptions.Consistency;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
-import io.sampo.storage.model.ReadOptions;
-import io.sampo.storage.model.ReadOptions.Consistency;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.model.WriteOptions.Ordering;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.storage.model.DistanceMatrix;
+import io.sampo.cluster.api.points.DistanceMatrix;
+import io.sampo.cluster.api.points.PointGroup;
 import io.sampo.storage.model.FacetHit;
-import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.Reservation;

@@ -1,13 +1,13 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.QueryError;
-import io.sampo.cluster.data.collection.api.QueryResult;
+import io.sampo.cluster.api.points.QueryError;
+import io.sampo.cluster.api.points.QueryResult;
+import io.sampo.cluster.api.points.ScrollPage;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.model.UpdateResult;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
-import io.sampo.cluster.data.collection.api.ValidationErrors;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
+import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
 

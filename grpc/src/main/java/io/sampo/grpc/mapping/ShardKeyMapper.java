@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;

@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
-import io.sampo.cluster.data.collection.api.ReplicaChangeRequest.TransferRoute;
+import io.sampo.cluster.api.collections.ReplicaChangeRequest;
+import io.sampo.cluster.api.collections.ReplicaChangeRequest.TransferRoute;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Collections.ShardTransferMethod;

@@ -1,12 +1,12 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.cluster.api.points.VectorInput;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
 import io.sampo.proto.Points.DenseVector;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
-import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.text.BuiltInModels;
 import java.util.HashMap;

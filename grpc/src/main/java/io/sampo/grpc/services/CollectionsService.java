@@ -1,8 +1,9 @@
 package io.sampo.grpc.services;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.cluster.operations.cluster.ClusterApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.collections.Alias;
+import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.error.InvalidArgumentException;
@@ -17,7 +18,6 @@ import io.sampo.grpc.mapping.ShardOperationMapper;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Collections.CollectionOperationResponse;
 import io.sampo.proto.CollectionsGrpc;
-import io.sampo.storage.model.Alias;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.sampo.grpc.services;
 
 import io.grpc.Status;
-import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.proto.HealthCheck.HealthCheckRequest;
 import io.sampo.proto.HealthCheck.HealthCheckResponse;

@@ -1,10 +1,10 @@
 package io.sampo.grpc.services;
 
 import com.google.protobuf.Message;
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.collections.CollectionsApi;
+import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.mapping.CollectionRequestValidator;

@@ -1,6 +1,6 @@
 package io.sampo.grpc.services;
 
-import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.proto.QdrantGrpc;
 import io.sampo.proto.QdrantOuterClass.HealthCheckReply;

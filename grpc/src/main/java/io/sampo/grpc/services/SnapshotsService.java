@@ -2,10 +2,10 @@ package io.sampo.grpc.services;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.api.SnapshotEntry;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.backup.SnapshotEntry;
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.mapping.PointRequestValidator;
@@ -20,7 +20,7 @@ import io.sampo.proto.SnapshotsService.ListFullSnapshotsRequest;
 import io.sampo.proto.SnapshotsService.ListSnapshotsRequest;
 import io.sampo.proto.SnapshotsService.ListSnapshotsResponse;
 import io.sampo.proto.SnapshotsService.SnapshotDescription;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.runtime.Futures;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
@@ -69,24 +69,24 @@ public final class SnapshotsService {
   }
 
   private CompletionStage<CreateSnapshotResponse> createFull(Call<CreateFullSnapshotRequest> call) {
-    return create(call, new ShardCollectionOrNodeRef.OfNode());
+    return create(call, new SnapshotScope.OfNode());
   }
 
   private CompletionStage<ListSnapshotsResponse> listFull(Call<ListFullSnapshotsRequest> call) {
-    return list(call, new ShardCollectionOrNodeRef.OfNode());
+    return list(call, new SnapshotScope.OfNode());
   }
 
   private CompletionStage<DeleteSnapshotResponse> deleteFull(Call<DeleteFullSnapshotRequest> call) {
-    return delete(call, new ShardCollectionOrNodeRef.OfNode(), call.message().getSnapshotName());
+    return delete(call, new SnapshotScope.OfNode(), call.message().getSnapshotName());
   }
 
-  private static ShardCollectionOrNodeRef collection(String name) {
+  private static SnapshotScope collection(String name) {
     PointRequestValidator.collectionName(name);
-    return new ShardCollectionOrNodeRef.OfCollection(name);
+    return new SnapshotScope.OfCollection(name);
   }
 
   private CompletionStage<CreateSnapshotResponse> create(
-      Call<? extends Message> call, ShardCollectionOrNodeRef scope) {
+      Call<? extends Message> call, SnapshotScope scope) {
     return awaited(call, snapshots.create(scope))
         .thenApply(
             created -> {
@@ -98,8 +98,7 @@ public final class SnapshotsService {
             });
   }
 
-  private CompletionStage<ListSnapshotsResponse> list(
-      Call<?> call, ShardCollectionOrNodeRef scope) {
+  private CompletionStage<ListSnapshotsResponse> list(Call<?> call, SnapshotScope scope) {
     return snapshots
         .list(scope)
         .thenApply(
@@ -112,7 +111,7 @@ public final class SnapshotsService {
   }
 
   private CompletionStage<DeleteSnapshotResponse> delete(
-      Call<? extends Message> call, ShardCollectionOrNodeRef scope, String name) {
+      Call<? extends Message> call, SnapshotScope scope, String name) {
     return awaited(call, snapshots.delete(scope, name))
         .thenApply(_ -> DeleteSnapshotResponse.newBuilder().setTime(call.seconds()).build());
   }
@@ -132,8 +131,7 @@ public final class SnapshotsService {
         (_, failure) -> {
           if (failure != null) {
             LOG.warn(
-                "A background snapshot operation failed: {}",
-                FutureExceptionUnwrapper.cause(failure).getMessage());
+                "A background snapshot operation failed: {}", Futures.cause(failure).getMessage());
           }
         });
     return CompletableFuture.completedStage(Optional.empty());

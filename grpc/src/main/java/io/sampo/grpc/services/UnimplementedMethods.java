@@ -2,7 +2,7 @@ package io.sampo.grpc.services;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
-import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;

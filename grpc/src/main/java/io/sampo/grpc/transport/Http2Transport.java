@@ -1,6 +1,6 @@
 package io.sampo.grpc.transport;
 
-import io.sampo.cluster.data.listener.ClientListener;
+import io.sampo.cluster.listener.ClientListener;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.TextFormat;
+import io.sampo.cluster.api.points.Query;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Filter;
-import io.sampo.storage.model.Query;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.Memory;

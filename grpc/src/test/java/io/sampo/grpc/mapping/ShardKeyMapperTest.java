@@ -3,7 +3,7 @@ package io.sampo.grpc.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;

@@ -1,6 +1,6 @@
 package io.sampo.http.error;
 
-import io.sampo.cluster.data.access.ErrorTextTruncator;
+import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;

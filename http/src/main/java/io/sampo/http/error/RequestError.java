@@ -1,7 +1,7 @@
 package io.sampo.http.error;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.collection.api.ValidationErrors;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.validation.ValidationErrors;
 
 /** An error in an HTTP request that is detected before any data is accessed. */
 public sealed interface RequestError {

@@ -1,7 +1,7 @@
 package io.sampo.http.json;
 
-import io.sampo.cluster.data.collection.api.ValidationErrors;
-import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.cluster.api.validation.ValidationErrors;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.storage.model.Rejection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.cluster.api.validation.ValidationRule;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.sampo.http.metrics;
 
-import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
-import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
-import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Local;
-import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
-import io.sampo.cluster.operations.telemetry.NodeTelemetry.View;
-import io.sampo.cluster.operations.telemetry.ProcessTelemetry;
-import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters.Counts;
-import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
+import io.sampo.cluster.api.monitoring.CollectionTelemetry;
+import io.sampo.cluster.api.monitoring.CollectionTelemetry.Local;
+import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
+import io.sampo.cluster.api.monitoring.ProcessTelemetry;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.backup.SnapshotOperationCounters.Counts;
+import io.sampo.cluster.monitoring.telemetry.NodeTelemetry.View;
 import io.sampo.storage.shard.ShardStats;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.sampo.http.metrics;
 
-import io.sampo.cluster.data.stats.LatencyStats;
+import io.sampo.cluster.api.requests.LatencyStats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.http.json.request.BackupRequestReader;
 import io.sampo.http.json.response.SnapshotInfoWriter;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.feed.ChangesApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.http.json.request.ChangesRequestReader;
 import io.sampo.http.json.response.ChangesWriter;
 import java.time.Duration;

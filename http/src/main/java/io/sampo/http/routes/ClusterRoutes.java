@@ -2,8 +2,8 @@ package io.sampo.http.routes;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.cluster.ClusterApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.response.ClusterStatusWriter;

@@ -1,12 +1,12 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.http.json.request.CollectionRequestReader;
 import io.sampo.http.json.request.FieldSchemaReader;
 import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.OptimizerStatusJsonWriter;
-import io.sampo.http.json.response.PointWriter;
+import io.sampo.http.json.response.PointJsonWriter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.List;
@@ -135,7 +135,8 @@ public final class CollectionRoutes {
               "Can't auto-detect field type, please specify `field_schema` in the request"));
     }
     return RestResponseFactory.later(
-        collections.createFieldIndex(name, index.field(), schema, options), PointWriter::result);
+        collections.createFieldIndex(name, index.field(), schema, options),
+        PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> deleteIndex(RestCall call) {
@@ -143,7 +144,7 @@ public final class CollectionRoutes {
     var field = RequestParamParser.field(call);
     var options = RequestParamParser.writeOptions(call);
     return RestResponseFactory.later(
-        collections.deleteFieldIndex(name, field, options), PointWriter::result);
+        collections.deleteFieldIndex(name, field, options), PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> createVector(RestCall call) {
@@ -152,7 +153,7 @@ public final class CollectionRoutes {
     var options = RequestParamParser.writeOptions(call);
     var settings = RequestBodyParser.read(call, CollectionRequestReader::newVector);
     return RestResponseFactory.later(
-        collections.createVectorName(name, vector, settings, options), PointWriter::result);
+        collections.createVectorName(name, vector, settings, options), PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> deleteVector(RestCall call) {
@@ -160,6 +161,6 @@ public final class CollectionRoutes {
     var vector = RequestParamParser.vectorName(call);
     var options = RequestParamParser.writeOptions(call);
     return RestResponseFactory.later(
-        collections.deleteVectorName(name, vector, options), PointWriter::result);
+        collections.deleteVectorName(name, vector, options), PointJsonWriter::result);
   }
 }

@@ -1,7 +1,7 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.overview.ClusterOverviewApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.http.json.response.ClusterOverviewJsonWriter;

@@ -1,8 +1,8 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
-import io.sampo.cluster.operations.telemetry.SlowRequestLog;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.monitoring.DiagnosticsApi;
+import io.sampo.cluster.api.requests.SlowRequestLog;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.request.DiagnosticsRequestReader;
 import io.sampo.http.json.response.DiagnosticsResponseWriter;

@@ -1,8 +1,8 @@
 package io.sampo.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.collection.api.InferenceApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;

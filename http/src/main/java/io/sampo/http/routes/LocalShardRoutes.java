@@ -1,12 +1,12 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.request.PointReadRequestReader;
 import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.PagedResultWriter;
-import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.function.Function;

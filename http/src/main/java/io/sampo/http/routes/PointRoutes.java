@@ -1,10 +1,14 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.cluster.data.collection.api.QueryBatchRequest;
-import io.sampo.cluster.data.query.LegacyQueryValidator;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.points.GroupRequest;
+import io.sampo.cluster.api.points.LegacyQueryValidator;
+import io.sampo.cluster.api.points.PointRead;
+import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.api.points.QueryBatchRequest;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.request.AggregationRequestReader;
 import io.sampo.http.json.request.LegacySearchReader;
@@ -13,14 +17,10 @@ import io.sampo.http.json.request.PointUpdateRequestReader;
 import io.sampo.http.json.request.QueryReader;
 import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.PagedResultWriter;
-import io.sampo.http.json.response.PointWriter;
-import io.sampo.storage.model.GroupRequest;
+import io.sampo.http.json.response.PointJsonWriter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.ReadOptions;
-import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorSelector;
@@ -112,7 +112,8 @@ public final class PointRoutes {
           var request = RequestBodyParser.stream(call, form::read);
           call.audit().add(request);
           return RestResponseFactory.later(
-              apis.apply(call.rights()).update(collection, request, options), PointWriter::result);
+              apis.apply(call.rights()).update(collection, request, options),
+              PointJsonWriter::result);
         });
   }
 
@@ -122,7 +123,8 @@ public final class PointRoutes {
     var requests = RequestBodyParser.stream(call, PointUpdateRequestReader::batch);
     requests.forEach(call.audit()::add);
     return RestResponseFactory.later(
-        apis.apply(call.rights()).updateBatch(collection, requests, options), PointWriter::results);
+        apis.apply(call.rights()).updateBatch(collection, requests, options),
+        PointJsonWriter::results);
   }
 
   /** Runs a read request on a collection. */
@@ -215,11 +217,11 @@ public final class PointRoutes {
     var options = RequestParamParser.readOptions(call);
     var id = id(call.variable("id"));
     var request =
-        new ReadRequest.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.ALL, null);
+        new PointRead.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.ALL, null);
     var points = apis.apply(call.rights());
     var found = points.retrieve(collection, request, options).thenApply(list -> only(list, id));
     return pages(
-        found.thenApply(point -> JsonFragmentWriter.of(out -> PointWriter.record(point, out))),
+        found.thenApply(point -> JsonFragmentWriter.of(out -> PointJsonWriter.record(point, out))),
         options);
   }
 

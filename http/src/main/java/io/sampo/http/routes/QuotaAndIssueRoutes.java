@@ -1,8 +1,8 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.data.upkeep.Issue;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.http.json.response.QuotaAndIssueJsonCodec;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.http.json.request.ClusterOperationReader;
 import io.sampo.http.json.response.ShardReplicasWriter;
 import io.sampo.storage.model.ShardId;

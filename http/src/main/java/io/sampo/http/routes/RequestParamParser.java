@@ -1,7 +1,10 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.collection.api.ValidationErrors;
-import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
+import io.sampo.cluster.api.backup.RestoreOptions;
+import io.sampo.cluster.api.points.MissingShards;
+import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ReadOptions.Consistency;
+import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestError.Part;
 import io.sampo.http.error.RequestErrorException;
@@ -9,10 +12,7 @@ import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.request.SnapshotRecoveryRequestReader;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.ReadOptions;
-import io.sampo.storage.model.ReadOptions.Consistency;
 import io.sampo.storage.model.WriteOptions;
 import java.time.Duration;
 import java.util.Arrays;

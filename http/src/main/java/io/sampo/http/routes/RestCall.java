@@ -1,13 +1,13 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequestAudit;
-import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.api.access.RequestAudit;
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.points.WriteHeaders;
 import io.sampo.http.json.JsonReader;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.model.WriteHeaders;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.api.backup.SnapshotsApi;
+import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
-import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.Reservation;
 import org.jspecify.annotations.Nullable;
 

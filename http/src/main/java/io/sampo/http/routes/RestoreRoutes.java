@@ -1,8 +1,8 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.snapshot.api.RestoresApi;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.backup.RestoresApi;
+import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.http.json.response.RestoreStatusWriter;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

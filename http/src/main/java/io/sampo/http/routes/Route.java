@@ -1,6 +1,6 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.api.access.RequiredAccess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

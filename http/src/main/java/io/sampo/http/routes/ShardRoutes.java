@@ -1,12 +1,12 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.cluster.operations.cluster.ClusterApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.http.json.request.ClusterOperationReader;
 import io.sampo.http.json.request.ClusterOperationRequest;
 import io.sampo.http.json.response.CollectionInfoWriter;
-import io.sampo.http.json.response.PointWriter;
+import io.sampo.http.json.response.PointJsonWriter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
@@ -81,7 +81,7 @@ public final class ShardRoutes {
             new ShardId(RequestParamParser.shard(call)),
             RequestParamParser.bool(call, "wait"),
             RequestParamParser.timeout(call)),
-        PointWriter::result);
+        PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> operation(RestCall call) {

@@ -1,9 +1,9 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.api.SnapshotSource;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.api.backup.SnapshotSource;
+import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.request.PartialSnapshotRequestReader;
 import io.sampo.http.json.request.SnapshotRecoveryRequestReader;
@@ -35,10 +35,7 @@ public final class SnapshotRoutes {
     var all = new ArrayList<Route>();
     all.addAll(
         routes.below(
-            "",
-            _ -> new ShardCollectionOrNodeRef.OfNode(),
-            RequiredAccess.READ_ALL,
-            RequiredAccess.MANAGE));
+            "", _ -> new SnapshotScope.OfNode(), RequiredAccess.READ_ALL, RequiredAccess.MANAGE));
     all.addAll(routes.below(COLLECTION, SnapshotRoutes::collection));
     all.addAll(routes.recoveries(COLLECTION, SnapshotRoutes::collection));
     all.addAll(routes.below(SHARD, SnapshotRoutes::shard));
@@ -60,13 +57,13 @@ public final class SnapshotRoutes {
         Route.withBody(RequiredAccess.MANAGE, "POST", path + "/recover_from", this::follow));
   }
 
-  private List<Route> below(String path, Function<RestCall, ShardCollectionOrNodeRef> scope) {
+  private List<Route> below(String path, Function<RestCall, SnapshotScope> scope) {
     return below(path, scope, RequiredAccess.INSPECT, RequiredAccess.CHANGE_COLLECTION);
   }
 
   private List<Route> below(
       String path,
-      Function<RestCall, ShardCollectionOrNodeRef> scope,
+      Function<RestCall, SnapshotScope> scope,
       RequiredAccess read,
       RequiredAccess change) {
     var many = path + "/snapshots";
@@ -78,7 +75,7 @@ public final class SnapshotRoutes {
         Route.withoutBody(change, "DELETE", one, call -> delete(scope.apply(call), call)));
   }
 
-  private List<Route> recoveries(String path, Function<RestCall, ShardCollectionOrNodeRef> scope) {
+  private List<Route> recoveries(String path, Function<RestCall, SnapshotScope> scope) {
     return List.of(
         Route.withBody(
             RequiredAccess.MANAGE,
@@ -92,31 +89,31 @@ public final class SnapshotRoutes {
             call -> upload(scope.apply(call), call)));
   }
 
-  private static ShardCollectionOrNodeRef collection(RestCall call) {
-    return new ShardCollectionOrNodeRef.OfCollection(RequestParamParser.collection(call));
+  private static SnapshotScope collection(RestCall call) {
+    return new SnapshotScope.OfCollection(RequestParamParser.collection(call));
   }
 
-  private static ShardCollectionOrNodeRef.OfShard shard(RestCall call) {
-    return new ShardCollectionOrNodeRef.OfShard(
+  private static SnapshotScope.OfShard shard(RestCall call) {
+    return new SnapshotScope.OfShard(
         RequestParamParser.collection(call), new ShardId(RequestParamParser.shard(call)));
   }
 
-  private CompletionStage<RestResponse> list(ShardCollectionOrNodeRef scope) {
+  private CompletionStage<RestResponse> list(SnapshotScope scope) {
     return RestResponseFactory.later(snapshots.list(scope), SnapshotInfoWriter::list);
   }
 
-  private CompletionStage<RestResponse> create(ShardCollectionOrNodeRef scope, RestCall call) {
+  private CompletionStage<RestResponse> create(SnapshotScope scope, RestCall call) {
     return awaited(
         call,
         () -> RestResponseFactory.later(snapshots.create(scope), SnapshotInfoWriter::description));
   }
 
-  private CompletionStage<RestResponse> recover(ShardCollectionOrNodeRef scope, RestCall call) {
+  private CompletionStage<RestResponse> recover(SnapshotScope scope, RestCall call) {
     RequestParamParser.bool(call, "wait", true);
     var request =
         RequestBodyParser.read(
             call,
-            scope instanceof ShardCollectionOrNodeRef.OfShard
+            scope instanceof SnapshotScope.OfShard
                 ? SnapshotRecoveryRequestReader::recoverShard
                 : SnapshotRecoveryRequestReader::recover);
     return awaited(
@@ -127,7 +124,7 @@ public final class SnapshotRoutes {
   }
 
   /** Recovers from an uploaded snapshot. Reads the whole form even with {@code wait=false}. */
-  private CompletionStage<RestResponse> upload(ShardCollectionOrNodeRef scope, RestCall call) {
+  private CompletionStage<RestResponse> upload(SnapshotScope scope, RestCall call) {
     if (!call.contentType().startsWith("multipart/")) {
       return CompletableFuture.completedFuture(
           new RestResponse.Text(400, "Could not find Content-Type header of a form"));
@@ -138,12 +135,12 @@ public final class SnapshotRoutes {
         call, () -> RestResponseFactory.bool(snapshots.recover(scope, source, recovery)));
   }
 
-  private CompletionStage<RestResponse> delete(ShardCollectionOrNodeRef scope, RestCall call) {
+  private CompletionStage<RestResponse> delete(SnapshotScope scope, RestCall call) {
     return awaited(call, () -> RestResponseFactory.bool(snapshots.delete(scope, name(call))));
   }
 
   /** Downloads a snapshot. Errors are returned as plain text. */
-  private CompletionStage<RestResponse> file(ShardCollectionOrNodeRef scope, RestCall call) {
+  private CompletionStage<RestResponse> file(SnapshotScope scope, RestCall call) {
     return snapshots
         .file(scope, name(call))
         .<RestResponse>thenApply(RestResponse.File::new)

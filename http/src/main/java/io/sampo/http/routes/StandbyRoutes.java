@@ -1,7 +1,7 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.standby.StandbyApi;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.response.StandbyWriter;

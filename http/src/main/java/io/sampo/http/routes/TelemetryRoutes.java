@@ -1,8 +1,8 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.telemetry.NodeTelemetry;
-import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.http.json.response.TelemetryWriter;
 import io.sampo.http.metrics.NodeMetricsRenderer;
 import java.util.List;

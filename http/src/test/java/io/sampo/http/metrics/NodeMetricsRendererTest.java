@@ -2,7 +2,7 @@ package io.sampo.http.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.http.TelemetryFixture;
 import java.util.List;
 import org.junit.jupiter.api.Test;

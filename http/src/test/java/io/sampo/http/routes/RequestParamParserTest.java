@@ -3,9 +3,9 @@ package io.sampo.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.storage.model.MissingShards;
-import io.sampo.storage.model.ReadOptions;
-import io.sampo.storage.model.ReadOptions.Consistency;
+import io.sampo.cluster.api.points.MissingShards;
+import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ReadOptions.Consistency;
 import io.sampo.storage.model.WriteOptions;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.sampo.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.api.access.RequiredAccess;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

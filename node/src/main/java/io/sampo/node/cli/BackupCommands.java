@@ -1,8 +1,8 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.BackupClient;
-import io.sampo.node.admin.Membership;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.BackupClient;
+import io.sampo.node.cli.admin.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

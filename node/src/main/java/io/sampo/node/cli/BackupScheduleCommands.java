@@ -1,9 +1,9 @@
 package io.sampo.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.cluster.operations.schedule.BackupSchedule;
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.BackupClient;
+import io.sampo.cluster.api.backup.BackupSchedule;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.BackupClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
+import io.sampo.node.cli.admin.AdminException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;

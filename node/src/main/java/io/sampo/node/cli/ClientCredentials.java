@@ -1,9 +1,9 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.RestClient;
-import io.sampo.node.outbound.ProxyVariables;
-import io.sampo.node.tls.ClientSslContexts;
-import io.sampo.node.tls.SystemAuthorities;
+import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.network.ClientSslContexts;
+import io.sampo.node.network.ProxyVariables;
+import io.sampo.node.network.SystemAuthorities;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URI;

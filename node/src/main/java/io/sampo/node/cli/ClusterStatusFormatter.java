@@ -1,8 +1,8 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.ClosedReplicas;
-import io.sampo.node.admin.ClusterReport;
-import io.sampo.node.admin.StandbyReport;
+import io.sampo.node.cli.admin.ClosedReplicas;
+import io.sampo.node.cli.admin.ClusterReport;
+import io.sampo.node.cli.admin.StandbyReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.Ticker;
+import io.sampo.runtime.Ticker;
 import java.util.Map;
 
 /** The terminal, environment variables and clock that a CLI command uses. */

@@ -1,7 +1,7 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.AdminException.Kind;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.AdminException.Kind;
 
 /** Ends a command with an error message, a hint about what to do next, and an exit code. */
 final class CommandFailure extends Exception {

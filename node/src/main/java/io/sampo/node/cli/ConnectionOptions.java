@@ -1,6 +1,6 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.RestClient;
+import io.sampo.node.cli.admin.RestClient;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

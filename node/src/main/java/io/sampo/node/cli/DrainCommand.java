@@ -1,10 +1,10 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.ClusterInspector;
-import io.sampo.node.admin.ClusterReport;
-import io.sampo.node.admin.PeerDrainClient;
-import io.sampo.node.admin.PeerDrainPreflightCheck;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.ClusterInspector;
+import io.sampo.node.cli.admin.ClusterReport;
+import io.sampo.node.cli.admin.PeerDrainClient;
+import io.sampo.node.cli.admin.PeerDrainPreflightCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -2,11 +2,11 @@ package io.sampo.node.cli;
 
 import static io.sampo.node.cli.TerminalTextFormatter.count;
 
-import io.sampo.node.admin.TextSource;
-import io.sampo.node.embed.Backfill;
-import io.sampo.node.embed.EmbedOptions;
-import io.sampo.node.embed.EmbedReport;
-import io.sampo.node.rows.DataException;
+import io.sampo.node.cli.admin.TextSource;
+import io.sampo.node.cli.embed.Backfill;
+import io.sampo.node.cli.embed.EmbedOptions;
+import io.sampo.node.cli.embed.EmbedReport;
+import io.sampo.node.cli.rows.DataException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.export.ExportFile;
-import io.sampo.node.export.Exporter;
-import io.sampo.node.rows.DataException;
+import io.sampo.node.cli.export.ExportFile;
+import io.sampo.node.cli.export.Exporter;
+import io.sampo.node.cli.rows.DataException;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;

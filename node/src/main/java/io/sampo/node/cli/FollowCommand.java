@@ -1,10 +1,10 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.StandbyClient;
-import io.sampo.node.admin.StandbyReport;
-import io.sampo.node.export.UnsentWrites;
-import io.sampo.node.rows.DataException;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.StandbyClient;
+import io.sampo.node.cli.admin.StandbyReport;
+import io.sampo.node.cli.export.UnsentWrites;
+import io.sampo.node.cli.rows.DataException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.AdminException.Kind;
-import io.sampo.node.admin.RestoreProgressClient;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.admin.RestoreProgressClient;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,7 +1,7 @@
 package io.sampo.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.node.admin.PayloadKey;
+import io.sampo.node.cli.admin.PayloadKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.Poller;
-import io.sampo.node.importer.FileImportSource;
-import io.sampo.node.importer.ImportException;
-import io.sampo.node.importer.ImportException.Side;
-import io.sampo.node.importer.ImportPlan;
-import io.sampo.node.importer.ImportReport;
-import io.sampo.node.importer.ImportRestClient;
-import io.sampo.node.importer.ImportSource;
-import io.sampo.node.importer.Importer;
+import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.importer.FileImportSource;
+import io.sampo.node.cli.importer.ImportException;
+import io.sampo.node.cli.importer.ImportException.Side;
+import io.sampo.node.cli.importer.ImportPlan;
+import io.sampo.node.cli.importer.ImportReport;
+import io.sampo.node.cli.importer.ImportRestClient;
+import io.sampo.node.cli.importer.ImportSource;
+import io.sampo.node.cli.importer.Importer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

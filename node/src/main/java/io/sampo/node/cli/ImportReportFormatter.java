@@ -3,7 +3,7 @@ package io.sampo.node.cli;
 import static io.sampo.node.cli.TerminalTextFormatter.count;
 import static io.sampo.node.cli.TerminalTextFormatter.number;
 
-import io.sampo.node.importer.ImportReport;
+import io.sampo.node.cli.importer.ImportReport;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.load.LoadPreview;
-import io.sampo.node.load.Loader;
-import io.sampo.node.rows.DataException;
-import io.sampo.node.rows.Input;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.load.LoadPreview;
+import io.sampo.node.cli.load.Loader;
+import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.rows.Input;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -1,8 +1,8 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.Poller;
-import io.sampo.node.admin.Progress;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.admin.Progress;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 

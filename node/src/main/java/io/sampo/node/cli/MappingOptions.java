@@ -1,7 +1,7 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.load.LoadOptions;
-import io.sampo.node.load.NumberStyle;
+import io.sampo.node.cli.load.LoadOptions;
+import io.sampo.node.cli.load.NumberStyle;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.sampo.node.cli;
 
-import io.sampo.cluster.operations.snapshot.moment.Moment;
-import io.sampo.cluster.operations.snapshot.moment.MomentParser;
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.AdminException.Kind;
-import io.sampo.node.admin.ArchiveClient;
-import io.sampo.node.admin.RestoreProgressClient;
+import io.sampo.cluster.api.moment.Moment;
+import io.sampo.cluster.api.moment.MomentParser;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.admin.ArchiveClient;
+import io.sampo.node.cli.admin.RestoreProgressClient;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Instant;

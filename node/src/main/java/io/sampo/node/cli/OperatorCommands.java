@@ -1,6 +1,6 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.Ticker;
+import io.sampo.runtime.Ticker;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.stream.Stream;

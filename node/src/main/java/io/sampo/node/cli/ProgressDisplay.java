@@ -1,7 +1,7 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.Progress;
-import io.sampo.node.admin.Ticker;
+import io.sampo.node.cli.admin.Progress;
+import io.sampo.runtime.Ticker;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Executors;

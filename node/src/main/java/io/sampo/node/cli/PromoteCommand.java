@@ -1,8 +1,8 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.StandbyClient;
-import io.sampo.node.admin.StandbyReport;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.StandbyClient;
+import io.sampo.node.cli.admin.StandbyReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

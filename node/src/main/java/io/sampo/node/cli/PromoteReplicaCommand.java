@@ -1,8 +1,8 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.ReplicaPromotionClient;
-import io.sampo.node.admin.ReplicaPromotionClient.Replica;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.ReplicaPromotionClient;
+import io.sampo.node.cli.admin.ReplicaPromotionClient.Replica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

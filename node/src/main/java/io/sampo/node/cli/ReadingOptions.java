@@ -1,6 +1,6 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.rows.ReadOptions;
+import io.sampo.node.cli.rows.TextOptions;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ final class ReadingOptions {
       names = "--quotes",
       paramLabel = "STYLE",
       description = "Quotes inside fields: doubled, backslash, none or postgres.")
-  private ReadOptions.@Nullable Quotes quotes;
+  private TextOptions.@Nullable Quotes quotes;
 
   @Option(names = "--header", paramLabel = "LINE", description = "The line of the header, from 1.")
   private @Nullable Integer header;
@@ -43,7 +43,7 @@ final class ReadingOptions {
       description = "The key of a JSON document that holds the rows.")
   private @Nullable String rows;
 
-  ReadOptions parse() throws CommandFailure {
+  TextOptions parse() throws CommandFailure {
     var separator = "tab".equals(delimiter) || "\\t".equals(delimiter) ? "\t" : delimiter;
     if (separator != null && !separator.matches("[^\"\\\\\r\n\0\\x{10000}-\\x{10FFFF}]")) {
       throw CommandFailure.usage(
@@ -56,7 +56,7 @@ final class ReadingOptions {
           "--columns is for files without a header.");
     }
     try {
-      return new ReadOptions(
+      return new TextOptions(
           encoding == null ? null : Charset.forName(encoding),
           separator == null ? null : separator.charAt(0),
           quotes,

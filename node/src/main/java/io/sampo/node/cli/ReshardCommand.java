@@ -2,11 +2,11 @@ package io.sampo.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.ClusterInspector;
-import io.sampo.node.admin.CollectionReplicaPlacement;
-import io.sampo.node.admin.Health;
-import io.sampo.node.admin.Resharder;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.ClusterInspector;
+import io.sampo.node.cli.admin.CollectionReplicaPlacement;
+import io.sampo.node.cli.admin.Health;
+import io.sampo.node.cli.admin.Resharder;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.AdminException.Kind;
-import io.sampo.node.admin.BackupClient;
-import io.sampo.node.admin.Poller;
-import io.sampo.node.admin.RestoreProgressClient;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.admin.BackupClient;
+import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.admin.RestoreProgressClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.sampo.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.PayloadKey;
-import io.sampo.node.admin.RestClient;
-import io.sampo.node.admin.TextSearch;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.PayloadKey;
+import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.admin.TextSearch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

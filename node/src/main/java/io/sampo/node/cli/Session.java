@@ -1,7 +1,7 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.RestClient;
-import io.sampo.node.admin.Ticker;
+import io.sampo.node.cli.admin.RestClient;
+import io.sampo.runtime.Ticker;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.ClosedReplicas;
-import io.sampo.node.admin.ClusterInspector;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.ClosedReplicas;
+import io.sampo.node.cli.admin.ClusterInspector;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

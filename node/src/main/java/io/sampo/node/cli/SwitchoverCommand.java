@@ -1,7 +1,7 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.admin.AdminException;
-import io.sampo.node.admin.StandbyClient;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.StandbyClient;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.data.access.ApiKeyAuthenticator;
+import io.sampo.cluster.api.access.ApiKeyAuthenticator;
 import io.sampo.cluster.wire.PeerApiKeys;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.placement.balance.BalanceSettings;
 import io.sampo.cluster.wire.PeerApiKeys;
 import java.nio.file.Path;
 import java.time.Duration;

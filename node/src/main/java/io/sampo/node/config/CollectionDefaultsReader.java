@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.OptimizersConfig;

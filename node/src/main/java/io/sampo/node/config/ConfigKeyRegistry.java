@@ -1,7 +1,7 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.operations.inference.ProviderFormat;
-import io.sampo.cluster.operations.snapshot.SnapshotSettings;
+import io.sampo.cluster.backup.SnapshotSettings;
+import io.sampo.cluster.inference.ProviderFormat;
 import io.sampo.node.config.ConfigKey.Support;
 import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.engine.Scrubber;

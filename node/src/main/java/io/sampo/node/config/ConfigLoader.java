@@ -1,13 +1,13 @@
 package io.sampo.node.config;
 
+import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator.Format;
+import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
-import io.sampo.cluster.control.membership.BalanceMode;
-import io.sampo.cluster.data.upkeep.QuotaConfig;
-import io.sampo.cluster.operations.balance.BalanceSettings;
-import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator.Format;
+import io.sampo.cluster.placement.balance.BalanceSettings;
 import io.sampo.node.config.StorageSettings.Fsync;
-import io.sampo.node.outbound.OutboundSettings;
-import io.sampo.node.outbound.ProxyVariables;
+import io.sampo.node.network.OutboundSettings;
+import io.sampo.node.network.ProxyVariables;
 import io.sampo.transfer.model.TransferMethod;
 import java.nio.file.Path;
 import java.time.Duration;

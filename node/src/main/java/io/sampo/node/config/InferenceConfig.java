@@ -1,11 +1,11 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.operations.inference.InferenceSettings;
-import io.sampo.cluster.operations.inference.ProviderFormat;
-import io.sampo.cluster.operations.inference.ProviderSettings;
-import io.sampo.cluster.operations.inference.ProviderSettings.Role;
-import io.sampo.cluster.operations.snapshot.download.HttpConnector;
-import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
+import io.sampo.cluster.inference.InferenceSettings;
+import io.sampo.cluster.inference.ProviderFormat;
+import io.sampo.cluster.inference.ProviderSettings;
+import io.sampo.cluster.inference.ProviderSettings.Role;
+import io.sampo.runtime.http.HttpConnector;
+import io.sampo.runtime.http.LenientUrlParser;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator.Format;
+import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator.Format;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.event.Level;

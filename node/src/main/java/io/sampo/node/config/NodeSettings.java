@@ -1,8 +1,8 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.operations.inference.InferenceSettings;
-import io.sampo.cluster.operations.standby.remote.RemoteSettings;
-import io.sampo.node.outbound.OutboundSettings;
+import io.sampo.cluster.inference.InferenceSettings;
+import io.sampo.cluster.standby.remote.RemoteSettings;
+import io.sampo.node.network.OutboundSettings;
 import io.sampo.node.tracing.TracingSettings;
 import java.util.List;
 import java.util.Optional;

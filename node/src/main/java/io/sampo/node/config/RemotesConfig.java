@@ -1,8 +1,8 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.operations.inference.ProviderSettings;
-import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
-import io.sampo.cluster.operations.standby.remote.RemoteSettings;
+import io.sampo.cluster.inference.ProviderSettings;
+import io.sampo.cluster.standby.remote.RemoteSettings;
+import io.sampo.runtime.http.LenientUrlParser;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

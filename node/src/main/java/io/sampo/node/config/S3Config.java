@@ -1,8 +1,8 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
-import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
-import io.sampo.cluster.operations.snapshot.store.S3Credentials;
+import io.sampo.cluster.backup.store.S3BucketSettings;
+import io.sampo.cluster.backup.store.S3Credentials;
+import io.sampo.runtime.http.LenientUrlParser;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.data.access.ApiKeyAuthenticator;
+import io.sampo.cluster.api.access.ApiKeyAuthenticator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

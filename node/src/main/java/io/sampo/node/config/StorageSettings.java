@@ -1,9 +1,9 @@
 package io.sampo.node.config;
 
+import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
-import io.sampo.cluster.data.collection.change.CollectionDefaults;
-import io.sampo.cluster.data.upkeep.QuotaConfig;
-import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
+import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.sampo.node.config;
 
 import io.sampo.node.config.ClusterSettings.Tls;
-import io.sampo.node.tls.ClientSslContexts;
-import io.sampo.node.tls.OutboundTls;
-import io.sampo.node.tls.PemFileReader;
-import io.sampo.node.tls.SystemAuthorities;
+import io.sampo.node.network.ClientSslContexts;
+import io.sampo.node.network.OutboundTls;
+import io.sampo.node.network.PemFileReader;
+import io.sampo.node.network.SystemAuthorities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.node.tls.ClientSslContexts;
+import io.sampo.node.network.ClientSslContexts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

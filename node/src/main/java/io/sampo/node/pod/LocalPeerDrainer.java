@@ -1,7 +1,7 @@
 package io.sampo.node.pod;
 
-import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.operations.cluster.ClusterApi;
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.cluster.ClusterStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;

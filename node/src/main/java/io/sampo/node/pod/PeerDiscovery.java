@@ -1,6 +1,6 @@
 package io.sampo.node.pod;
 
-import io.sampo.node.admin.Ticker;
+import io.sampo.runtime.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.sampo.node.telemetry;
 
-import io.sampo.cluster.operations.telemetry.HostTelemetry;
-import io.sampo.cluster.operations.telemetry.HostTelemetry.ContainerRuntime;
+import io.sampo.cluster.api.monitoring.HostTelemetry;
+import io.sampo.cluster.api.monitoring.HostTelemetry.ContainerRuntime;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.sampo.node.telemetry;
 
-import io.sampo.cluster.operations.overview.PeerResources;
-import io.sampo.cluster.operations.overview.PeerResources.Capacity;
-import io.sampo.cluster.operations.telemetry.RequestHistory;
+import io.sampo.cluster.api.monitoring.PeerResources;
+import io.sampo.cluster.api.monitoring.PeerResources.Capacity;
+import io.sampo.cluster.api.requests.RequestHistory;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.sampo.node.telemetry;
 
-import io.sampo.cluster.operations.telemetry.ProcessTelemetry;
+import io.sampo.cluster.api.monitoring.ProcessTelemetry;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

@@ -1,5 +1,6 @@
 package io.sampo.node.tls;
 
+import io.sampo.node.network.ReloadingSslContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

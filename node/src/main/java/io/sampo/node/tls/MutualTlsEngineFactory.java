@@ -1,6 +1,7 @@
 package io.sampo.node.tls;
 
 import io.sampo.cluster.wire.PeerTlsEngineFactory;
+import io.sampo.node.network.ReloadingSslContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

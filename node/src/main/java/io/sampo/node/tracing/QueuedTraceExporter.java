@@ -2,14 +2,14 @@ package io.sampo.node.tracing;
 
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
-import io.sampo.cluster.operations.snapshot.download.HttpConnector;
-import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
-import io.sampo.cluster.operations.telemetry.TraceExporter;
+import io.sampo.cluster.api.requests.TraceExporter;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.error.RequestErrorException;
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.http.HttpConnector;
+import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.storage.model.Profile;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ public final class QueuedTraceExporter implements TraceExporter, AutoCloseable {
     if (failure == null) {
       return HttpURLConnection.HTTP_OK;
     }
-    var cause = FutureExceptionUnwrapper.cause(failure);
+    var cause = Futures.cause(failure);
     return cause instanceof RejectedException || cause instanceof RequestErrorException
         ? ErrorResponse.of(cause).status()
         : HttpURLConnection.HTTP_INTERNAL_ERROR;

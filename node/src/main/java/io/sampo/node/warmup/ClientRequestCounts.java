@@ -1,7 +1,7 @@
 package io.sampo.node.warmup;
 
-import io.sampo.cluster.operations.telemetry.RequestKind;
-import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.cluster.api.requests.RequestKind;
+import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 
 /** Counts the requests that clients have sent to the public REST and gRPC servers since startup. */
 public record ClientRequestCounts(ResponseMetricsRecorder rest, ResponseMetricsRecorder grpc) {

@@ -1,8 +1,8 @@
 package io.sampo.node.warmup;
 
-import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.cluster.node.JitWarmupDataSource;
-import io.sampo.cluster.node.LocalNode;
+import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.peer.JitWarmupDataSource;
+import io.sampo.cluster.peer.LocalNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.sampo.node.warmup;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import io.sampo.cluster.node.JitWarmupDataSource;
+import io.sampo.cluster.peer.JitWarmupDataSource;
 import io.sampo.grpc.WarmupRequestEncoder;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.node.admin.VirtualTicker;
+import io.sampo.node.cli.admin.VirtualTicker;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

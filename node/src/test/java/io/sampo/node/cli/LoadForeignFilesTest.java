@@ -6,9 +6,9 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.node.admin.ScriptedServer;
-import io.sampo.node.rows.NpyArrays;
-import io.sampo.node.rows.ParquetTables;
+import io.sampo.node.cli.admin.ScriptedServer;
+import io.sampo.node.cli.rows.NpyArrays;
+import io.sampo.node.cli.rows.ParquetTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.sampo.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.node.admin.ScriptedServer;
+import io.sampo.node.cli.admin.ScriptedServer;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;

@@ -2,8 +2,8 @@ package io.sampo.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.node.admin.Progress;
-import io.sampo.node.admin.VirtualTicker;
+import io.sampo.node.cli.admin.Progress;
+import io.sampo.node.cli.admin.VirtualTicker;
 import java.io.BufferedReader;
 import java.io.PrintWriter;
 import java.io.Reader;

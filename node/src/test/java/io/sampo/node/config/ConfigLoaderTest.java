@@ -2,15 +2,15 @@ package io.sampo.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.access.ApiKeyAuthenticator;
+import io.sampo.cluster.api.access.AuthResult;
+import io.sampo.cluster.api.access.ClientSecuritySettings;
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
-import io.sampo.cluster.data.access.ApiKeyAuthenticator;
-import io.sampo.cluster.data.access.AuthResult;
-import io.sampo.cluster.data.access.ClientSecuritySettings;
-import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.operations.balance.BalanceSettings;
-import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
+import io.sampo.cluster.placement.balance.BalanceSettings;
 import io.sampo.cluster.wire.PeerApiKeys;
-import io.sampo.node.tls.TestCertificates;
+import io.sampo.node.network.TestCertificates;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;

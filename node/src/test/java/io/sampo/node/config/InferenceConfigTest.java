@@ -2,9 +2,9 @@ package io.sampo.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.operations.inference.ProviderFormat;
-import io.sampo.cluster.operations.inference.ProviderSettings;
-import io.sampo.cluster.operations.inference.ProviderSettings.Role;
+import io.sampo.cluster.inference.ProviderFormat;
+import io.sampo.cluster.inference.ProviderSettings;
+import io.sampo.cluster.inference.ProviderSettings.Role;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

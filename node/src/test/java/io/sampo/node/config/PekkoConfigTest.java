@@ -3,7 +3,7 @@ package io.sampo.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
-import io.sampo.node.tls.TestCertificates;
+import io.sampo.node.network.TestCertificates;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.sampo.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
-import io.sampo.cluster.operations.snapshot.store.S3Credentials;
+import io.sampo.cluster.backup.store.S3BucketSettings;
+import io.sampo.cluster.backup.store.S3Credentials;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;

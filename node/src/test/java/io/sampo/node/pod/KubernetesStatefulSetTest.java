@@ -3,7 +3,7 @@ package io.sampo.node.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.node.admin.ScriptedServer;
+import io.sampo.node.cli.admin.ScriptedServer;
 import io.sampo.node.pod.StatefulSet.InaccessibleException;
 import java.io.IOException;
 import java.util.Map;

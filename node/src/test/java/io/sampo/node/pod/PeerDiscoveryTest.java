@@ -3,7 +3,7 @@ package io.sampo.node.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.node.admin.VirtualTicker;
+import io.sampo.node.cli.admin.VirtualTicker;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.sampo.node.pod;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.node.admin.VirtualTicker;
+import io.sampo.node.cli.admin.VirtualTicker;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

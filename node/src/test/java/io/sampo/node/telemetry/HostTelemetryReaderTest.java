@@ -2,7 +2,7 @@ package io.sampo.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.operations.telemetry.HostTelemetry.ContainerRuntime;
+import io.sampo.cluster.api.monitoring.HostTelemetry.ContainerRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.PeerTlsEngineFactory;
+import io.sampo.node.network.TestCertificates;
 import io.sampo.storage.io.ImmutableFileOperations;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

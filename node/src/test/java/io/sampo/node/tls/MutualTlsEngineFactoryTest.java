@@ -3,8 +3,9 @@ package io.sampo.node.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.node.tls.TestCertificates.Authority;
-import io.sampo.node.tls.TestCertificates.Issued;
+import io.sampo.node.network.TestCertificates;
+import io.sampo.node.network.TestCertificates.Authority;
+import io.sampo.node.network.TestCertificates.Issued;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;

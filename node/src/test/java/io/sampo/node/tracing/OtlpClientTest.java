@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
-import io.sampo.cluster.operations.snapshot.download.HttpConnector;
+import io.sampo.runtime.http.HttpConnector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Profile;
 import java.io.ByteArrayInputStream;

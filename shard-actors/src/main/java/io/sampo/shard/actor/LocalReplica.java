@@ -1,5 +1,6 @@
 package io.sampo.shard.actor;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
@@ -12,7 +13,6 @@ import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTerms;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.SchemaSource;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.ExpiryCutoff;

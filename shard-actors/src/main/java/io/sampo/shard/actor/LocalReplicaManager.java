@@ -1,5 +1,6 @@
 package io.sampo.shard.actor;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.ReplicaLifecycleState.Stage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -9,7 +10,6 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -429,7 +429,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       replica.fail(failed.why());
       remove(replica);
     } else if (stopping.isEmpty()) {
-      cannotOpen(replica, FutureExceptionUnwrapper.cause(failed.why()));
+      cannotOpen(replica, Futures.cause(failed.why()));
     }
   }
 

@@ -1,7 +1,8 @@
 package io.sampo.shard.actor;
 
+import io.sampo.runtime.Scheduler;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.SchemaSource;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.ExpiryCutoff;
@@ -60,7 +61,7 @@ public final class ReplicaRegistry {
   private volatile Function<ReplicaId, Optional<ExpiryCutoff>> expiry = _ -> Optional.empty();
 
   public ReplicaRegistry() {
-    this(SystemClockScheduler.INSTANCE);
+    this(SystemScheduler.INSTANCE);
   }
 
   public ReplicaRegistry(Scheduler scheduler) {

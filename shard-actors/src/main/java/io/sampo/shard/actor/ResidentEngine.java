@@ -1,7 +1,7 @@
 package io.sampo.shard.actor;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaFsmState;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;

@@ -1,10 +1,10 @@
 package io.sampo.shard.actor;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -201,7 +201,7 @@ final class ShardReplica
    */
   private void onRecoveryFailed(Throwable why) {
     if (!logic.isLive() && !(why instanceof RecoveryTimedOut || why instanceof TimeoutException)) {
-      onReplayFailed.accept(FutureExceptionUnwrapper.cause(why));
+      onReplayFailed.accept(Futures.cause(why));
     }
   }
 

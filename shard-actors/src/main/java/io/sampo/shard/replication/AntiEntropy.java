@@ -1,12 +1,12 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;

@@ -1,5 +1,7 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
@@ -8,13 +10,11 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.model.WriteTerms;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.Expiry;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -143,7 +143,7 @@ public final class ExpiredPointDeleter {
           LOG.warn(
               "Cannot delete the expired points of {} now, and will retry: {}",
               sets.describe(id),
-              FutureExceptionUnwrapper.cause(e).toString());
+              Futures.cause(e).toString());
         }
         failed = true;
       }

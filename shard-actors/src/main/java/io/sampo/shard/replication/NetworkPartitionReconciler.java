@@ -1,8 +1,8 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

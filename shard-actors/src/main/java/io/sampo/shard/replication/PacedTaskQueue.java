@@ -1,6 +1,6 @@
 package io.sampo.shard.replication;
 
-import io.sampo.shard.port.Scheduler;
+import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
@@ -9,7 +10,6 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -166,7 +166,7 @@ record ReplicaExchange(
     if (Boolean.TRUE.equals(succeeded)) {
       return CompletableFuture.completedFuture(true);
     }
-    var cause = failure == null ? null : FutureExceptionUnwrapper.cause(failure);
+    var cause = failure == null ? null : Futures.cause(failure);
     if (cause instanceof StaleLeaderException) {
       return CompletableFuture.failedFuture(cause); // the local replica is at fault
     }

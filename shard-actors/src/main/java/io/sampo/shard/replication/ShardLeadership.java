@@ -1,12 +1,12 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -130,7 +130,7 @@ public final class ShardLeadership {
                 if (failure == null) {
                   fresh.complete(claimed);
                 } else {
-                  fresh.completeExceptionally(FutureExceptionUnwrapper.cause(failure));
+                  fresh.completeExceptionally(Futures.cause(failure));
                 }
               });
     }

@@ -1,16 +1,16 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ReplicaReadinessRule.CatchUpResponse;
 import io.sampo.shard.replication.ReplicaReadinessRule.Connectivity;
 import io.sampo.shard.replication.ReplicaReadinessRule.Verdict;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -282,7 +282,7 @@ public final class StaleReplicaReadGuard {
   }
 
   private CatchUpResponse pending(PeerId peer, Throwable failure) {
-    var cause = FutureExceptionUnwrapper.cause(failure);
+    var cause = Futures.cause(failure);
     return cause instanceof RejectedException && peers.isAlive(peer)
         ? CatchUpResponse.NOT_OPEN
         : CatchUpResponse.UNREACHABLE;

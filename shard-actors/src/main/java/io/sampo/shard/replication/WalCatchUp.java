@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.Receipt;
@@ -18,7 +19,6 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.List;
@@ -288,7 +288,7 @@ public final class WalCatchUp {
   }
 
   private static Result logFailed(Throwable failure) {
-    var cause = FutureExceptionUnwrapper.cause(failure);
+    var cause = Futures.cause(failure);
     return new Result.LogFailed(
         cause instanceof RejectedException rejected
             ? rejected.rejection()

@@ -1,5 +1,7 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
@@ -11,7 +13,6 @@ import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.model.WriteOutcome;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.PeerId;
@@ -22,7 +23,6 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -256,7 +256,7 @@ final class WriteCoordinator {
   }
 
   private static @Nullable Throwable cause(@Nullable Throwable failure) {
-    return failure == null ? null : FutureExceptionUnwrapper.cause(failure);
+    return failure == null ? null : Futures.cause(failure);
   }
 
   /** The final phase of a write, after all replicas have reported their outcome. */

@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
@@ -13,7 +14,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -149,7 +149,7 @@ public final class WriteLeader {
         .acquire(id, local, write.seenEpoch())
         .exceptionallyCompose(
             failure -> {
-              var cause = FutureExceptionUnwrapper.cause(failure);
+              var cause = Futures.cause(failure);
               if (cause instanceof StaleLeaderException) {
                 return CompletableFuture.failedFuture(cause);
               }

@@ -1,5 +1,6 @@
 package io.sampo.shard.actor;
 
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
@@ -58,8 +59,8 @@ final class ReplicaFixture {
               _ -> true,
               _ -> Optional.empty(),
               SchemaSource.NONE,
-              SystemClockScheduler.INSTANCE,
-              new WriteBackpressure(MemoryBudget.unlimited(), SystemClockScheduler.INSTANCE),
+              SystemScheduler.INSTANCE,
+              new WriteBackpressure(MemoryBudget.unlimited(), SystemScheduler.INSTANCE),
               () -> ReplicaHost.NONE,
               (_, view) -> view));
 

@@ -2,6 +2,7 @@ package io.sampo.shard.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.UUID;
@@ -15,8 +16,7 @@ class WriteBackpressureTest {
   /** A quarter of this budget is for the write backlog, and one collection may use half of that. */
   private final MemoryBudget budget = new MemoryBudget(8_000, Duration.ZERO);
 
-  private final WriteBackpressure backlog =
-      new WriteBackpressure(budget, SystemClockScheduler.INSTANCE);
+  private final WriteBackpressure backlog = new WriteBackpressure(budget, SystemScheduler.INSTANCE);
   private final CompletableFuture<Long> applied = new CompletableFuture<>();
 
   @Test

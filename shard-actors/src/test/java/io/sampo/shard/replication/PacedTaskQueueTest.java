@@ -4,7 +4,7 @@ import static io.sampo.shard.replication.PacedTaskQueue.MAX_RUNNING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.sampo.shard.port.Scheduler;
+import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static io.sampo.shard.replication.ThreeReplicas.SELF;
 import static io.sampo.shard.replication.ThreeReplicas.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -35,7 +35,7 @@ class ReplicaDeactivatorTest {
           },
           ClusterMembershipView.alone(SELF),
           () -> nanos,
-          SystemClockScheduler.INSTANCE);
+          SystemScheduler.INSTANCE);
 
   private void claim() {
     assertThat(deactivation.deactivate(SHARD, OTHER, "it missed a write")).isNotNull();

@@ -1,5 +1,6 @@
 package io.sampo.storage.shard;
 
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Profile;
 import io.sampo.storage.model.ProfileDetail;
@@ -53,7 +54,7 @@ public final class ProfileRecorder {
   }
 
   private static String errorType(Throwable failure) {
-    var cause = FutureExceptionUnwrapper.cause(failure);
+    var cause = Futures.cause(failure);
     Object error = cause instanceof RejectedException rejected ? rejected.rejection() : cause;
     return error.getClass().getSimpleName();
   }

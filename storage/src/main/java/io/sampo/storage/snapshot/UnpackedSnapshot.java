@@ -76,9 +76,9 @@ public record UnpackedSnapshot(Path folder) {
     return archive().sizeBytes();
   }
 
-  private SnapshotArchiveStream archive() {
+  private SnapshotTarStream archive() {
     var lines = new String(DISK.read(folder.resolve(CONTENTS)), StandardCharsets.UTF_8).lines();
-    return new SnapshotArchiveStream(folder, lines.map(this::entry).toList());
+    return new SnapshotTarStream(folder, lines.map(this::entry).toList());
   }
 
   private Tar.Entry entry(String line) {

@@ -6,7 +6,7 @@ import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/** The SIMD loops of {@link DistanceMatrix}. All arrays are padded to whole registers. */
+/** The SIMD loops of {@link BlockNeighborFinder}. All arrays are padded to whole registers. */
 final class VectorApiMatrixKernels {
   private static final VectorSpecies<Float> FLOATS =
       FloatVector.SPECIES_PREFERRED.length() > 16
@@ -21,9 +21,10 @@ final class VectorApiMatrixKernels {
   static final int TILE_COLUMNS = 2 * LANES;
 
   /** Mask that extracts the column index from the low bits of a packed (distance, column) key. */
-  static final int COLUMN_MASK = DistanceMatrix.MAX_COLUMNS - 1;
+  static final int COLUMN_MASK = BlockNeighborFinder.MAX_COLUMNS - 1;
 
-  private static final int[] COLUMNS = IntStream.range(0, DistanceMatrix.MAX_COLUMNS).toArray();
+  private static final int[] COLUMNS =
+      IntStream.range(0, BlockNeighborFinder.MAX_COLUMNS).toArray();
 
   private VectorApiMatrixKernels() {}
 

@@ -2,9 +2,9 @@ package io.sampo.storage.quantization;
 
 import com.sun.management.ThreadMXBean;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.vector.BlockNeighborFinder;
 import io.sampo.storage.vector.CosineNormalizer;
 import io.sampo.storage.vector.DistanceKernels;
-import io.sampo.storage.vector.DistanceMatrix;
 import io.sampo.storage.vector.ScalarKernels;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
@@ -46,7 +46,7 @@ final class KernelProbe {
     probeFloats(memory);
     probeSigns(memory);
     probeLevels(memory);
-    if (DistanceMatrix.isSupported()) {
+    if (BlockNeighborFinder.isSupported()) {
       probeMatrix(new VectorRows(memory, DIMENSION, Distance.EUCLID));
     }
   }
@@ -189,7 +189,7 @@ final class KernelProbe {
     int expected =
         IntStream.range(0, last)
             .reduce(0, (a, b) -> rows.between(a, last) > rows.between(b, last) ? a : b);
-    var matrix = new DistanceMatrix(rows);
+    var matrix = new BlockNeighborFinder(rows);
     var nearest = new int[1];
     probe(
         "matrix",

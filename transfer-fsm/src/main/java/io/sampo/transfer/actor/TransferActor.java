@@ -1,6 +1,6 @@
 package io.sampo.transfer.actor;
 
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.runtime.Futures;
 import io.sampo.transfer.core.RetryPolicy;
 import io.sampo.transfer.core.TransferStateMachine;
 import io.sampo.transfer.model.StepResult;
@@ -158,9 +158,7 @@ public abstract sealed class TransferActor
                     error == null
                         ? new StepEnded(state, result, Optional.empty())
                         : new StepEnded(
-                            state,
-                            StepResult.FAILED,
-                            Optional.of(FutureExceptionUnwrapper.cause(error)))));
+                            state, StepResult.FAILED, Optional.of(Futures.cause(error)))));
   }
 
   private void onStepEnded(StepEnded ended, Mailbox mailbox) {
@@ -189,10 +187,7 @@ public abstract sealed class TransferActor
    */
   private void stop(@Nullable Throwable error, Mailbox mailbox) {
     if (error != null) {
-      log.warn(
-          "Cannot commit the end of {}: {}",
-          description,
-          message(FutureExceptionUnwrapper.cause(error)));
+      log.warn("Cannot commit the end of {}: {}", description, message(Futures.cause(error)));
     }
     mailbox.tell(new Stop());
   }

@@ -1,5 +1,6 @@
 package io.sampo.transfer.files;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.storage.engine.ShardImage;
@@ -9,7 +10,6 @@ import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,10 +91,7 @@ public final class ReplicaFileCopier {
                 .whenComplete(
                     (_, failure) -> {
                       if (failure != null) {
-                        report(
-                            id,
-                            transfer,
-                            said -> said.failed(FutureExceptionUnwrapper.cause(failure)));
+                        report(id, transfer, said -> said.failed(Futures.cause(failure)));
                       }
                     }));
   }
@@ -104,7 +101,7 @@ public final class ReplicaFileCopier {
    * no fault of the disk, and the next step starts over.
    */
   private static Throwable explain(Throwable failure) {
-    return FutureExceptionUnwrapper.cause(failure) instanceof StorageException e
+    return Futures.cause(failure) instanceof StorageException e
             && e.getCause() instanceof NoSuchFileException missing
         ? new RejectedException(
             new Rejection.ShardUnavailable(

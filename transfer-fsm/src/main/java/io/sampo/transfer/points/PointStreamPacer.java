@@ -1,6 +1,6 @@
 package io.sampo.transfer.points;
 
-import io.sampo.shard.port.Scheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import io.sampo.transfer.files.TransferRateLimiter;

@@ -2,7 +2,7 @@ package io.sampo.transfer.points;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.shard.port.Scheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;

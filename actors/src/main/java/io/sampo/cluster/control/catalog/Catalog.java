@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.shard.actor.SystemClockScheduler;
-import io.sampo.shard.port.Scheduler;
+import io.sampo.runtime.Scheduler;
+import io.sampo.runtime.SystemScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class Catalog {
   private volatile CatalogState state;
 
   public Catalog(CatalogState state) {
-    this(state, SystemClockScheduler.INSTANCE);
+    this(state, SystemScheduler.INSTANCE);
   }
 
   /** Creates a catalog with a custom scheduler, for simulations. */

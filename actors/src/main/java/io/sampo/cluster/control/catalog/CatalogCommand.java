@@ -1,9 +1,10 @@
 package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sampo.cluster.api.cluster.ReshardingStage;
+import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;

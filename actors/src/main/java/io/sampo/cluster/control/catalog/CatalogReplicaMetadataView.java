@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ShardLeader;

@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.cluster.api.collections.AliasAction;
+import io.sampo.cluster.api.validation.VectorNameValidator;
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortTransfer;
 import io.sampo.cluster.control.catalog.CatalogCommand.ChangeAliases;
 import io.sampo.cluster.control.catalog.CatalogCommand.CreateCollection;
@@ -38,7 +40,6 @@ import io.sampo.cluster.control.catalog.CatalogEvent.TransferAborted;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferFinished;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferStarted;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;

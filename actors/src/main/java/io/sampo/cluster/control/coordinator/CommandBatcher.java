@@ -2,9 +2,9 @@ package io.sampo.cluster.control.coordinator;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogCommand.Batchable;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +93,7 @@ public final class CommandBatcher {
 
   /** Returns false for a timeout, which the single commands would only repeat. */
   private static boolean isRejection(Throwable failure) {
-    return FutureExceptionUnwrapper.cause(failure) instanceof RejectedException rejected
+    return Futures.cause(failure) instanceof RejectedException rejected
         && !(rejected.rejection() instanceof Rejection.Internal);
   }
 }

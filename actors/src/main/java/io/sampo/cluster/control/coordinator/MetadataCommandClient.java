@@ -2,11 +2,11 @@ package io.sampo.cluster.control.coordinator;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;

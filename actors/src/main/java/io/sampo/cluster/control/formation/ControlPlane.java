@@ -1,11 +1,11 @@
 package io.sampo.cluster.control.formation;
 
-import io.sampo.cluster.control.consensus.LeaderPollTimer;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Action;
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Observation;
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Stage;
+import io.sampo.cluster.raft.LeaderPollTimer;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftGroup;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.formation;
 
-import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.raft.MemberId;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

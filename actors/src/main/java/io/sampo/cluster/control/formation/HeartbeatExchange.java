@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.formation;
 
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftMemberStatus;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.ArrayList;

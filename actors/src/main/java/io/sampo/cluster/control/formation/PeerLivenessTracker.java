@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.formation;
 
-import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;

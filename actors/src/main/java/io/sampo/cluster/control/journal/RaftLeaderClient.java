@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.journal;
 
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftGroup;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 

@@ -1,13 +1,13 @@
 package io.sampo.cluster.control.journal;
 
-import io.sampo.cluster.control.consensus.ConsensusException;
-import io.sampo.cluster.control.consensus.ConsensusException.Kind;
-import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftListener;
 import io.sampo.cluster.control.metadata.RaftApplyResult;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.cluster.raft.ConsensusException;
+import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftListener;
+import io.sampo.runtime.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -84,7 +84,7 @@ public final class RaftProposalClient {
                 .complete(new Logged(applied.index(), (RaftApplyResult) applied.answer()));
           } else if (isFinal(failure)
               || nanoTime.getAsLong() + PAUSE.toNanos() > proposal.deadlineNanos()) {
-            proposal.result().completeExceptionally(FutureExceptionUnwrapper.cause(failure));
+            proposal.result().completeExceptionally(Futures.cause(failure));
           } else {
             CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> attempt(proposal));
@@ -93,7 +93,7 @@ public final class RaftProposalClient {
   }
 
   private static boolean isFinal(Throwable failure) {
-    return !(FutureExceptionUnwrapper.cause(failure) instanceof ConsensusException consensus)
+    return !(Futures.cause(failure) instanceof ConsensusException consensus)
         || consensus.kind() == Kind.REFUSED;
   }
 }

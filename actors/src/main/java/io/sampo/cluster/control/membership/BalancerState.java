@@ -3,6 +3,7 @@ package io.sampo.cluster.control.membership;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetKey;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.shard.model.ReplicaId;

@@ -1,10 +1,11 @@
 package io.sampo.cluster.control.membership;
 
+import io.sampo.cluster.api.cluster.CollectionClusterInfo;
+import io.sampo.cluster.api.cluster.CollectionClusterInfo.LocalShard;
+import io.sampo.cluster.api.cluster.CollectionClusterInfo.RemoteShard;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.control.membership.CollectionClusterInfo.LocalShard;
-import io.sampo.cluster.control.membership.CollectionClusterInfo.RemoteShard;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftMemberStatus;
-import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 
 /**
  * Tracks whether this node is applying the Raft log. After a failure, the node counts as healthy

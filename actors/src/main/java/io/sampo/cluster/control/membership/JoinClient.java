@@ -1,11 +1,11 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;

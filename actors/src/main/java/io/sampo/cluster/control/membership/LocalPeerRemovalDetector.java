@@ -1,9 +1,9 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.cluster.wire.PeerAddress;
 import java.time.Duration;
 import java.util.List;

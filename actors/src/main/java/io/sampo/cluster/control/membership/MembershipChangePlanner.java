@@ -1,10 +1,10 @@
 package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.MembershipChange;
-import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.MembershipChange;
+import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,10 +1,6 @@
 package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.consensus.LeaderPollTimer;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.MembershipChange;
-import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
@@ -12,6 +8,10 @@ import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.raft.LeaderPollTimer;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.MembershipChange;
+import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;

@@ -1,16 +1,17 @@
 package io.sampo.cluster.control.membership;
 
+import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
+import io.sampo.cluster.api.cluster.ClusterStatus.RaftInfo;
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
-import io.sampo.cluster.control.consensus.RaftMemberStatus.Role;
-import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
-import io.sampo.cluster.control.membership.ClusterStatus.RaftInfo;
 import io.sampo.cluster.control.membership.MembershipMessages.ReplicaReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus.Condition;
+import io.sampo.cluster.raft.RaftMemberStatus.Role;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;

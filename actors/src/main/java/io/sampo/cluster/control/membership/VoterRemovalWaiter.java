@@ -1,10 +1,10 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.cluster.wire.PeerAddress;
-import io.sampo.shard.port.Scheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.MembershipChange;
-import io.sampo.cluster.control.consensus.RaftMemberStatus;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.MembershipChange;
+import io.sampo.cluster.raft.RaftMemberStatus;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.sampo.cluster.control.metadata;
 
-import io.sampo.cluster.control.consensus.ConsensusException;
-import io.sampo.cluster.control.consensus.ConsensusException.Kind;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.MembershipChange;
-import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftMemberStatus;
+import io.sampo.cluster.raft.ConsensusException;
+import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.MembershipChange;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.metadata;
 
-import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.raft.MemberId;
 
 /**
  * The member id and peer list that a peer receives when it joins. They stand in for the cluster

@@ -1,13 +1,13 @@
 package io.sampo.cluster.control.metadata;
 
-import io.sampo.cluster.control.consensus.MicroRaftGroup;
-import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftGroupDependencies;
-import io.sampo.cluster.control.consensus.RaftListener;
-import io.sampo.cluster.control.consensus.RaftSettings;
-import io.sampo.cluster.control.consensus.RaftStartMode;
-import io.sampo.cluster.control.consensus.RaftThread;
-import io.sampo.cluster.control.consensus.RaftTransport;
+import io.sampo.cluster.raft.MicroRaftGroup;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftGroupDependencies;
+import io.sampo.cluster.raft.RaftListener;
+import io.sampo.cluster.raft.RaftSettings;
+import io.sampo.cluster.raft.RaftStartMode;
+import io.sampo.cluster.raft.RaftThread;
+import io.sampo.cluster.raft.RaftTransport;
 import io.sampo.storage.keyvalue.LevelDbStore;
 import java.nio.file.Path;
 import java.util.Random;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.metadata;
 
-import io.sampo.cluster.control.consensus.RaftStateMachine;
+import io.sampo.cluster.raft.RaftStateMachine;
 import io.sampo.storage.keyvalue.KeyValueStore;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

@@ -1,8 +1,9 @@
 package io.sampo.cluster.control.metadata;
 
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftTransport;
+import io.sampo.cluster.api.cluster.RaftSendFailureStats;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftTransport;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;

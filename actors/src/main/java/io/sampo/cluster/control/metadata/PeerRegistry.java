@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.metadata;
 
-import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.storage.model.PeerId;
 import java.util.Collections;
 import java.util.Optional;

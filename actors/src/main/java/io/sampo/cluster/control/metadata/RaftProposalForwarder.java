@@ -1,12 +1,12 @@
 package io.sampo.cluster.control.metadata;
 
-import io.sampo.cluster.control.consensus.ConsensusException;
-import io.sampo.cluster.control.consensus.ConsensusException.Kind;
-import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.raft.ConsensusException;
+import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.runtime.Futures;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -35,7 +35,7 @@ public final class RaftProposalForwarder {
                     .put(response)
                     .array();
               }
-              var cause = FutureExceptionUnwrapper.cause(failure);
+              var cause = Futures.cause(failure);
               var kind =
                   cause instanceof ConsensusException consensus ? consensus.kind() : Kind.UNKNOWN;
               return new byte[] {code(kind)};

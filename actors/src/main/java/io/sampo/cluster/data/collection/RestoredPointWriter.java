@@ -1,18 +1,17 @@
 package io.sampo.cluster.data.collection;
 
+import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.control.placement.HashRing;
-import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.data.collection.change.CatalogBackedCollectionsApi;
-import io.sampo.cluster.data.collection.routing.RoutingTable;
-import io.sampo.cluster.data.collection.routing.ShardRouter;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
-import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
+import io.sampo.cluster.control.ring.HashRing;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.routing.ShardRouter;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.write.WriteVisibilityWaiter;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.ReceiptCodec;
 import io.sampo.shard.actor.ReplicaStateCodec;
-import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
@@ -80,7 +79,7 @@ public final class RestoredPointWriter {
   private final RoutingTable routes;
   private final Runnable guard;
 
-  RestoredPointWriter(CatalogBackedCollectionsApi collections, RoutingTable routes) {
+  public RestoredPointWriter(CatalogBackedCollectionsApi collections, RoutingTable routes) {
     this(collections, routes, () -> {});
   }
 
@@ -124,7 +123,7 @@ public final class RestoredPointWriter {
   /** Yields true once reads show all points that the shards have now, or false at the timeout. */
   public CompletionStage<Boolean> awaitVisible(
       CollectionEntry entry, List<ShardId> shards, Duration timeout) {
-    return new WriteVisibilityWaiter(routes, SystemClockScheduler.INSTANCE)
+    return new WriteVisibilityWaiter(routes, SystemScheduler.INSTANCE)
         .awaitShards(entry, shards, timeout);
   }
 

@@ -1,7 +1,4 @@
-/**
- * Implements the collection and point APIs: routes requests to shards and merges the results.
- * Independent of the REST and gRPC layers.
- */
+/** Creates, updates and deletes collections, shards and shard keys. */
 @NullMarked
 package io.sampo.cluster.data.collection;
 

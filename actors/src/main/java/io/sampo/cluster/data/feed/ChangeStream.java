@@ -1,7 +1,8 @@
 package io.sampo.cluster.data.feed;
 
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;

@@ -1,9 +1,10 @@
 package io.sampo.cluster.data.feed;
 
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.data.collection.read.RequestVectorValidator;
+import io.sampo.cluster.data.read.RequestVectorValidator;
 import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.cluster.data.strict.RequestCost;
 import io.sampo.cluster.data.strict.StrictMode;

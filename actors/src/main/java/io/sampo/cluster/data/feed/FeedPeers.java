@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.feed;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.HistorySearch;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
@@ -9,7 +10,6 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -224,7 +224,7 @@ public record FeedPeers(
     try {
       return request.toCompletableFuture().join();
     } catch (CompletionException e) {
-      var cause = FutureExceptionUnwrapper.cause(e);
+      var cause = Futures.cause(e);
       if (cause instanceof TimeoutException) {
         throw LocalFeed.unavailable("a replica or the metadata did not respond in time");
       }

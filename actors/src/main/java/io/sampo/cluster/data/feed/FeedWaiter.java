@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.feed;
 
-import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -73,7 +73,7 @@ final class FeedWaiter {
     peers
         .of(wait.peer())
         .awaitChange(wait.collection(), wait.index(), wait.heads())
-        .exceptionallyCompose(_ -> SystemClockScheduler.INSTANCE.pause(RETRY_DELAY))
+        .exceptionallyCompose(_ -> SystemScheduler.INSTANCE.pause(RETRY_DELAY))
         .whenComplete(
             (_, _) -> {
               waits.remove(wait, fresh);

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.feed;
 
+import io.sampo.cluster.api.changes.Change;
+import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.shard.core.UpdatedPointIdExtractor;
 import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.VersionVector;

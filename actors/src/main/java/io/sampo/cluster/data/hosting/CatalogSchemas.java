@@ -2,7 +2,7 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.shard.port.Scheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.port.SchemaSource;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ShardSchema;

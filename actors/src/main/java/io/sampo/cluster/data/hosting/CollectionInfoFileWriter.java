@@ -7,10 +7,10 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
-import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.runtime.Scheduler;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
@@ -88,7 +88,7 @@ public final class CollectionInfoFileWriter {
       Function<CollectionConfig, byte[]> configJson,
       Supplier<CatalogState> latest,
       Executor executor) {
-    this(disk, folders, self, configJson, latest, executor, SystemClockScheduler.INSTANCE);
+    this(disk, folders, self, configJson, latest, executor, SystemScheduler.INSTANCE);
   }
 
   CollectionInfoFileWriter(

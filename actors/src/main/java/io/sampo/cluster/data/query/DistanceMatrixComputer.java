@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.query;
 
-import io.sampo.storage.model.DistanceMatrix;
-import io.sampo.storage.model.DistanceMatrix.Cell;
+import io.sampo.cluster.api.points.DistanceMatrix;
+import io.sampo.cluster.api.points.DistanceMatrix.Cell;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;

@@ -1,11 +1,11 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.PointGroup;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;

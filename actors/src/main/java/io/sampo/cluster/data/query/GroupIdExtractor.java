@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.PointGroup;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.PayloadPathEvaluator;
 import java.util.LinkedHashSet;

@@ -1,11 +1,11 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.QueryRequest.LookupLocation;
+import io.sampo.cluster.api.points.QueryRequest.Prefetch;
+import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.QueryRequest.LookupLocation;
-import io.sampo.storage.model.QueryRequest.Prefetch;
-import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,9 +1,9 @@
 package io.sampo.cluster.data.query;
 
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.Query.ContextPair;
-import io.sampo.storage.model.Query.Feedback;
-import io.sampo.storage.model.VectorInput;
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.Query.ContextPair;
+import io.sampo.cluster.api.points.Query.Feedback;
+import io.sampo.cluster.api.points.VectorInput;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;

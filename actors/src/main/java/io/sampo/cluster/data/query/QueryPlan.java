@@ -1,16 +1,16 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.Query.Mmr;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.QueryRequest.Prefetch;
+import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.storage.formula.Formula;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.Query.Mmr;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.QueryRequest.Prefetch;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.SearchParams;
-import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.search.QueryVectorValidator;

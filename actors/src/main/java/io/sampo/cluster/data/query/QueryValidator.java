@@ -1,9 +1,9 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.QueryRequest.Prefetch;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.QueryRequest.Prefetch;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.ScrollPage;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.shard.RandomSampleOrder;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.TextScorer;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.model.TextScorer;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.CborReader;
 import io.sampo.storage.payload.PayloadPathEvaluator;

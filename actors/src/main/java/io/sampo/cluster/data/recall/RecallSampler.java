@@ -1,7 +1,9 @@
 package io.sampo.cluster.data.recall;
 
+import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.memory.MemoryBudget;
@@ -10,7 +12,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.lang.management.ManagementFactory;
@@ -188,10 +189,7 @@ public final class RecallSampler {
                               .ifPresent(probe -> sample.measure(probe, deadline))));
     } catch (RuntimeException e) {
       // The search was invalid, time or memory ran out, or the replica was removed meanwhile.
-      LOG.debug(
-          "Dropped a recall sample of {}: {}",
-          replica,
-          FutureExceptionUnwrapper.cause(e).getClass());
+      LOG.debug("Dropped a recall sample of {}: {}", replica, Futures.cause(e).getClass());
     } finally {
       memory.close();
       long end = dependencies.nanoTime().getAsLong();

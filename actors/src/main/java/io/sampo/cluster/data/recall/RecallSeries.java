@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.recall;
 
+import io.sampo.cluster.api.upkeep.RecallReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

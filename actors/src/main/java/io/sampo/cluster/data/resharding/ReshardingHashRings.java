@@ -3,7 +3,7 @@ package io.sampo.cluster.data.resharding;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
-import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;

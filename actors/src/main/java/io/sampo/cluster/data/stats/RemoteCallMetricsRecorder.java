@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.stats;
 
+import io.sampo.cluster.api.requests.DurationRecorder;
+import io.sampo.cluster.api.requests.LatencyStats;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import java.time.InstantSource;

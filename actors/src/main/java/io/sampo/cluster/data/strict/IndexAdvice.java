@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.strict;
 
-import io.sampo.cluster.data.access.ErrorTextTruncator;
+import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Profile;

@@ -1,12 +1,12 @@
 package io.sampo.cluster.data.strict;
 
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.QueryRequest.LookupLocation;
+import io.sampo.cluster.api.points.QueryRequest.Prefetch;
+import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.cluster.data.query.QueryInputs;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.QueryRequest.LookupLocation;
-import io.sampo.storage.model.QueryRequest.Prefetch;
-import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
 import java.util.ArrayList;
 import java.util.HashSet;

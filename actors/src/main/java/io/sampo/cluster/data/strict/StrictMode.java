@@ -1,17 +1,17 @@
 package io.sampo.cluster.data.strict;
 
+import io.sampo.cluster.api.points.FacetRequest;
+import io.sampo.cluster.api.points.GroupRequest;
+import io.sampo.cluster.api.points.MatrixRequest;
+import io.sampo.cluster.api.points.PointRead;
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.QueryRequest.Prefetch;
+import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.storage.model.Expression;
-import io.sampo.storage.model.FacetRequest;
 import io.sampo.storage.model.Filter;
-import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.MatrixRequest;
 import io.sampo.storage.model.PointSelector;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.QueryRequest.Prefetch;
-import io.sampo.storage.model.ReadOptions;
-import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.SearchParams;
@@ -93,7 +93,7 @@ public final class StrictMode {
   }
 
   /** Rejects a scroll whose filter or explicit limit violates strict mode. */
-  public void check(ReadRequest.Scroll scroll) {
+  public void check(PointRead.Scroll scroll) {
     if (scroll.givenLimit() != null) {
       atMost(limits.maxQueryLimit(), scroll.givenLimit(), "limit");
     }
@@ -116,7 +116,7 @@ public final class StrictMode {
     return max == null || wait.toSeconds() <= max ? wait : Duration.ofSeconds(max);
   }
 
-  public void check(ReadRequest.Count count) {
+  public void check(PointRead.Count count) {
     exact(count.exact());
     read(count.filter());
     filters.checkTenant(count.filter());

@@ -1,15 +1,16 @@
 package io.sampo.cluster.data.upkeep;
 
+import io.sampo.cluster.api.upkeep.Issue;
+import io.sampo.cluster.api.upkeep.Issue.ClockSkew;
+import io.sampo.cluster.api.upkeep.Issue.DivergedReplicas;
+import io.sampo.cluster.api.upkeep.Issue.FailedIndex;
+import io.sampo.cluster.api.upkeep.Issue.IneffectiveSetting;
+import io.sampo.cluster.api.upkeep.Issue.TooManyCollections;
+import io.sampo.cluster.api.upkeep.Issue.UnindexedField;
+import io.sampo.cluster.api.upkeep.Issue.UnopenableShard;
+import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.recall.RecallReport;
-import io.sampo.cluster.data.upkeep.Issue.ClockSkew;
-import io.sampo.cluster.data.upkeep.Issue.DivergedReplicas;
-import io.sampo.cluster.data.upkeep.Issue.FailedIndex;
-import io.sampo.cluster.data.upkeep.Issue.IneffectiveSetting;
-import io.sampo.cluster.data.upkeep.Issue.TooManyCollections;
-import io.sampo.cluster.data.upkeep.Issue.UnindexedField;
-import io.sampo.cluster.data.upkeep.Issue.UnopenableShard;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.JsonPath;

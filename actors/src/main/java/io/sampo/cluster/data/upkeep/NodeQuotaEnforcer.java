@@ -2,6 +2,8 @@ package io.sampo.cluster.data.upkeep;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.data.upkeep.ResourceQuotaState.Resource;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;

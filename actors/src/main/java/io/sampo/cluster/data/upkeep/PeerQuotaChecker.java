@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.upkeep;
 
+import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.upkeep;
 
+import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.api.upkeep.ResourceUsage;
 import java.time.Duration;
 import java.util.function.Supplier;
 

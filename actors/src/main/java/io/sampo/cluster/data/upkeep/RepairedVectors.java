@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.upkeep;
 
+import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.shard.VectorRepair;

@@ -3,6 +3,7 @@ package io.sampo.cluster.control.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.CatalogCommand.ChangeAliases;
 import io.sampo.cluster.control.catalog.CatalogCommand.CreateCollection;
 import io.sampo.cluster.control.catalog.CatalogCommand.CreateIndex;
@@ -11,7 +12,6 @@ import io.sampo.cluster.control.catalog.CatalogCommand.DeleteCollection;
 import io.sampo.cluster.control.catalog.CatalogCommand.DropVector;
 import io.sampo.cluster.control.catalog.CatalogCommand.UpdateCollection;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;

@@ -2,11 +2,12 @@ package io.sampo.cluster.control.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.cluster.ReshardingStage;
+import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ReplicaSetTracker;
-import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;

@@ -1,7 +1,8 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.cluster.api.cluster.ReshardingStage;
+import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;

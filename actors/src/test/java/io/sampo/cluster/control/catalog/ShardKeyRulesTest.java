@@ -6,10 +6,10 @@ import static io.sampo.cluster.control.catalog.ShardKeyFixtures.collection;
 import static io.sampo.cluster.control.catalog.ShardKeyFixtures.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.CatalogCommand.DropShardKey;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;

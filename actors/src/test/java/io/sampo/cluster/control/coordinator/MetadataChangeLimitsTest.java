@@ -2,15 +2,15 @@ package io.sampo.cluster.control.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.backup.RestoreStage;
+import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.wire.PeerProtocolVersions;
-import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionDiff;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.control.coordinator;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.following;
-import static io.sampo.cluster.control.consensus.FakeGroup.leading;
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.following;
+import static io.sampo.cluster.raft.FakeGroup.leading;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,10 +12,10 @@ import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
-import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
-import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.cluster.raft.FakeGroup;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -76,7 +76,7 @@ class MetadataCommandClientTest {
           InstantSource.fixed(NOW),
           () -> nanos.addAndGet(perLook.toNanos()),
           () -> new UUID(7, ids.incrementAndGet()),
-          SystemClockScheduler.INSTANCE);
+          SystemScheduler.INSTANCE);
 
   private static CompletionStage<Response> noResponse() {
     return CompletableFuture.failedFuture(new java.util.concurrent.TimeoutException("no answer"));

@@ -1,10 +1,10 @@
 package io.sampo.cluster.control.formation;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.formation.DowningRule.Candidate;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Optional;

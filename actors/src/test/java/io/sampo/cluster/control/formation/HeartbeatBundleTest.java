@@ -2,7 +2,7 @@ package io.sampo.cluster.control.formation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.raft.MemberId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

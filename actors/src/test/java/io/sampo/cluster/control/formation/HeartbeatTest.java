@@ -2,7 +2,7 @@ package io.sampo.cluster.control.formation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.storage.model.PeerId;
 import java.util.Arrays;
 import java.util.List;

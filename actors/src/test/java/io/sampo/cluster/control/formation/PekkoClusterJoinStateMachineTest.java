@@ -1,15 +1,15 @@
 package io.sampo.cluster.control.formation;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.following;
-import static io.sampo.cluster.control.consensus.FakeGroup.leading;
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.following;
+import static io.sampo.cluster.raft.FakeGroup.leading;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Action;
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Observation;
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Stage;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftMemberStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,20 +1,20 @@
 package io.sampo.cluster.control.journal;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.failure;
-import static io.sampo.cluster.control.consensus.FakeGroup.leading;
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.failure;
+import static io.sampo.cluster.raft.FakeGroup.leading;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.control.consensus.ConsensusException.Kind;
-import io.sampo.cluster.control.consensus.FakeGroup;
-import io.sampo.cluster.control.consensus.RaftGroup.Applied;
-import io.sampo.cluster.control.consensus.RaftListener;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.RaftApplyResult;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Acquire;
+import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.FakeGroup;
+import io.sampo.cluster.raft.RaftGroup.Applied;
+import io.sampo.cluster.raft.RaftListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

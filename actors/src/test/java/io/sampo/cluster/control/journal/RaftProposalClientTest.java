@@ -1,23 +1,23 @@
 package io.sampo.cluster.control.journal;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.failure;
-import static io.sampo.cluster.control.consensus.FakeGroup.following;
-import static io.sampo.cluster.control.consensus.FakeGroup.leading;
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.failure;
+import static io.sampo.cluster.raft.FakeGroup.following;
+import static io.sampo.cluster.raft.FakeGroup.leading;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.control.consensus.ConsensusException;
-import io.sampo.cluster.control.consensus.ConsensusException.Kind;
-import io.sampo.cluster.control.consensus.FakeGroup;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftGroup.Applied;
-import io.sampo.cluster.control.consensus.RaftMetrics;
 import io.sampo.cluster.control.journal.RaftProposalClient.Logged;
 import io.sampo.cluster.control.metadata.RaftApplyResult;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.cluster.operations.telemetry.TestInstruments;
+import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.cluster.raft.ConsensusException;
+import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.FakeGroup;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftGroup.Applied;
+import io.sampo.cluster.raft.RaftMetrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

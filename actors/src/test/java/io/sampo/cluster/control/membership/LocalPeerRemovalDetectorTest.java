@@ -1,10 +1,10 @@
 package io.sampo.cluster.control.membership;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.raft.MemberId;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.sampo.cluster.control.membership;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.failure;
-import static io.sampo.cluster.control.consensus.FakeGroup.following;
-import static io.sampo.cluster.control.consensus.FakeGroup.leading;
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.failure;
+import static io.sampo.cluster.raft.FakeGroup.following;
+import static io.sampo.cluster.raft.FakeGroup.leading;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,13 +12,6 @@ import io.sampo.cluster.control.catalog.CatalogCommandDecision;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
-import io.sampo.cluster.control.consensus.ConsensusException.Kind;
-import io.sampo.cluster.control.consensus.FakeGroup;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.MembershipChange;
-import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftGroup.Applied;
-import io.sampo.cluster.control.consensus.RaftListener;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
@@ -33,11 +26,18 @@ import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.cluster.node.Polling;
+import io.sampo.cluster.peer.Polling;
+import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.FakeGroup;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.MembershipChange;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftGroup.Applied;
+import io.sampo.cluster.raft.RaftListener;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
-import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -159,7 +159,7 @@ class MembershipServiceTest {
         InstantSource.system(),
         System::nanoTime,
         () -> new UUID(8, ++tokens),
-        SystemClockScheduler.INSTANCE);
+        SystemScheduler.INSTANCE);
   }
 
   private void execute(CatalogCommand command) {

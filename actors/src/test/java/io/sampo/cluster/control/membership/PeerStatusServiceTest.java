@@ -1,16 +1,16 @@
 package io.sampo.cluster.control.membership;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.following;
-import static io.sampo.cluster.control.consensus.FakeGroup.leading;
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.following;
+import static io.sampo.cluster.raft.FakeGroup.leading;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
-import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.control.membership.MembershipMessages.ReplicaReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.model.ReplicaState;

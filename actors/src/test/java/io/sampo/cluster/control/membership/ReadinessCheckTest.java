@@ -1,14 +1,14 @@
 package io.sampo.cluster.control.membership;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.following;
-import static io.sampo.cluster.control.consensus.FakeGroup.leading;
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.following;
+import static io.sampo.cluster.raft.FakeGroup.leading;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.shard.model.ReplicaState;
 import java.time.Duration;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.sampo.cluster.control.membership;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.leading;
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.leading;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.consensus.FakeGroup;
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftMemberStatus;
-import io.sampo.shard.port.Scheduler;
+import io.sampo.cluster.raft.FakeGroup;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

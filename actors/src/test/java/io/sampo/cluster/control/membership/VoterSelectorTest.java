@@ -2,9 +2,9 @@ package io.sampo.cluster.control.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.MembershipChange;
-import io.sampo.cluster.control.consensus.RaftMemberStatus;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.MembershipChange;
+import io.sampo.cluster.raft.RaftMemberStatus;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.CreateCollection;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogEvent.KeySet;
 import io.sampo.cluster.control.catalog.CommandOutcome;
-import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;

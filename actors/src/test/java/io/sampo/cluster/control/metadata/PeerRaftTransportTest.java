@@ -1,12 +1,13 @@
 package io.sampo.cluster.control.metadata;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.api.cluster.RaftSendFailureStats;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
 import java.time.Duration;

@@ -1,15 +1,15 @@
 package io.sampo.cluster.control.metadata;
 
-import static io.sampo.cluster.control.consensus.FakeGroup.failure;
-import static io.sampo.cluster.control.consensus.FakeGroup.leading;
-import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static io.sampo.cluster.raft.FakeGroup.failure;
+import static io.sampo.cluster.raft.FakeGroup.leading;
+import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.control.consensus.ConsensusException;
-import io.sampo.cluster.control.consensus.ConsensusException.Kind;
-import io.sampo.cluster.control.consensus.FakeGroup;
-import io.sampo.cluster.control.consensus.RaftGroup.Applied;
+import io.sampo.cluster.raft.ConsensusException;
+import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.FakeGroup;
+import io.sampo.cluster.raft.RaftGroup.Applied;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
 import java.time.Duration;

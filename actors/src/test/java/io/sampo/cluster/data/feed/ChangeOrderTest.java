@@ -3,13 +3,15 @@ package io.sampo.cluster.data.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.changes.Change;
+import io.sampo.cluster.api.changes.ChangesApi;
+import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.MigratedShard;
-import io.sampo.cluster.control.catalog.ReshardingStage;
-import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.cluster.data.strict.RateLimits;

@@ -14,9 +14,9 @@ import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -46,7 +46,7 @@ class DeferredReplicaDeleterTest {
           ReplicaClient.none(),
           ClusterMembershipView.alone(SELF),
           SELF,
-          SystemClockScheduler.INSTANCE,
+          SystemScheduler.INSTANCE,
           _ -> {});
 
   @Test

@@ -8,10 +8,10 @@ import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.RandomHistory;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
@@ -46,7 +46,7 @@ class ReplicaAssignmentPublisherTest {
               ReplicaClient.none(),
               ClusterMembershipView.alone(SELF),
               SELF,
-              SystemClockScheduler.INSTANCE,
+              SystemScheduler.INSTANCE,
               _ -> {});
       publisher =
           new ReplicaAssignmentPublisher(

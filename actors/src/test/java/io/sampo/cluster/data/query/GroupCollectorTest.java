@@ -2,11 +2,11 @@ package io.sampo.cluster.data.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.points.PointGroup;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;

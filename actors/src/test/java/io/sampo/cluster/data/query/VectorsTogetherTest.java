@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.sampo.storage.model.DistanceMatrix.Cell;
+import io.sampo.cluster.api.points.DistanceMatrix.Cell;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;

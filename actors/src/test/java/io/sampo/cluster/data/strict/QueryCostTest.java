@@ -2,15 +2,15 @@ package io.sampo.cluster.data.strict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.QueryRequest.Prefetch;
+import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.QueryRequest.Prefetch;
 import io.sampo.storage.model.SearchParams;
-import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import java.util.List;

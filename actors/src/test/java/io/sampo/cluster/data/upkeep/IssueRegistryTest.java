@@ -2,6 +2,7 @@ package io.sampo.cluster.data.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;

@@ -1,18 +1,18 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
-import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.cluster.api.points.FacetRequest;
+import io.sampo.cluster.api.points.GroupRequest;
+import io.sampo.cluster.api.points.GroupRequest.WithLookup;
+import io.sampo.cluster.api.points.MatrixRequest;
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.storage.model.FacetRequest;
-import io.sampo.storage.model.GroupRequest;
-import io.sampo.storage.model.GroupRequest.WithLookup;
-import io.sampo.storage.model.MatrixRequest;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.VectorSelector;
 import java.util.Objects;
 

@@ -1,6 +1,6 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.operations.schedule.BackupSchedule;
+import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;

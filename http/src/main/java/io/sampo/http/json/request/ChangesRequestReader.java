@@ -1,7 +1,7 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.ValidationRule;
-import io.sampo.cluster.data.feed.ChangesApi;
+import io.sampo.cluster.api.changes.ChangesApi;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;

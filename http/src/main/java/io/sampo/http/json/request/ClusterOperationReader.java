@@ -1,10 +1,10 @@
 package io.sampo.http.json.request;
 
+import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.api.collections.ReplicaChangeRequest;
+import io.sampo.cluster.api.collections.ReshardingControlRequest;
+import io.sampo.cluster.api.collections.ReshardingControlRequest.Step;
 import io.sampo.cluster.control.catalog.ReshardingRules;
-import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
-import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
-import io.sampo.cluster.data.collection.api.ReshardingControlRequest.Step;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;

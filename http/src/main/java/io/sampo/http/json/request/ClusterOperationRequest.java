@@ -1,8 +1,8 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
-import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
+import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.api.collections.ReplicaChangeRequest;
+import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.storage.model.ShardKey;
 
 /** A cluster operation that a client requests on the shards of a collection. */

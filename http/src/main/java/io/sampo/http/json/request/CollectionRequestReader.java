@@ -1,12 +1,12 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
-import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.cluster.api.collections.AliasAction;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.CollectionDiff.ParamsDiff;
 import io.sampo.storage.schema.CollectionDiff.VectorDiff;

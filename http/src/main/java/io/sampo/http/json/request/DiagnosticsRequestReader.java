@@ -1,10 +1,10 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.access.AuditEntry;
-import io.sampo.cluster.data.access.AuditQuery;
-import io.sampo.cluster.data.collection.api.ValidationRule;
-import io.sampo.cluster.operations.diagnostics.LogFilter;
-import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator;
+import io.sampo.cluster.api.access.AuditEntry;
+import io.sampo.cluster.api.access.AuditQuery;
+import io.sampo.cluster.api.monitoring.LogFilter;
+import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;

@@ -1,6 +1,6 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;

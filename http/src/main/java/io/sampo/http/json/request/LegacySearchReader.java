@@ -1,15 +1,15 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.Query.Strategy;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.VectorInput;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.Query.Strategy;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.schema.VectorsConfig;
 import java.util.List;
 import java.util.Objects;

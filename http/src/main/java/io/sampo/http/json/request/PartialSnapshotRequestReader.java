@@ -1,6 +1,6 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.operations.snapshot.api.ShardManifest;
+import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;

@@ -1,12 +1,12 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.cluster.api.points.PointRead;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.ShardId;
 import org.jspecify.annotations.Nullable;
 
@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
 public final class PointReadRequestReader {
   private PointReadRequestReader() {}
 
-  public static ReadRequest.Retrieve retrieve(Json json, FieldValidationContext at) {
+  public static PointRead.Retrieve retrieve(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "PointRequest");
-    return new ReadRequest.Retrieve(
+    return new PointRead.Retrieve(
         fields.required("ids", IdReader::list),
         PayloadVectorSelectorReader.payload(fields, PayloadSelector.NONE),
         PayloadVectorSelectorReader.vectors(fields),
         QueryReader.shardKey(fields));
   }
 
-  public static ReadRequest.Scroll scroll(Json json, FieldValidationContext at) {
+  public static PointRead.Scroll scroll(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "ScrollRequest");
     var place = at.member("scroll_request");
-    return new ReadRequest.Scroll(
+    return new PointRead.Scroll(
         fields.optional("offset", IdReader::id),
         fields.optional("limit", JsonValueConverters::smallCount, place, ValidationRule.atLeast(1)),
         QueryReader.filter(fields, place),
@@ -36,9 +36,9 @@ public final class PointReadRequestReader {
         QueryReader.shardKey(fields));
   }
 
-  public static ReadRequest.Count count(Json json, FieldValidationContext at) {
+  public static PointRead.Count count(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "CountRequest");
-    return new ReadRequest.Count(
+    return new PointRead.Count(
         QueryReader.filter(fields, at.member("count_request")),
         fields.or("exact", JsonValueConverters::bool, true),
         QueryReader.shardKey(fields));

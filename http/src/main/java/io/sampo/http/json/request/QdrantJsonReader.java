@@ -1,6 +1,6 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;

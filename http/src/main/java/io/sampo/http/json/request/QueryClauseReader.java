@@ -1,18 +1,18 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
-import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.cluster.api.points.Query;
+import io.sampo.cluster.api.points.Query.ContextPair;
+import io.sampo.cluster.api.points.Query.Feedback;
+import io.sampo.cluster.api.points.Query.Fusion;
+import io.sampo.cluster.api.points.Query.Mmr;
+import io.sampo.cluster.api.points.Query.Strategy;
+import io.sampo.cluster.api.points.VectorInput;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.storage.model.Query;
-import io.sampo.storage.model.Query.ContextPair;
-import io.sampo.storage.model.Query.Feedback;
-import io.sampo.storage.model.Query.Fusion;
-import io.sampo.storage.model.Query.Mmr;
-import io.sampo.storage.model.Query.Strategy;
-import io.sampo.storage.model.VectorInput;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,8 +1,11 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.QueryBatchRequest;
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
-import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.cluster.api.points.QueryBatchRequest;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.QueryRequest.LookupLocation;
+import io.sampo.cluster.api.points.QueryRequest.Prefetch;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
@@ -11,9 +14,6 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PayloadSelector;
-import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.QueryRequest.LookupLocation;
-import io.sampo.storage.model.QueryRequest.Prefetch;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.schema.VectorsConfig;

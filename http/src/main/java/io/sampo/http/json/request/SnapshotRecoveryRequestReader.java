@@ -1,14 +1,14 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
-import io.sampo.cluster.operations.snapshot.api.RestoreOptions.Priority;
-import io.sampo.cluster.operations.snapshot.api.SnapshotSource;
-import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
+import io.sampo.cluster.api.backup.RestoreOptions;
+import io.sampo.cluster.api.backup.RestoreOptions.Priority;
+import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
+import io.sampo.runtime.http.LenientUrlParser;
 import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Pattern;

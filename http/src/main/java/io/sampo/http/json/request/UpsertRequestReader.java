@@ -1,7 +1,7 @@
 package io.sampo.http.json.request;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;

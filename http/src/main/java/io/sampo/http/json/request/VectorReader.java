@@ -1,10 +1,10 @@
 package io.sampo.http.json.request;
 
+import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
 import java.util.List;
 import java.util.Map;

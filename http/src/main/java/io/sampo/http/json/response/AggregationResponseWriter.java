@@ -1,10 +1,10 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.storage.model.DistanceMatrix;
+import io.sampo.cluster.api.points.DistanceMatrix;
+import io.sampo.cluster.api.points.PointGroup;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetValue;
-import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointId;
 import java.io.IOException;
 import java.util.List;
@@ -20,12 +20,12 @@ final class AggregationResponseWriter {
     switch (group.id()) {
       case PointGroup.Id.Text(var value) -> out.writeString(value);
       case PointGroup.Id.Int(var value) -> out.writeNumber(value);
-      case PointGroup.Id.Unsigned(var value) -> PointWriter.unsigned(value, out);
+      case PointGroup.Id.Unsigned(var value) -> PointJsonWriter.unsigned(value, out);
     }
     var lookup = group.lookup();
     if (lookup != null) {
       out.writeFieldName("lookup");
-      PointWriter.record(lookup, out);
+      PointJsonWriter.record(lookup, out);
     }
     out.writeEndObject();
   }
@@ -48,11 +48,11 @@ final class AggregationResponseWriter {
       throws IOException {
     out.writeStartObject();
     out.writeFieldName("a");
-    PointWriter.id(ids.get(cell.row()), out);
+    PointJsonWriter.id(ids.get(cell.row()), out);
     out.writeFieldName("b");
-    PointWriter.id(ids.get(cell.column()), out);
+    PointJsonWriter.id(ids.get(cell.column()), out);
     out.writeFieldName("score");
-    PointWriter.number(cell.score(), out);
+    PointJsonWriter.number(cell.score(), out);
     out.writeEndObject();
   }
 }

@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.operations.snapshot.api.ArchivesApi;
+import io.sampo.cluster.api.backup.ArchivesApi;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.data.feed.Change;
-import io.sampo.cluster.data.feed.ChangesApi;
+import io.sampo.cluster.api.changes.Change;
+import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.http.json.JsonFragmentWriter;
 import java.io.IOException;
 import java.util.List;
@@ -51,18 +51,18 @@ public final class ChangesWriter {
       case Change.Upsert(var point) -> {
         out.writeStringField("op", "upsert");
         out.writeFieldName("id");
-        PointWriter.id(point.id(), out);
-        PointWriter.rest(point.payload(), point.vectors(), point.shardKey(), null, out);
+        PointJsonWriter.id(point.id(), out);
+        PointJsonWriter.rest(point.payload(), point.vectors(), point.shardKey(), null, out);
       }
       case Change.Delete(var id, var key) -> {
         out.writeStringField("op", "delete");
         out.writeFieldName("id");
-        PointWriter.id(id, out);
-        PointWriter.rest(null, null, key, null, out);
+        PointJsonWriter.id(id, out);
+        PointJsonWriter.rest(null, null, key, null, out);
       }
       case Change.DeleteShardKey(var key) -> {
         out.writeStringField("op", "delete_shard_key");
-        PointWriter.rest(null, null, key, null, out);
+        PointJsonWriter.rest(null, null, key, null, out);
       }
     }
     out.writeEndObject();

@@ -1,16 +1,16 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.cluster.TransferProgress;
+import io.sampo.cluster.api.monitoring.ClusterOverview;
+import io.sampo.cluster.api.monitoring.CollectionOverview;
+import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
+import io.sampo.cluster.api.monitoring.PeerResources;
+import io.sampo.cluster.api.monitoring.TransferOrReshardingProgress;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.control.membership.TransferProgress;
-import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.data.collection.routing.PeerReadLatencyReport;
-import io.sampo.cluster.operations.overview.ClusterOverview;
-import io.sampo.cluster.operations.overview.CollectionOverview;
-import io.sampo.cluster.operations.overview.PeerResources;
-import io.sampo.cluster.operations.overview.TransferOrReshardingProgress;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.ShardStatusAndSize;

@@ -1,14 +1,14 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
+import io.sampo.cluster.api.cluster.ClusterStatus.RaftInfo;
+import io.sampo.cluster.api.cluster.ClusterTelemetry;
+import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
-import io.sampo.cluster.control.membership.ClusterStatus.RaftInfo;
-import io.sampo.cluster.control.membership.ClusterTelemetry;
-import io.sampo.cluster.control.membership.CollectionClusterInfo;
-import io.sampo.cluster.data.access.Rights;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.ShardId;

@@ -1,9 +1,9 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.api.collections.Alias;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonValueWriter;
-import io.sampo.storage.model.Alias;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
 import io.sampo.storage.model.ShardKey;

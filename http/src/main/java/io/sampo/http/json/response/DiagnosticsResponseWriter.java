@@ -1,11 +1,11 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.data.access.AuditEntry;
-import io.sampo.cluster.operations.diagnostics.ClusterWideResult;
-import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator;
-import io.sampo.cluster.operations.telemetry.ProfileWriter;
-import io.sampo.cluster.operations.telemetry.SlowRequestLog;
+import io.sampo.cluster.api.access.AuditEntry;
+import io.sampo.cluster.api.cluster.ClusterWideResult;
+import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
+import io.sampo.cluster.api.requests.ProfileWriter;
+import io.sampo.cluster.api.requests.SlowRequestLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -114,7 +114,7 @@ public final class DiagnosticsResponseWriter {
     if (!found.missingPeers().isEmpty()) {
       out.writeArrayFieldStart("missing_peers");
       for (var peer : found.missingPeers()) {
-        PointWriter.unsigned(peer.value(), out);
+        PointJsonWriter.unsigned(peer.value(), out);
       }
       out.writeEndArray();
     }

@@ -1,11 +1,11 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.operations.diagnostics.ClusterWideResult;
-import io.sampo.cluster.operations.overview.ClusterEvent;
-import io.sampo.cluster.operations.overview.RequestIntervalStats;
-import io.sampo.cluster.operations.telemetry.RequestHistory;
-import io.sampo.cluster.operations.telemetry.ResponseLatencyHistogram;
+import io.sampo.cluster.api.cluster.ClusterWideResult;
+import io.sampo.cluster.api.monitoring.ClusterEvent;
+import io.sampo.cluster.api.monitoring.RequestIntervalStats;
+import io.sampo.cluster.api.requests.RequestHistory;
+import io.sampo.cluster.api.requests.ResponseLatencyHistogram;
 import io.sampo.http.json.JsonEnumNames;
 import java.io.IOException;
 import java.util.List;

@@ -51,7 +51,7 @@ final class JsonObjectWriter {
       case Double number -> out.writeNumber(number);
       case Float number -> out.writeNumber(number);
       case ShardKey.Name(var word) -> out.writeString(word);
-      case ShardKey.Num(var number) -> PointWriter.unsigned(number, out);
+      case ShardKey.Num(var number) -> PointJsonWriter.unsigned(number, out);
       case Enum<?> word -> out.writeString(JsonEnumNames.of(word));
       default -> throw new IllegalArgumentException("no member: " + value.getClass());
     }

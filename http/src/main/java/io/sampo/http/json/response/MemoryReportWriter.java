@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.operations.diagnostics.ClusterWideResult;
+import io.sampo.cluster.api.cluster.ClusterWideResult;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardComponentMemoryUsage.Kind;

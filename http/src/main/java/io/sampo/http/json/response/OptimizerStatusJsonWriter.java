@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
+import io.sampo.cluster.api.collections.CollectionOptimizerReport;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;

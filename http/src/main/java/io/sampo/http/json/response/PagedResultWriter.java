@@ -1,18 +1,18 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
-import io.sampo.cluster.data.collection.api.QueryResult;
-import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.api.points.DistanceMatrix;
+import io.sampo.cluster.api.points.GroupOrBatchResultPage;
+import io.sampo.cluster.api.points.PointGroup;
+import io.sampo.cluster.api.points.QueryResult;
+import io.sampo.cluster.api.points.ResultPage;
+import io.sampo.cluster.api.points.ScrollPage;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
-import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
-import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.io.IOException;
 import java.util.List;
@@ -33,12 +33,12 @@ public final class PagedResultWriter {
 
   /** Writes points as an array. */
   public static JsonFragmentWriter records(ResultPage<List<PointRecord>> first) {
-    return array(pages(first, each(PointWriter::record)));
+    return array(pages(first, each(PointJsonWriter::record)));
   }
 
   /** Writes points as an array, each with a hash in place of its vectors. */
   public static JsonFragmentWriter hashedRecords(ResultPage<List<PointRecord>> first) {
-    return array(pages(first, each(PointWriter::hashedRecord)));
+    return array(pages(first, each(PointJsonWriter::hashedRecord)));
   }
 
   /** Writes a scroll result. {@code next_page_offset} is written even if it is {@code null}. */
@@ -46,11 +46,11 @@ public final class PagedResultWriter {
     var points =
         pages(
             first,
-            (page, out) -> each(PointWriter::record).write(page.points(), out),
+            (page, out) -> each(PointJsonWriter::record).write(page.points(), out),
             (last, out) -> {
               out.writeEndArray();
               out.writeFieldName("next_page_offset");
-              PointWriter.offset(last.next(), out);
+              PointJsonWriter.offset(last.next(), out);
               out.writeEndObject();
             });
     return JsonFragmentWriter.of(out -> startList("points", out)).then(points);
@@ -58,11 +58,11 @@ public final class PagedResultWriter {
 
   /** Writes hits as a plain array, as the legacy endpoints return them. */
   public static JsonFragmentWriter hits(ResultPage<List<ScoredPoint>> first) {
-    return array(pages(first, each(PointWriter::hit)));
+    return array(pages(first, each(PointJsonWriter::hit)));
   }
 
   public static JsonFragmentWriter query(ResultPage<List<ScoredPoint>> first) {
-    return list("points", pages(first, each(PointWriter::hit)));
+    return list("points", pages(first, each(PointJsonWriter::hit)));
   }
 
   /** Writes an array of hit arrays, as the legacy batch endpoints return them. */
@@ -94,7 +94,7 @@ public final class PagedResultWriter {
       out.writeStringField("message", error.message());
       if (error.point() != null) {
         out.writeFieldName("point_id");
-        PointWriter.id(error.point(), out);
+        PointJsonWriter.id(error.point(), out);
       }
       out.writeEndObject();
     }
@@ -145,9 +145,11 @@ public final class PagedResultWriter {
         .then(nextList("offsets_col"))
         .then(cells(first, (cell, out) -> out.writeNumber(cell.column())))
         .then(nextList("scores"))
-        .then(cells(first, (cell, out) -> PointWriter.number(cell.score(), out)))
+        .then(cells(first, (cell, out) -> PointJsonWriter.number(cell.score(), out)))
         .then(nextList("ids"))
-        .then(JsonFragmentWriter.of(out -> each(PointWriter::id).write(first.content().ids(), out)))
+        .then(
+            JsonFragmentWriter.of(
+                out -> each(PointJsonWriter::id).write(first.content().ids(), out)))
         .then(JsonFragmentWriter.of(PagedResultWriter::endList));
   }
 
@@ -234,7 +236,7 @@ public final class PagedResultWriter {
         if (!isOpen) {
           beforeHits.write(out);
         }
-        each(PointWriter::hit).write(hits.apply(item), out);
+        each(PointJsonWriter::hit).write(hits.apply(item), out);
         isOpen = --left == 0 && page.continues();
         if (!isOpen) {
           afterHits.write(item, out);

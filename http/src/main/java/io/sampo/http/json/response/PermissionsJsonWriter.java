@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.storage.model.ShardKey;
 import java.io.IOException;
 import java.util.TreeMap;
@@ -54,7 +54,7 @@ public final class PermissionsJsonWriter {
       for (var key : keys.getValue()) {
         switch (key) {
           case ShardKey.Name(var name) -> out.writeString(name);
-          case ShardKey.Num(var number) -> PointWriter.unsigned(number, out);
+          case ShardKey.Num(var number) -> PointJsonWriter.unsigned(number, out);
         }
       }
       out.writeEndArray();

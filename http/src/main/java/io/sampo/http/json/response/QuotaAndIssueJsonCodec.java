@@ -1,13 +1,13 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
-import io.sampo.cluster.data.collection.api.ValidationRule;
-import io.sampo.cluster.data.upkeep.Issue;
+import io.sampo.cluster.api.upkeep.Issue;
+import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.api.upkeep.ResourceUsage;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
-import io.sampo.cluster.data.upkeep.QuotaConfig;
-import io.sampo.cluster.data.upkeep.ResourceUsage;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonEnumNames;

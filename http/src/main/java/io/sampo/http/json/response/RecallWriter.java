@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.data.recall.RecallReport;
+import io.sampo.cluster.api.upkeep.RecallReport;
 import java.io.IOException;
 import java.util.List;
 

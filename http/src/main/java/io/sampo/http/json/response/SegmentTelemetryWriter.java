@@ -1,6 +1,6 @@
 package io.sampo.http.json.response;
 
-import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.shard.ShardStats.GraphStats;
 import io.sampo.storage.shard.ShardStats.SegmentStats;

@@ -1,9 +1,9 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.control.membership.BalanceMode;
-import io.sampo.cluster.operations.balance.BalanceReport;
-import io.sampo.cluster.operations.balance.core.BalanceStep;
+import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.cluster.BalanceReport;
+import io.sampo.cluster.api.cluster.BalanceStep;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;

@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
+import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.operations.schedule.ScheduleStatus;
-import io.sampo.cluster.operations.snapshot.api.BackupsApi;
-import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
-import io.sampo.cluster.operations.snapshot.api.ShardManifest;
-import io.sampo.cluster.operations.snapshot.api.SnapshotEntry;
+import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.cluster.api.backup.BackupsApi.Backup;
+import io.sampo.cluster.api.backup.ScheduleStatus;
+import io.sampo.cluster.api.backup.ShardManifest;
+import io.sampo.cluster.api.backup.SnapshotEntry;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,9 +1,9 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.operations.standby.Difference;
-import io.sampo.cluster.operations.standby.StandbyApi;
-import io.sampo.cluster.operations.standby.StandbyStatus;
+import io.sampo.cluster.api.standby.Difference;
+import io.sampo.cluster.api.standby.StandbyApi;
+import io.sampo.cluster.api.standby.StandbyStatus;
 import java.io.IOException;
 import java.util.List;
 

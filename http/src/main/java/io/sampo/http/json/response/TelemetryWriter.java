@@ -1,13 +1,13 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.data.stats.LatencyStats;
-import io.sampo.cluster.operations.telemetry.HostTelemetry;
-import io.sampo.cluster.operations.telemetry.NodeTelemetry.View;
-import io.sampo.cluster.operations.telemetry.ResponseStats;
-import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
-import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.monitoring.HostTelemetry;
+import io.sampo.cluster.api.monitoring.StaticNodeInfo;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.requests.LatencyStats;
+import io.sampo.cluster.api.requests.ResponseStats;
+import io.sampo.cluster.monitoring.telemetry.NodeTelemetry.View;
 import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalLong;

@@ -3,7 +3,7 @@ package io.sampo.http.json.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.operations.schedule.BackupSchedule;
+import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
+import io.sampo.cluster.api.collections.CollectionOptimizerReport;
 import io.sampo.http.json.response.OptimizerStatusJsonWriter.Part;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;

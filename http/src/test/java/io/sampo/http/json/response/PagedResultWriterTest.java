@@ -3,13 +3,13 @@ package io.sampo.http.json.response;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
-import io.sampo.cluster.data.collection.api.QueryResult;
-import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.api.points.DistanceMatrix;
+import io.sampo.cluster.api.points.GroupOrBatchResultPage;
+import io.sampo.cluster.api.points.PointGroup;
+import io.sampo.cluster.api.points.QueryResult;
+import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
-import io.sampo.storage.model.DistanceMatrix;
-import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ScoredPoint;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.sampo.http.json.response;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import io.sampo.cluster.data.upkeep.Issue;
+import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.FieldSchema.FieldType;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.http.TelemetryFixture;
 import io.sampo.http.json.JsonValueWriter;
 import java.io.IOException;

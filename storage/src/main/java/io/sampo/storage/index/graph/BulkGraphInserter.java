@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.vector.DistanceMatrix;
+import io.sampo.storage.vector.BlockNeighborFinder;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
@@ -36,7 +36,8 @@ final class BulkGraphInserter {
   private static final int MAX_EF = 256;
 
   /**
-   * Largest dimension for a bulk build, which limits a thread's {@link DistanceMatrix} to 16 MiB.
+   * Largest dimension for a bulk build, which limits a thread's {@link BlockNeighborFinder} to 16
+   * MiB.
    */
   private static final int MAX_DIMENSION = 4096;
 
@@ -86,7 +87,7 @@ final class BulkGraphInserter {
             && size < Integer.MAX_VALUE / Math.max(BulkNeighborFinder.LEAVES, settings.m())
             && Math.max(settings.ef(), settings.places()) <= MAX_EF
             && graph.rows().dimension() <= MAX_DIMENSION
-            && DistanceMatrix.isSupported()
+            && BlockNeighborFinder.isSupported()
             && ranksLikeEuclid(order, lengths);
     return applies ? linked + (size - linked) / SEARCHED_ROWS_DIVISOR : size;
   }

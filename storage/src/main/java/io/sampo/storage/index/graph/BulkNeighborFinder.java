@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.vector.DistanceMatrix;
+import io.sampo.storage.vector.BlockNeighborFinder;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -39,7 +39,7 @@ final class BulkNeighborFinder {
    */
   private static final int MAX_DEPTH = 8;
 
-  private static final int BLOCK = DistanceMatrix.BLOCK;
+  private static final int BLOCK = BlockNeighborFinder.BLOCK;
 
   private final VectorRows rows;
   private final int[] order;
@@ -84,7 +84,8 @@ final class BulkNeighborFinder {
   void find() {
     var all = IntStream.range(0, order.length).map(position -> position * LEAVES).toArray();
     // About √n top-level partitions balance the work of the first two levels.
-    int leaders = Math.clamp((long) Math.sqrt(all.length), TOP_FANOUT, DistanceMatrix.MAX_COLUMNS);
+    int leaders =
+        Math.clamp((long) Math.sqrt(all.length), TOP_FANOUT, BlockNeighborFinder.MAX_COLUMNS);
     var top = new Split(all, leaders, TOP_FANOUT, SECOND_FANOUT);
     var each = Stream.generate(Worker::new).limit(workers.threads()).toList();
     each.forEach(worker -> worker.loadLeaders(top));
@@ -136,7 +137,7 @@ final class BulkNeighborFinder {
 
   /** Splits partitions and compares their rows on one thread, with reusable buffers. */
   private final class Worker {
-    private final DistanceMatrix matrix = new DistanceMatrix(rows);
+    private final BlockNeighborFinder matrix = new BlockNeighborFinder(rows);
     private final int[] block = new int[BLOCK];
 
     void process(int[] members, int depth) {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.vector.BlockNeighborFinder;
 import io.sampo.storage.vector.CosineNormalizer;
-import io.sampo.storage.vector.DistanceMatrix;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -510,7 +510,7 @@ class GraphIndexTest {
       for (var settings : List.of(auto, new GraphSettings(16, 100, false, 0, 0, true))) {
         var bulk = new BulkGraphInserter(index.graph(), settings, ALONE, List.of());
         assertThat(bulk.start(order, 0, new float[0]) < order.length)
-            .isEqualTo(!settings.pointByPoint() && DistanceMatrix.isSupported());
+            .isEqualTo(!settings.pointByPoint() && BlockNeighborFinder.isSupported());
       }
       index.file().close();
     }

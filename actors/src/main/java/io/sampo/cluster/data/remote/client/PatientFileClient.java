@@ -1,11 +1,11 @@
 package io.sampo.cluster.data.remote.client;
 
-import io.sampo.cluster.data.collection.routing.SilentPeerException;
+import io.sampo.cluster.data.routing.SilentPeerException;
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.files.ReplicaFileClient;
 import java.nio.ByteBuffer;
@@ -77,7 +77,7 @@ public record PatientFileClient(
         .get()
         .exceptionallyCompose(
             failure ->
-                FutureExceptionUnwrapper.cause(failure) instanceof SilentPeerException
+                Futures.cause(failure) instanceof SilentPeerException
                     ? awaitHeartbeat(peer, mayWait, failure)
                         .thenCompose(_ -> retry(peer, request, mayWait))
                     : CompletableFuture.failedStage(failure));

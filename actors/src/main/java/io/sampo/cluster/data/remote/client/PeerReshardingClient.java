@@ -7,10 +7,10 @@ import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
-import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.runtime.Scheduler;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
@@ -38,7 +38,7 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
       Catalog catalog,
       Supplier<MetadataCommandClient> gateway,
       ClusterMembershipView others) {
-    this(peers, catalog, gateway, others, SystemClockScheduler.INSTANCE);
+    this(peers, catalog, gateway, others, SystemScheduler.INSTANCE);
   }
 
   PeerReshardingClient(

@@ -1,12 +1,6 @@
 package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.data.collection.routing.Handover;
-import io.sampo.cluster.data.collection.routing.NoResponseException;
-import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
-import io.sampo.cluster.data.collection.routing.SilentPeerException;
 import io.sampo.cluster.data.remote.codec.FilterCodec;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ProfileCodec;
@@ -17,12 +11,19 @@ import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.data.routing.Handover;
+import io.sampo.cluster.data.routing.NoResponseException;
+import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.SilentPeerException;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
@@ -36,7 +37,6 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.nio.ByteBuffer;
@@ -292,7 +292,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
         .handle(
             (response, failure) -> {
               if (failure != null) {
-                var why = FutureExceptionUnwrapper.cause(failure);
+                var why = Futures.cause(failure);
                 var error =
                     new Rejection.Internal(
                         why instanceof TimeoutException

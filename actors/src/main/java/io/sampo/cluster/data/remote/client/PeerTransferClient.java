@@ -4,13 +4,13 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.CommandBatcher;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.ReceiptCodec;
-import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -141,7 +141,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
         .filter(entry -> entry.config().optimizers().hidesUnindexed())
         .map(
             entry ->
-                new IndexingWaiter(peers, catalog, SystemClockScheduler.INSTANCE)
+                new IndexingWaiter(peers, catalog, SystemScheduler.INSTANCE)
                     .await(transfer.to(), entry, target.shard()))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }

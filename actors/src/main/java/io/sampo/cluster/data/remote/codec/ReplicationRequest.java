@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.collection.routing.Handover;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.Handover;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.replication.ReplicaClient;
@@ -95,7 +95,7 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
   }
 
   /**
-   * Requests the peer's {@link io.sampo.cluster.data.collection.routing.SchemaProgress} for the
+   * Requests the peer's {@link io.sampo.cluster.data.routing.SchemaProgress} for the
    * replica's whole collection, once its catalog has {@code index}.
    */
   record GetSchemaProgress(long index) implements ReplicationRequest<Long> {

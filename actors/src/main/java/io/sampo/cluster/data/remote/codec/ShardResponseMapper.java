@@ -1,7 +1,5 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.collection.routing.PointsMovedException;
-import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Amount;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Digested;
@@ -17,6 +15,8 @@ import io.sampo.cluster.data.remote.codec.ShardResponse.Stats;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Updated;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Versions;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Visible;
+import io.sampo.cluster.data.routing.PointsMovedException;
+import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
 import io.sampo.shard.actor.ReceiptCodec;
 import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.Receipt;

@@ -2,8 +2,8 @@ package io.sampo.cluster.data.remote.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sampo.cluster.data.collection.routing.Handover;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.Handover;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.shard.actor.ReceiptCodec;
 import io.sampo.shard.model.WriteId;
 import io.sampo.storage.model.PeerId;

@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.remote.server;
 
-import io.sampo.cluster.data.collection.routing.ReplicaNotServingException;
-import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.routing.ReplicaNotServingException;
+import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;

@@ -1,12 +1,12 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.data.collection.routing.SchemaProgress;
-import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
+import io.sampo.cluster.data.routing.SchemaProgress;
+import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;

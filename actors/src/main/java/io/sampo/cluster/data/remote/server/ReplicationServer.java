@@ -6,14 +6,15 @@ import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
 import io.sampo.cluster.wire.InterimAndFinalResponse;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTerms;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.shard.replication.ReplicaSetTracker;
@@ -21,7 +22,6 @@ import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.WalCatchUp;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +57,7 @@ public final class ReplicationServer {
       ReplicaRegistry replicas,
       ReplicationComponents replication,
       Executor executor) {
-    var server =
-        new ReplicationServer(replicas, replication, SystemClockScheduler.INSTANCE, executor);
+    var server = new ReplicationServer(replicas, replication, SystemScheduler.INSTANCE, executor);
     network.onTwoPhaseRequest(PeerRpcService.COPY, server::take);
   }
 
@@ -156,7 +155,7 @@ public final class ReplicationServer {
   }
 
   private static boolean isOutOfOrder(Throwable failure) {
-    return FutureExceptionUnwrapper.cause(failure) instanceof RejectedException rejected
+    return Futures.cause(failure) instanceof RejectedException rejected
         && rejected.rejection().equals(ReplicaStateMachine.OUT_OF_ORDER);
   }
 
@@ -206,7 +205,7 @@ public final class ReplicationServer {
     if (failure == null) {
       return new Result(operation, Optional.empty());
     }
-    var cause = FutureExceptionUnwrapper.cause(failure);
+    var cause = Futures.cause(failure);
     if (cause instanceof StaleLeaderException outdated) {
       return Result.outdated(outdated.rejection());
     }

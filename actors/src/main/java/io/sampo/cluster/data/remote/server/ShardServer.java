@@ -1,8 +1,6 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.data.collection.routing.PointsMovedException;
-import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.codec.FeedRequest;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
@@ -15,13 +13,16 @@ import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.remote.codec.WriteCodec;
+import io.sampo.cluster.data.routing.PointsMovedException;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.data.transfer.TransferFormatCompatibilityCheck;
+import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.memory.MemoryBudget;
@@ -30,7 +31,6 @@ import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ProfileRecorder;
 import io.sampo.transfer.files.ReplicaFileCopier;
 import io.sampo.transfer.points.FilteredPointSender;
@@ -89,7 +89,7 @@ public final class ShardServer {
       Executor reads,
       Executor management,
       MemoryBudget budget) {
-    var served = new LocalReplicaLookup(replicas, SystemClockScheduler.INSTANCE, management);
+    var served = new LocalReplicaLookup(replicas, SystemScheduler.INSTANCE, management);
     var server =
         new ShardServer(
             served,
@@ -198,7 +198,7 @@ public final class ShardServer {
   }
 
   private static ShardResponse rejected(Throwable failure) {
-    var cause = FutureExceptionUnwrapper.cause(failure);
+    var cause = Futures.cause(failure);
     if (cause instanceof RejectedException rejected) {
       return new ShardResponse.Rejected(rejected.rejection());
     }

@@ -2,9 +2,9 @@ package io.sampo.cluster.data.remote.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.data.collection.routing.SilentPeerException;
+import io.sampo.cluster.data.routing.SilentPeerException;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;

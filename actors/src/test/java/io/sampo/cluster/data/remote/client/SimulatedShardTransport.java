@@ -2,12 +2,6 @@ package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.data.collection.routing.Handover;
-import io.sampo.cluster.data.collection.routing.NoResponseException;
-import io.sampo.cluster.data.collection.routing.PointsMovedException;
-import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Batch;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
@@ -15,9 +9,16 @@ import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.server.SimulatedShardServer;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
+import io.sampo.cluster.data.routing.Handover;
+import io.sampo.cluster.data.routing.NoResponseException;
+import io.sampo.cluster.data.routing.PointsMovedException;
+import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.digest.Digest;
@@ -26,7 +27,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import io.sampo.transfer.port.ShardTransferClusterClient;
@@ -139,8 +139,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
             .getFirst()
             .exceptionally(
                 failure -> {
-                  throw new CompletionException(
-                      rejected(peer, FutureExceptionUnwrapper.cause(failure)));
+                  throw new CompletionException(rejected(peer, Futures.cause(failure)));
                 });
       }
     };
@@ -161,8 +160,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
         .getFirst()
         .exceptionally(
             failure -> {
-              throw new CompletionException(
-                  rejected(peer, FutureExceptionUnwrapper.cause(failure)));
+              throw new CompletionException(rejected(peer, Futures.cause(failure)));
             });
   }
 

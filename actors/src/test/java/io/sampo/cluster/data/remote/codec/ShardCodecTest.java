@@ -3,10 +3,10 @@ package io.sampo.cluster.data.remote.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.data.collection.routing.Handover;
-import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.remote.server.ManagementRequestClassifier;
+import io.sampo.cluster.data.routing.Handover;
+import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteId;
 import io.sampo.storage.digest.Digest;

@@ -2,9 +2,9 @@ package io.sampo.cluster.data.remote.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,9 +1,6 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.data.collection.routing.Handover;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
-import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.codec.FeedRequest;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
@@ -14,10 +11,13 @@ import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.data.routing.Handover;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.cluster.data.write.InternalWriteService;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;

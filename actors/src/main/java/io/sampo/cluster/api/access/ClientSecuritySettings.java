@@ -1,0 +1,50 @@
+package io.sampo.cluster.api.access;
+
+import io.sampo.storage.model.HardwareUsageCounter;
+import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The security and accounting settings shared by the REST and gRPC listeners.
+ *
+ * @param keys authenticates clients
+ * @param existence checks that the point required by a JWT's {@code value_exists} claim exists
+ * @param tls creates an engine per connection; empty means plaintext
+ * @param audit records every request except health checks and scrapes
+ * @param reportsUsage true if responses include hardware usage
+ */
+public record ClientSecuritySettings(
+    ApiKeyAuthenticator keys,
+    JwtValueExistsClaimValidator existence,
+    Optional<Supplier<SSLEngine>> tls,
+    AuditLog audit,
+    boolean reportsUsage) {
+  /** Settings without authentication, TLS or auditing. */
+  public static final ClientSecuritySettings OPEN = of(ApiKeyAuthenticator.NONE);
+
+  /** Returns settings with API keys only. */
+  public static ClientSecuritySettings of(ApiKeyAuthenticator keys) {
+    return new ClientSecuritySettings(
+        keys,
+        (_, _) -> CompletableFuture.completedFuture(false),
+        Optional.empty(),
+        AuditLog.NONE,
+        false);
+  }
+
+  /** Authenticates a client by its {@code api-key} or {@code Authorization} header. */
+  public CompletionStage<AuthResult> authenticate(
+      Optional<String> apiKey, Optional<String> authorization) {
+    return keys.authenticate(apiKey, authorization, existence);
+  }
+
+  /** Returns new hardware usage counters for a request; {@code null} if reporting is off. */
+  public @Nullable HardwareUsageCounter newAccount() {
+    return reportsUsage ? new InMemoryHardwareUsageCounter() : null;
+  }
+}

@@ -1,0 +1,80 @@
+package io.sampo.cluster.api.backup;
+
+import io.sampo.cluster.backup.schedule.BackupSchedules;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Incremental, cluster-wide backups of collections. Backups share the snapshot store, and a file
+ * that an earlier backup contains is not stored again. Any peer serves the backups of all reachable
+ * peers. Futures fail with {@link io.sampo.storage.model.RejectedException}. Thread-safe.
+ */
+public interface BackupsApi {
+  /**
+   * The description of a backup returned to clients.
+   *
+   * @param createdMillis when the backup was stored
+   * @param sizeBytes total size of the files that it references
+   * @param addedBytes size of the files that no earlier backup contained
+   * @param origin {@code null} for a backup of an earlier release
+   */
+  record Backup(
+      String name,
+      long createdMillis,
+      List<String> collections,
+      long sizeBytes,
+      long addedBytes,
+      @Nullable Origin origin) {}
+
+  /**
+   * When and why a backup was taken. It holds each shard as of one moment between the two times.
+   *
+   * @param archive the id of the collection whose archive has this backup as a base
+   */
+  record Origin(
+      long startedMillis,
+      long capturedMillis,
+      @Nullable String schedule,
+      @Nullable UUID scheduleId,
+      @Nullable UUID archive) {}
+
+  /** What a successful verification has read. */
+  record Verification(int shards, int files, long sizeBytes) {
+    public Verification plus(Verification other) {
+      return new Verification(
+          shards + other.shards, files + other.files, sizeBytes + other.sizeBytes);
+    }
+  }
+
+  /**
+   * Backs up all writes acknowledged so far, without blocking reads or writes.
+   *
+   * @param collections collection names or aliases; empty means all
+   */
+  CompletionStage<Backup> create(List<String> collections);
+
+  /** Lists all backups, oldest first. */
+  CompletionStage<List<Backup>> list();
+
+  /**
+   * Restores collections from a backup, creating missing ones with their original replication
+   * factor. A corrupt or incompatible backup is rejected before anything changes.
+   *
+   * @param collections the collections to restore; empty means all
+   */
+  CompletionStage<Boolean> restore(String backup, List<String> collections);
+
+  /** Deletes a backup and the files that no other backup references. */
+  CompletionStage<Boolean> delete(String backup);
+
+  /**
+   * Makes all checks of a restore into an empty cluster: reads every file, compares its checksums
+   * and decodes every segment. For the base of an archive, it also reads the chunks up to the next
+   * base. Changes no collection.
+   */
+  CompletionStage<Verification> verify(String backup);
+
+  BackupSchedules schedules();
+}

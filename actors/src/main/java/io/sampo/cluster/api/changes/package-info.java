@@ -1,0 +1,5 @@
+/** The change stream as clients see it. It does not know how operations are collected. */
+@NullMarked
+package io.sampo.cluster.api.changes;
+
+import org.jspecify.annotations.NullMarked;

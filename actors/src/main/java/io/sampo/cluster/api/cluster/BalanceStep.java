@@ -1,0 +1,22 @@
+package io.sampo.cluster.api.cluster;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+
+/** One action of a balance plan, with its reason. */
+public sealed interface BalanceStep {
+  /** Returns a human-readable explanation of this step, without a final period. */
+  String why();
+
+  /** Adds a replica of a shard. */
+  record Replicate(ReplicaId shard, PeerId from, PeerId to, String why) implements BalanceStep {}
+
+  /** Moves a replica to another peer. */
+  record Move(ReplicaId shard, PeerId from, PeerId to, String why) implements BalanceStep {}
+
+  /** Drops a replica that is not needed. */
+  record Drop(ReplicaId shard, PeerId peer, String why) implements BalanceStep {}
+
+  /** Removes a fully drained peer from the cluster. */
+  record Remove(PeerId peer, String why) implements BalanceStep {}
+}

@@ -1,0 +1,45 @@
+package io.sampo.cluster.api.cluster;
+
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVectorSummary;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response of {@code GET /cluster/telemetry}.
+ *
+ * @param collections shards by collection name; the lists are empty below details level 3
+ */
+public record ClusterTelemetry(
+    SortedMap<String, List<Shard>> collections, SortedMap<PeerId, Peer> peers) {
+  /** The telemetry of one shard: its shard key, if any, and the replicas whose peers responded. */
+  public record Shard(int id, @Nullable ShardKey key, List<Replica> replicas) {}
+
+  /**
+   * The state and size that a peer reports for its replica. Peers on older releases omit the
+   * version vector summary.
+   */
+  public record Replica(
+      PeerId peer,
+      ReplicaState state,
+      String status,
+      long optimizedPoints,
+      long vectorsBytes,
+      long payloadsBytes,
+      long points,
+      long vectors,
+      Map<String, Long> vectorsByName,
+      @Nullable VersionVectorSummary history) {}
+
+  /** The telemetry of one peer. The details are absent if the peer did not respond. */
+  public record Peer(String uri, Optional<Details> details) {}
+
+  /** The version and Raft status that a peer reports. */
+  public record Details(
+      String version, ClusterStatus.RaftInfo raft, ClusterStatus.ConsensusThread thread) {}
+}

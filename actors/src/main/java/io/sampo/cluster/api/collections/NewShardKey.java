@@ -1,0 +1,42 @@
+package io.sampo.cluster.api.collections;
+
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.CollectionConfig;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to create a shard key. {@code null} fields default to the collection's settings.
+ *
+ * @param shards the number of shards for the key
+ * @param replicationFactor replicas per shard; defaults to 1 if {@code initial} is set
+ * @param placement the peers that may host the replicas; {@code null} means any
+ * @param initial the replicas' initial state; if {@code null}, they become Active automatically
+ */
+public record NewShardKey(
+    ShardKey key,
+    @Nullable Integer shards,
+    @Nullable Integer replicationFactor,
+    @Nullable List<PeerId> placement,
+    @Nullable ReplicaState initial) {
+  public NewShardKey {
+    placement = placement == null ? null : List.copyOf(placement);
+  }
+
+  /** Returns the request for a key's copy in a collection with this configuration. */
+  public static NewShardKey copyOf(ShardKeyProperties key, CollectionConfig config) {
+    var replicas = key.replicas();
+    if (key.unfilled()) {
+      return new NewShardKey(key.key(), key.shards(), replicas, null, ReplicaState.PARTIAL);
+    }
+    // With fewer replicas, the key would reject its own points.
+    return new NewShardKey(
+        key.key(),
+        key.shards(),
+        replicas == null ? null : Math.max(replicas, config.settings().minInSync()),
+        null,
+        null);
+  }
+}

@@ -1,0 +1,59 @@
+package io.sampo.cluster.api.collections;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import java.util.HashSet;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a copy of a collection needs to create a shard key like the original.
+ *
+ * @param replicas per shard; {@code null} for the collection's replication factor
+ * @param unfilled true while it is Partial, and requests use its fallback key
+ */
+public record ShardKeyProperties(
+    ShardKey key, int shards, boolean unfilled, @Nullable Integer replicas) {
+
+  /** A key's replication factor is not stored, so this counts the replicas of its shards. */
+  public static ShardKeyProperties of(CollectionEntry entry, ShardKeyEntry key) {
+    int replicas =
+        Math.max(
+            1, key.shards().stream().mapToInt(shard -> replicas(entry, shard)).min().orElse(1));
+    boolean unfilled = awaitsPoints(entry, key);
+    return new ShardKeyProperties(
+        key.key(),
+        key.shards().size(),
+        unfilled,
+        unfilled || replicas != entry.config().params().replicationFactor() ? replicas : null);
+  }
+
+  /** A replica that is being moved counts once. */
+  private static int replicas(CollectionEntry entry, int shard) {
+    var peers = new HashSet<>(entry.shards().getOrDefault(shard, Map.of()).keySet());
+    entry.transfers().stream()
+        .filter(move -> move.shard() == shard && move.toShard() == null && !move.sync())
+        .forEach(move -> peers.remove(move.to()));
+    return peers.size();
+  }
+
+  /**
+   * Returns true if the key's points are still in its fallback key, until {@code replicate_points}
+   * has copied them. A shard with an incarnation is Partial for another reason: it was lost, and
+   * its restore has not finished.
+   */
+  public static boolean awaitsPoints(CollectionEntry entry, ShardKeyEntry key) {
+    return key.shardIds().stream().allMatch(shard -> awaitsPoints(entry, shard));
+  }
+
+  /** Returns the same for one shard of a key. */
+  public static boolean awaitsPoints(CollectionEntry entry, ShardId shard) {
+    var states = entry.shards().getOrDefault(shard.value(), Map.of()).values();
+    return entry.epochsOf(shard).incarnation() == 0
+        && !states.isEmpty()
+        && states.stream().allMatch(ReplicaState.PARTIAL::equals);
+  }
+}

@@ -1,0 +1,5 @@
+/** Reads points in time as people type them. Pure: it knows no clock and no collection. */
+@NullMarked
+package io.sampo.cluster.api.moment;
+
+import org.jspecify.annotations.NullMarked;

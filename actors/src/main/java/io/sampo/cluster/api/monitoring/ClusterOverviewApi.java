@@ -1,0 +1,20 @@
+package io.sampo.cluster.api.monitoring;
+
+import io.sampo.cluster.api.cluster.ClusterWideResult;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Provides the cluster overview, recent events and request statistics. The calls are cheap enough
+ * for polling, and also work on a standalone node. Thread-safe.
+ */
+public interface ClusterOverviewApi {
+  /** Returns all peers and replicas. Peers that do not respond in time have no statistics. */
+  CompletionStage<ClusterOverview> overview();
+
+  /** Returns the latest events that this peer has observed, newest first. */
+  List<ClusterEvent> events();
+
+  /** Returns the recent request statistics of all peers by time interval, oldest first. */
+  CompletionStage<ClusterWideResult<RequestIntervalStats>> history();
+}

@@ -1,0 +1,56 @@
+package io.sampo.cluster.api.monitoring;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** Controls whether telemetry reports names and counts verbatim or anonymized. */
+public enum TelemetryAnonymizationMode {
+  /** Reports names and counts verbatim. */
+  NONE {
+    @Override
+    public String name(String name) {
+      return name;
+    }
+
+    @Override
+    public long count(long count) {
+      return count;
+    }
+  },
+
+  /** Replaces names with stable hashes and rounds counts to one significant digit. */
+  FULL {
+    @Override
+    public String name(String name) {
+      try {
+        var hash =
+            MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
+        return Long.toUnsignedString(ByteBuffer.wrap(hash).getLong());
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException("every JVM has it", e);
+      }
+    }
+
+    @Override
+    public long count(long count) {
+      long unit = 1;
+      while (count / unit >= 10) {
+        unit *= 10;
+      }
+      return (count + unit / 2) / unit * unit;
+    }
+  };
+
+  /** Returns a user-defined name, or its hash if anonymization is on. */
+  public abstract String name(String name);
+
+  /** Returns a non-negative count, rounded to one significant digit if anonymization is on. */
+  public abstract long count(long count);
+
+  /** Returns the mode for a request's {@code anonymize} flag. */
+  public static TelemetryAnonymizationMode of(boolean wanted) {
+    return wanted ? FULL : NONE;
+  }
+}

@@ -1,0 +1,87 @@
+package io.sampo.cluster.api.points;
+
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.SearchParams;
+import io.sampo.storage.model.ShardKeySelector;
+import io.sampo.storage.model.VectorSelector;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A request to the universal query API. Without a query or prefetch it scrolls by id. */
+public record QueryRequest(
+    List<Prefetch> prefetch,
+    @Nullable Query query,
+    String using,
+    @Nullable Filter filter,
+    SearchParams params,
+    @Nullable Float scoreThreshold,
+    int limit,
+    int offset,
+    PayloadSelector payload,
+    VectorSelector vectors,
+    @Nullable LookupLocation lookupFrom,
+    @Nullable ShardKeySelector shardKey,
+    boolean withPrefetchScores) {
+
+  public QueryRequest(
+      List<Prefetch> prefetch,
+      @Nullable Query query,
+      String using,
+      @Nullable Filter filter,
+      SearchParams params,
+      @Nullable Float scoreThreshold,
+      int limit,
+      int offset,
+      PayloadSelector payload,
+      VectorSelector vectors,
+      @Nullable LookupLocation lookupFrom,
+      @Nullable ShardKeySelector shardKey) {
+    this(
+        prefetch,
+        query,
+        using,
+        filter,
+        params,
+        scoreThreshold,
+        limit,
+        offset,
+        payload,
+        vectors,
+        lookupFrom,
+        shardKey,
+        false);
+  }
+
+  public QueryRequest limitedTo(int other) {
+    return new QueryRequest(
+        prefetch,
+        query,
+        using,
+        filter,
+        params,
+        scoreThreshold,
+        other,
+        offset,
+        payload,
+        vectors,
+        lookupFrom,
+        shardKey,
+        withPrefetchScores);
+  }
+
+  /** A sub-query whose results are the candidates of the enclosing query. */
+  public record Prefetch(
+      List<Prefetch> prefetch,
+      @Nullable Query query,
+      String using,
+      @Nullable Filter filter,
+      SearchParams params,
+      @Nullable Float scoreThreshold,
+      int limit,
+      @Nullable LookupLocation lookupFrom) {}
+
+  /** The collection in which point ids used as query inputs are resolved to vectors. */
+  public record LookupLocation(
+      String collection, @Nullable String vector, @Nullable ShardKeySelector shardKey) {}
+}

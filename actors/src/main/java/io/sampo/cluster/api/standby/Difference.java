@@ -1,0 +1,46 @@
+package io.sampo.cluster.api.standby;
+
+import io.sampo.cluster.standby.Site;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A way in which a standby differs from its source, apart from its lag.
+ *
+ * @param name the collection or alias
+ * @param remedy what an operator must do; {@code null} if it ends by itself, or with another one
+ */
+public record Difference(Kind kind, String name, String description, @Nullable String remedy) {
+  private static final int MAX_SUMMARIZED = 3;
+
+  public enum Kind {
+    /** Only one site has it, or the sites have different ones. */
+    COLLECTION,
+    /** Its vectors, payload indexes, shard keys or settings. */
+    DEFINITION,
+    /** The replicas of a shard key. Clients read the same. */
+    REPLICAS,
+    ALIAS,
+    POINTS
+  }
+
+  /** Rejects a switchover if any of the differences changes what clients read. */
+  public static void checkSwitchover(List<Difference> differences) {
+    var visible = differences.stream().filter(one -> one.kind() != Kind.REPLICAS).toList();
+    if (!visible.isEmpty()) {
+      throw Site.rejected(
+          visible.stream()
+              .limit(MAX_SUMMARIZED)
+              .map(one -> one.description() + (one.remedy() == null ? "" : ". " + one.remedy()))
+              .collect(
+                  Collectors.joining(
+                      ". ",
+                      "A switchover would change what clients read. ",
+                      visible.size() > MAX_SUMMARIZED
+                          ? ". `sampo status` shows %d more differences"
+                              .formatted(visible.size() - MAX_SUMMARIZED)
+                          : "")));
+    }
+  }
+}

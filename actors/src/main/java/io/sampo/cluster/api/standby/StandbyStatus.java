@@ -1,0 +1,71 @@
+package io.sampo.cluster.api.standby;
+
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a cluster's link to another.
+ *
+ * @param remote {@code null} unless the cluster is a standby
+ * @param selected the names that are followed; empty for all
+ * @param peer the peer that runs the followers, or {@code null} if none has responded
+ * @param error why the remote cannot be followed now
+ * @param switchoverError why the last switchover was aborted
+ * @param differences as of the last contact with the remote
+ * @param ownCollections the writable collections that would be followed if the remote had them
+ */
+public record StandbyStatus(
+    @Nullable String remote,
+    List<String> selected,
+    boolean switching,
+    @Nullable Long peer,
+    @Nullable String error,
+    @Nullable String switchoverError,
+    List<Copy> collections,
+    List<Difference> differences,
+    List<String> ownCollections) {
+  public static final StandbyStatus PRIMARY =
+      new StandbyStatus(null, List.of(), false, null, null, null, List.of(), List.of(), List.of());
+
+  /** A leader of 0.3.0 leaves out the last two lists. */
+  public StandbyStatus {
+    differences = Objects.requireNonNullElse(differences, List.of());
+    ownCollections = Objects.requireNonNullElse(ownCollections, List.of());
+  }
+
+  public enum State {
+    /** Its points are being compared with the source's, and copied. */
+    COPYING,
+    FOLLOWING,
+    /** It waits for the end of a switchover. */
+    FENCED,
+    /** It may have writes that the promoted remote lacks. */
+    DIVERGED,
+    /** Its source is gone, or no longer followed. */
+    STOPPED,
+    /** The remote has another collection of this name. */
+    CONFLICT,
+    /** It does not exist here yet. */
+    MISSING
+  }
+
+  /**
+   * One collection.
+   *
+   * @param lagMillis the time since it had all of the source's writes
+   * @param copiedPoints the points that the running follower has copied or deleted, instead of
+   *     receiving their operations
+   * @param unsent if it has diverged and its replicas are level
+   */
+  public record Copy(
+      String name,
+      State state,
+      @Nullable Long lagMillis,
+      long copiedPoints,
+      @Nullable String error,
+      @Nullable Unsent unsent) {}
+
+  /** The writes that the remote may lack: those after a cursor, or any if that is {@code null}. */
+  public record Unsent(@Nullable String cursor) {}
+}

@@ -1,0 +1,69 @@
+package io.sampo.cluster.api.upkeep;
+
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.FieldSchema.FieldType;
+import io.sampo.storage.schema.IgnoredSetting;
+import io.sampo.storage.shard.VectorRepair;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** A problem that the node reports to operators through the issues API. */
+public sealed interface Issue {
+  /** Returns when the issue was last observed. */
+  Instant seen();
+
+  /** Reports that a slow read used a filter on a payload field that has no index. */
+  record UnindexedField(String collection, JsonPath field, FieldType type, Instant seen)
+      implements Issue {}
+
+  /**
+   * Reports that the node has too many collections. Each collection has a memory and file overhead.
+   */
+  record TooManyCollections(int collections, Instant seen) implements Issue {}
+
+  /** The replica on {@code peer} differs from that on {@code from} and is not repaired yet. */
+  record DivergedReplicas(String collection, int shard, PeerId peer, PeerId from, Instant seen)
+      implements Issue {}
+
+  /** A local shard cannot be opened. */
+  record UnopenableShard(String collection, int shard, String reason, Instant seen)
+      implements Issue {}
+
+  /** A payload index could not be loaded or built on this peer. */
+  record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
+      implements Issue {}
+
+  /**
+   * An earlier release damaged a sparse vector of some points.
+   *
+   * @param hasMorePoints true if the repair lists only a part of them
+   */
+  record DamagedVectors(String collection, VectorRepair repair, boolean hasMorePoints, Instant seen)
+      implements Issue {}
+
+  /** A key of a collection's metadata looks like a setting but has no effect. */
+  record IneffectiveSetting(String collection, IgnoredSetting setting, Instant seen)
+      implements Issue {}
+
+  /** A peer's clock is too far from this peer's; {@code ahead} is negative if it is behind. */
+  record ClockSkew(PeerId peer, Duration ahead, Instant seen) implements Issue {}
+
+  /** The measured recall of a kind of search is below its target, or low without one. */
+  record LowRecall(RecallReport report, Instant seen) implements Issue {}
+
+  /** Returns the affected collection, or {@code null} for a node-level issue. */
+  default @Nullable String relatedCollection() {
+    return switch (this) {
+      case UnindexedField field -> field.collection();
+      case DivergedReplicas replicas -> replicas.collection();
+      case UnopenableShard shard -> shard.collection();
+      case FailedIndex index -> index.collection();
+      case DamagedVectors vectors -> vectors.collection();
+      case IneffectiveSetting setting -> setting.collection();
+      case LowRecall low -> low.report().collection();
+      case ClockSkew _, TooManyCollections _ -> null;
+    };
+  }
+}

@@ -1,0 +1,5 @@
+/** The limits and error texts of request validation, which REST and gRPC share. */
+@NullMarked
+package io.sampo.cluster.api.validation;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,596 @@
+package io.sampo.cluster.backup;
+
+import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.cluster.api.backup.RestoreOptions;
+import io.sampo.cluster.api.backup.RestoresApi;
+import io.sampo.cluster.api.backup.ShardManifest;
+import io.sampo.cluster.api.backup.SnapshotEntry;
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.api.backup.SnapshotSource;
+import io.sampo.cluster.api.backup.SnapshotsApi;
+import io.sampo.cluster.api.backup.SnapshotsApi.Download;
+import io.sampo.cluster.api.backup.SnapshotsApi.Stored;
+import io.sampo.cluster.backup.archive.ArchiveContext;
+import io.sampo.cluster.backup.archive.ArchiveRepository;
+import io.sampo.cluster.backup.archive.ArchiveService;
+import io.sampo.cluster.backup.incremental.BackupRepository;
+import io.sampo.cluster.backup.incremental.BackupService;
+import io.sampo.cluster.backup.incremental.ScheduledBackups;
+import io.sampo.cluster.backup.restore.CatalogRestoresApi;
+import io.sampo.cluster.backup.restore.LocalForkReplicas;
+import io.sampo.cluster.backup.restore.PartialSnapshotSynchronizer;
+import io.sampo.cluster.backup.restore.RestorePlan;
+import io.sampo.cluster.backup.restore.RestoreService;
+import io.sampo.cluster.backup.restore.RestoreSource;
+import io.sampo.cluster.backup.restore.RestoreWorkflow;
+import io.sampo.cluster.backup.restore.SoleReplicaFiles;
+import io.sampo.cluster.backup.restore.StagedSnapshots;
+import io.sampo.cluster.backup.schedule.BackupScheduler;
+import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
+import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
+import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
+import io.sampo.cluster.backup.snapshot.SnapshotCreator;
+import io.sampo.cluster.backup.store.FolderSnapshotStore;
+import io.sampo.cluster.backup.store.HttpSnapshotDownloader;
+import io.sampo.cluster.backup.store.S3SnapshotStore;
+import io.sampo.cluster.backup.store.SnapshotDirectory;
+import io.sampo.cluster.backup.store.SnapshotNames;
+import io.sampo.cluster.backup.store.SnapshotRecoveryUrlResolver;
+import io.sampo.cluster.backup.store.SnapshotStore;
+import io.sampo.cluster.backup.store.TemporaryFiles;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.coordinator.CollectionWorkflow;
+import io.sampo.cluster.control.coordinator.ScheduledWork;
+import io.sampo.cluster.data.feed.OperationFeed;
+import io.sampo.cluster.data.write.StampedWriter;
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.http.LenientUrlParser;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.qdrant.QdrantStorageReader;
+import io.sampo.storage.snapshot.SnapshotWriter;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
+import io.sampo.transfer.files.LocalReplicaFileStore;
+import io.sampo.transfer.files.RemoteFileDownloader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements the snapshot API for this peer, on a local folder or an S3 bucket. */
+public final class SnapshotService implements SnapshotsApi {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
+  private static final RestoreOptions SNAPSHOT_PRIORITY =
+      new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null);
+  private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(1);
+  private static final Disk DISK = LocalDisk.INSTANCE;
+
+  /**
+   * The collaborators of the snapshot service.
+   *
+   * @param files access to the files of local replicas
+   * @param others access to the files of other peers; empty on a single node
+   * @param restores what the steps of restores need
+   * @param counts metrics for running and finished snapshots
+   * @param shortTasks the executor for short tasks such as listing
+   * @param longTasks the executor for long tasks that copy whole snapshots
+   */
+  public record Dependencies(
+      SnapshotSettings settings,
+      PeerId self,
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      RestoreService.Dependencies restores,
+      LocalReplicaFileStore files,
+      Optional<RemoteFileDownloader> others,
+      ReplicaClient otherReplicas,
+      BackupService.ClusterAccess cluster,
+      OperationFeed feed,
+      StampedWriter stamped,
+      MemoryBudget memory,
+      SnapshotOperationCounters counts,
+      InstantSource clock,
+      Supplier<UUID> ids,
+      Executor shortTasks,
+      Executor longTasks) {}
+
+  private final Dependencies dependencies;
+  private final TemporaryFiles temporary;
+  private final SnapshotStore store;
+  private final SnapshotNames names;
+  private final SnapshotCreator creator;
+  private final StagedSnapshots staged;
+  private final RestoreService restores;
+  private final HttpSnapshotDownloader download;
+  private final PartialSnapshotSynchronizer partial;
+  private final BackupService backups;
+  private final ArchiveService archives;
+
+  /** Names reserved for snapshots that are being added to the store. */
+  private final Set<String> claimed = new HashSet<>();
+
+  private SnapshotService(Dependencies dependencies, Path frozen) {
+    this.dependencies = dependencies;
+    this.temporary =
+        new TemporaryFiles(
+            dependencies.settings().folder().resolve("tmp").resolve("unfinished"),
+            dependencies.self(),
+            dependencies.ids());
+    var connector = dependencies.settings().connector();
+    var bucket =
+        dependencies.settings().bucket().map(settings -> S3SnapshotStore.open(settings, connector));
+    this.store =
+        bucket
+            .<SnapshotStore>map(here -> here)
+            .orElseGet(() -> FolderSnapshotStore.open(dependencies.settings().folder()));
+    this.names = new SnapshotNames(dependencies.self(), bucket.isPresent());
+    this.download = new HttpSnapshotDownloader(connector, DOWNLOAD_TIMEOUT);
+    this.creator = new SnapshotCreator(dependencies.catalog(), dependencies.replicas(), frozen);
+    var replicaFiles =
+        new SoleReplicaFiles(
+            dependencies.self(),
+            dependencies.catalog(),
+            dependencies.files(),
+            dependencies.restores().incarnations(),
+            dependencies.ids());
+    this.staged =
+        new StagedSnapshots(
+            new TemporaryFiles(
+                temporary.root().resolveSibling("restores"),
+                dependencies.self(),
+                dependencies.ids()),
+            dependencies.catalog(),
+            replicaFiles,
+            dependencies.memory());
+    this.restores = new RestoreService(dependencies.restores(), staged, this::reopen);
+    var holds =
+        new ReplicaFilePinner(
+            dependencies.self(),
+            dependencies.replicas(),
+            dependencies.others(),
+            dependencies.cluster().members()::isAlive,
+            frozen,
+            dependencies.ids());
+    this.partial =
+        new PartialSnapshotSynchronizer(
+            dependencies.catalog(),
+            holds,
+            download,
+            temporary::folder,
+            (shard, archive, own) -> restore(shard, archive, SNAPSHOT_PRIORITY, own));
+    this.backups =
+        new BackupService(
+            new BackupService.Dependencies(
+                dependencies.self(),
+                dependencies.catalog(),
+                dependencies.replicas(),
+                dependencies.cluster(),
+                dependencies.memory(),
+                dependencies.clock(),
+                dependencies.ids(),
+                dependencies.shortTasks(),
+                dependencies.longTasks()),
+            new BackupRepository(store, temporary, dependencies.memory()),
+            holds,
+            replicaFiles,
+            new LocalForkReplicas(
+                dependencies.restores(),
+                replicaFiles,
+                dependencies.otherReplicas(),
+                dependencies.shortTasks()),
+            () -> restores);
+    this.archives = openArchives();
+  }
+
+  private ArchiveService openArchives() {
+    return ArchiveService.open(
+        new ArchiveContext(
+            dependencies.self(),
+            dependencies.catalog(),
+            dependencies.cluster().gateway(),
+            dependencies.cluster().members(),
+            dependencies.feed(),
+            dependencies.stamped(),
+            new ArchiveRepository(store, dependencies.memory(), this::roomForArchives),
+            backups,
+            dependencies.settings().archiveInterval(),
+            dependencies.clock(),
+            SystemScheduler.INSTANCE,
+            dependencies.ids(),
+            dependencies.shortTasks()),
+        restores);
+  }
+
+  private long roomForArchives() {
+    var settings = dependencies.settings();
+    return settings.bucket().isPresent()
+        ? Long.MAX_VALUE
+        : settings.archiveRoom().applyAsLong(temporary.folder());
+  }
+
+  @Override
+  public ArchiveService archives() {
+    return archives;
+  }
+
+  private RestoreSource reopen(RestoreEntry.Job job) {
+    return switch (job.source()) {
+      case RestoreEntry.Source.Backup backup -> backups.open(job.id(), backup);
+      case RestoreEntry.Source.Archive archive -> archives.open(job.id(), archive);
+      case RestoreEntry.Source.Fork fork ->
+          throw new IllegalArgumentException(fork + " is not read");
+      case RestoreEntry.Source.Snapshot() -> staged.reopen(job.id());
+    };
+  }
+
+  /** Opens the service and deletes temporary files left by a previous run. */
+  public static SnapshotService open(Dependencies dependencies) {
+    var snapshots = new SnapshotService(dependencies, dependencies.files().frozen());
+    snapshots.temporary.deleteLeftovers(dependencies.cluster().members().known());
+    snapshots.backups.serve();
+    return snapshots;
+  }
+
+  /** Starts running steps of restores, and returns the workflow for this peer's supervisors. */
+  public CollectionWorkflow startRestores() {
+    var client = backups.restoreClient();
+    restores.start(client);
+    if (dependencies.restores().opensShards()) {
+      archives.start();
+    }
+    return new RestoreWorkflow(client);
+  }
+
+  @Override
+  public RestoresApi restores() {
+    return new CatalogRestoresApi(
+        dependencies.catalog(), dependencies.cluster().gateway(), dependencies.cluster().members());
+  }
+
+  /** Creates the runner of the backup schedules. A node has one. */
+  public ScheduledWork newScheduler() {
+    return new BackupScheduler(backups.schedules(), new ScheduledBackups(backups));
+  }
+
+  @Override
+  public CompletionStage<List<SnapshotEntry>> list(SnapshotScope scope) {
+    return runShortTask(() -> directory(scope).list());
+  }
+
+  @Override
+  public CompletionStage<Download> file(SnapshotScope scope, String name) {
+    return runShortTask(
+        () -> {
+          var file = directory(scope).file(name);
+          return new Download(
+              name,
+              file.sizeBytes(),
+              () -> store.read(file.name()),
+              new Stored(
+                  file.written(), (offset, length) -> store.read(file.name(), offset, length)));
+        });
+  }
+
+  @Override
+  public CompletionStage<Boolean> delete(SnapshotScope scope, String name) {
+    return runShortTask(
+        () -> {
+          directory(scope).remove(name);
+          return true;
+        });
+  }
+
+  private <T> CompletionStage<T> runShortTask(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, dependencies.shortTasks());
+  }
+
+  private SnapshotDirectory directory(SnapshotScope scope) {
+    return new SnapshotDirectory(
+        store,
+        SnapshotNames.folder(
+            SnapshotCollectionResolver.known(dependencies.catalog().state(), scope)));
+  }
+
+  @Override
+  public CompletionStage<SnapshotEntry> create(SnapshotScope scope) {
+    return CompletableFuture.supplyAsync(() -> createNow(scope), dependencies.longTasks());
+  }
+
+  @Override
+  public CompletionStage<Download> createTemporary(SnapshotScope wanted) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          var state = dependencies.catalog().state();
+          var scope = SnapshotCollectionResolver.known(state, wanted);
+          return temporaryDownload(scope, file -> Optional.of(written(scope, file))).orElseThrow();
+        },
+        dependencies.longTasks());
+  }
+
+  /** Writes a snapshot to a temporary file that is deleted once it has been downloaded. */
+  private Optional<Download> temporaryDownload(
+      SnapshotScope scope, Function<Path, Optional<SnapshotWriter.WrittenSnapshot>> write) {
+    var file = temporary.next();
+    try {
+      return write
+          .apply(file)
+          .map(
+              written ->
+                  new Download(
+                      names.name(scope, now()),
+                      written.sizeBytes(),
+                      () -> ImmutableFileOperations.readAndDelete(file),
+                      null));
+    } catch (RuntimeException e) {
+      DISK.delete(file);
+      throw e;
+    }
+  }
+
+  @Override
+  public BackupsApi backups() {
+    return backups;
+  }
+
+  @Override
+  public CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard) {
+    return CompletableFuture.supplyAsync(() -> partial.manifest(shard), dependencies.longTasks());
+  }
+
+  @Override
+  public CompletionStage<Optional<Download>> createTemporary(
+      SnapshotScope.OfShard shard, ShardManifest known) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          var state = dependencies.catalog().state();
+          return temporaryDownload(
+              SnapshotCollectionResolver.known(state, shard),
+              file -> creator.writePartial(shard, known, file));
+        },
+        dependencies.longTasks());
+  }
+
+  @Override
+  public CompletionStage<Boolean> follow(
+      SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          requireFetching();
+          return partial.follow(shard, server, apiKey);
+        },
+        dependencies.longTasks());
+  }
+
+  private SnapshotWriter.WrittenSnapshot written(SnapshotScope scope, Path file) {
+    return counted(scope, () -> creator.write(scope, file));
+  }
+
+  private <T> T counted(SnapshotScope scope, Supplier<T> make) {
+    return scope.named().map(name -> dependencies.counts().creating(name, make)).orElseGet(make);
+  }
+
+  private SnapshotEntry make(SnapshotScope scope, Path file) {
+    var shelf = new SnapshotDirectory(store, SnapshotNames.folder(scope));
+    if (dependencies.settings().linked()) {
+      var unpacked = counted(scope, () -> creator.link(scope, file));
+      return named(shelf, scope, name -> shelf.add(unpacked, name));
+    }
+    var written = written(scope, file);
+    return named(shelf, scope, name -> shelf.add(file, name, written.sha256()));
+  }
+
+  private SnapshotEntry createNow(SnapshotScope wanted) {
+    var state = dependencies.catalog().state();
+    var scope = SnapshotCollectionResolver.known(state, wanted);
+    var file = temporary.next();
+    try {
+      var entry = make(scope, file);
+      LOG.info("Created snapshot {} of {} bytes", entry.name(), entry.sizeBytes());
+      return entry;
+    } finally {
+      DISK.delete(file);
+    }
+  }
+
+  @Override
+  public CompletionStage<Boolean> recover(
+      SnapshotScope scope, SnapshotSource source, RestoreOptions recovery) {
+    return switch (source) {
+      case SnapshotSource.Upload(var write) ->
+          runShortTask(temporary::next)
+              .thenCompose(
+                  file ->
+                      write
+                          .apply(file)
+                          .thenComposeAsync(
+                              _ -> restored(scope, file, recovery), dependencies.shortTasks())
+                          .whenComplete((_, _) -> DISK.delete(file)));
+      case SnapshotSource.StartupFile(var file) -> restored(scope, file, recovery);
+      case SnapshotSource.Stored(var name) ->
+          restoreInto(
+              scope,
+              () ->
+                  restoreDownload(store.read(directory(scope).file(name).name()), scope, recovery));
+      case SnapshotSource.Location(var uri) ->
+          restoreInto(scope, () -> restoreFrom(uri, scope, recovery));
+    };
+  }
+
+  private CompletionStage<Boolean> restored(
+      SnapshotScope scope, Path file, RestoreOptions recovery) {
+    return restoreInto(scope, () -> restoreFile(file, scope, recovery));
+  }
+
+  private CompletionStage<Boolean> restoreInto(SnapshotScope scope, Runnable work) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          RestorePlan.checkTarget(scope, dependencies.catalog().state());
+          work.run();
+          return true;
+        },
+        dependencies.longTasks());
+  }
+
+  /** Restores the snapshot at an HTTP, S3 or file URL. */
+  private void restoreFrom(URI from, SnapshotScope scope, RestoreOptions recovery) {
+    if (LenientUrlParser.hasHttpScheme(from)) {
+      requireFetching();
+      restoreDownload(download.fetch(from, recovery.apiKey(), temporary.folder()), scope, recovery);
+    } else if (SnapshotRecoveryUrlResolver.isInBucket(from, dependencies.settings().bucket())) {
+      restoreDownload(openInBucket(from), scope, recovery);
+    } else {
+      restoreFile(
+          SnapshotRecoveryUrlResolver.file(from, dependencies.settings().folder()),
+          scope,
+          recovery);
+    }
+  }
+
+  /**
+   * Restores a snapshot from a download stream. A Sampo snapshot is extracted as it arrives. A
+   * Qdrant snapshot needs random access, so it is first saved to a temporary file.
+   */
+  private void restoreDownload(InputStream content, SnapshotScope scope, RestoreOptions recovery) {
+    var file = temporary.next();
+    try (var in = new PushbackInputStream(content, QdrantStorageReader.PROBE_BYTES)) {
+      var start = in.readNBytes(QdrantStorageReader.PROBE_BYTES);
+      in.unread(start);
+      if (QdrantStorageReader.isSnapshot(start)) {
+        try (var out = ImmutableFileOperations.write(file)) {
+          in.transferTo(out);
+        }
+        restoreFile(file, scope, recovery);
+      } else {
+        restore(scope, in, recovery);
+      }
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    } finally {
+      DISK.delete(file);
+    }
+  }
+
+  private void restoreFile(Path file, SnapshotScope scope, RestoreOptions recovery) {
+    if (QdrantStorageReader.isSnapshot(file)) {
+      runRestore(
+          scope, () -> staged.readQdrant(scope, file, file.startsWith(temporary.root()), recovery));
+    } else {
+      restore(scope, UnpackedSnapshot.open(file), recovery);
+    }
+  }
+
+  private void requireFetching() {
+    if (!dependencies.settings().urlRecoveryEnabled()) {
+      throw new RejectedException(
+          new Rejection.Forbidden(
+              "Snapshots are not fetched by URL: service.enable_snapshot_url_recovery is off"));
+    }
+  }
+
+  /**
+   * Opens the snapshot at an S3 URL. The URL must be in the configured bucket, because the server
+   * has no credentials for other buckets.
+   */
+  private InputStream openInBucket(URI from) {
+    var name =
+        SnapshotRecoveryUrlResolver.inBucket(from, dependencies.settings().bucket().orElseThrow());
+    if (store.find(name).isEmpty()) {
+      throw new RejectedException(
+          new Rejection.BadRequest(
+              "Snapshot file \"" + LenientUrlParser.redacted(from) + "\" does not exist"));
+    }
+    return download.guarded(from, store.read(name), temporary.folder(), () -> {});
+  }
+
+  private void restore(SnapshotScope scope, InputStream archive, RestoreOptions recovery) {
+    restore(scope, archive, recovery, () -> partial.own((SnapshotScope.OfShard) scope));
+  }
+
+  private void restore(
+      SnapshotScope scope,
+      InputStream archive,
+      RestoreOptions recovery,
+      Supplier<PinnedReplicaFiles> own) {
+    try (archive) {
+      runRestore(scope, () -> staged.extract(scope, archive, recovery, own));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Stages a snapshot and waits for its restore, which the metrics count meanwhile. */
+  private void runRestore(SnapshotScope scope, Supplier<RestoreSource> stage) {
+    Runnable work = () -> restores.restore(stage.get());
+    scope
+        .named()
+        .ifPresentOrElse(name -> dependencies.counts().restoring(knownName(name), work), work);
+  }
+
+  private String knownName(String nameOrAlias) {
+    return dependencies
+        .catalog()
+        .state()
+        .resolve(nameOrAlias)
+        .map(CollectionEntry::name)
+        .orElse(nameOrAlias);
+  }
+
+  private SnapshotEntry named(
+      SnapshotDirectory shelf, SnapshotScope scope, Function<String, SnapshotEntry> add) {
+    var name = claim(shelf, scope);
+    try {
+      return add.apply(name);
+    } finally {
+      release(name);
+    }
+  }
+
+  /**
+   * Reserves a unique name for a new snapshot. If the name is taken, the timestamp in it is
+   * advanced one second at a time.
+   */
+  private synchronized String claim(SnapshotDirectory shelf, SnapshotScope scope) {
+    var time = now();
+    while (shelf.isTaken(names.name(scope, time)) || !claimed.add(names.name(scope, time))) {
+      time = time.plusSeconds(1);
+    }
+    return names.name(scope, time);
+  }
+
+  private synchronized void release(String name) {
+    claimed.remove(name);
+  }
+
+  private LocalDateTime now() {
+    return LocalDateTime.ofInstant(dependencies.clock().instant(), ZoneId.systemDefault());
+  }
+}

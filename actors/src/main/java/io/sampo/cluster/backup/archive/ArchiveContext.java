@@ -1,0 +1,123 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.incremental.BackupService;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.feed.OperationFeed;
+import io.sampo.cluster.data.write.StampedWriter;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.Scheduler;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * The services of this peer that archiving needs.
+ *
+ * @param interval the time between two chunks of a collection
+ * @param tasks has a thread for each task, which may block
+ */
+public record ArchiveContext(
+    PeerId self,
+    Catalog catalog,
+    MetadataCommandClient commands,
+    ClusterMembershipView members,
+    OperationFeed feed,
+    StampedWriter writer,
+    ArchiveRepository repository,
+    BackupService backups,
+    Duration interval,
+    InstantSource clock,
+    Scheduler scheduler,
+    Supplier<UUID> ids,
+    Executor tasks) {
+
+  /** Returns the time on the clock that stamps writes. */
+  long nowMillis() {
+    return members.bounded(clock.instant()).toEpochMilli();
+  }
+
+  ArchivePolicy policy() {
+    return new ArchivePolicy(interval);
+  }
+
+  /** Returns the collection if it exists and has {@code sampo_changes}. */
+  Optional<CollectionEntry> archived(UUID collection) {
+    return catalog.state().collection(collection).filter(ArchiveClaims::isArchived);
+  }
+
+  /**
+   * Returns a catalog index at which this peer has the collection's claim, if a majority confirms
+   * that. A successor asks too before it lists the chunks, so it finds all that are stored by now.
+   */
+  OptionalLong confirmClaim(UUID collection) {
+    if (!feed.syncCatalog(collection)) {
+      return OptionalLong.empty();
+    }
+    var state = catalog.state();
+    return ArchiveClaims.isHeld(state, collection, self)
+        ? OptionalLong.of(state.index())
+        : OptionalLong.empty();
+  }
+
+  Optional<Duration> retentionOf(UUID collection) {
+    return archived(collection).flatMap(entry -> entry.config().settings().changeRetention());
+  }
+
+  /** Returns why a collection is no longer archived. */
+  String reasonOfEnd(UUID collection) {
+    return catalog.state().collection(collection).isEmpty()
+        ? "the collection was deleted"
+        : "sampo_changes was switched off";
+  }
+
+  /** Returns the session that this cluster has begun last. */
+  Optional<ArchiveSession> session(UUID collection) {
+    return ArchiveClaims.session(catalog.state(), collection);
+  }
+
+  Optional<ArchiveClaims.Vacuum> lastVacuum(UUID collection) {
+    return ArchiveClaims.vacuum(catalog.state(), collection);
+  }
+
+  /** Returns true if a copy of this cluster has the chain, or had it before they parted. */
+  boolean isForeign(Chain chain) {
+    return session(chain.collection())
+        .filter(own -> chain.isForeignTo(own) || chain.hasRivalOf(own))
+        .isPresent();
+  }
+
+  /** Returns false while a peer may run release 0.3.0. */
+  boolean isUpgraded() {
+    return commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
+  }
+
+  /** Blocks. */
+  void commit(CatalogCommand command) {
+    commands.execute(command, null).toCompletableFuture().join();
+  }
+
+  /** Returns true while a restore reads the collection's archive. */
+  boolean isBeingRestored(UUID collection) {
+    return catalog.state().busyCollections().stream()
+        .flatMap(entry -> entry.runningRestore().stream())
+        .anyMatch(
+            restore ->
+                restore.job().source() instanceof RestoreEntry.Source.Archive source
+                    && source.collection().equals(collection));
+  }
+
+  <T> CompletableFuture<T> async(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, tasks);
+  }
+}

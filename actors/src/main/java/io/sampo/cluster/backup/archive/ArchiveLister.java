@@ -1,0 +1,106 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.backup.incremental.BackupPeers;
+import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.cluster.backup.incremental.BackupRequest.StoredRange;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+
+/** Collects the ranges and the status of the archives from all peers. Methods block. */
+record ArchiveLister(
+    ArchiveContext node, Archivers archivers, ArchiverClient client, BackupPeers peers) {
+  /** Lists all stores. The range of an idle collection goes on beyond its last chunk. */
+  ArchiveIndex index(List<BackupRequest.Archiving> active) {
+    var byChain = new HashMap<UUID, List<StoredRange>>();
+    addAll(storedRanges(Set.of()), byChain);
+    var responses = peers.askOthers(new BackupRequest.ListRanges(Set.copyOf(byChain.keySet())));
+    responses.byPeer().values().forEach(listing -> addAll(listing.ranges(), byChain));
+    for (var archiving : active) {
+      var ranges = byChain.get(archiving.chain());
+      if (ranges != null) {
+        ranges.add(extend(ranges.removeLast(), archiving));
+      } else if (archiving.chain() != null && responses.missing().isEmpty()) {
+        var _ = client.inspect(archiving.collection()); // its descriptor is lost
+      }
+    }
+    return new ArchiveIndex(
+            byChain.values().stream().flatMap(List::stream).toList(), responses.missing())
+        .withoutCopies(collection -> node.session(collection).map(ArchiveSession::owner));
+  }
+
+  private static void addAll(List<StoredRange> ranges, Map<UUID, List<StoredRange>> byChain) {
+    byChain.putAll(
+        ranges.stream()
+            .collect(
+                Collectors.groupingBy(
+                    StoredRange::chain, Collectors.toCollection(ArrayList::new))));
+  }
+
+  /** Goes on to the archiver's newest moment, unless the store lacks chunks that it has written. */
+  private StoredRange extend(StoredRange last, BackupRequest.Archiving archiving) {
+    if (last.fromMillis() == Long.MAX_VALUE || last.toMillis() >= archiving.newestMillis()) {
+      return last;
+    }
+    if (last.damaged() || last.toMillis() < archiving.storedMillis()) {
+      var _ = client.inspect(last.collection());
+      return last;
+    }
+    return last.until(archiving.newestMillis(), last.endReason(), false);
+  }
+
+  List<StoredRange> storedRanges(Set<UUID> known) {
+    return node.repository().chains(known).stream()
+        .gather(Gatherers.mapConcurrent(ArchiveRepository.MAX_CONCURRENT_READS, this::ranges))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<StoredRange> ranges(Chain chain) {
+    return ChainRanges.of(
+        chain,
+        node.self(),
+        chain
+            .newestBase()
+            .map(base -> node.repository().chunks().line(chain, base.chunk(), Long.MAX_VALUE)));
+  }
+
+  List<BackupRequest.Archiving> archiving() {
+    var all = new ArrayList<>(archivers.describe());
+    if (all.size() < archivers.collections().size()) {
+      for (var listing : peers.askOthers(new BackupRequest.ListArchiving()).byPeer().values()) {
+        all.addAll(listing.collections());
+      }
+    }
+    return all;
+  }
+
+  List<ArchivesApi.Status> status() {
+    var known = new HashMap<UUID, ArchivesApi.Status>();
+    archiving().forEach(one -> known.put(one.collection(), one.status()));
+    return archivers.collections().stream()
+        .map(entry -> Objects.requireNonNullElseGet(known.get(entry.uuid()), () -> unknown(entry)))
+        .toList();
+  }
+
+  private ArchivesApi.Status unknown(CollectionEntry entry) {
+    var peer = archivers.peerOf(entry.uuid()).orElse(null);
+    return new ArchivesApi.Status(
+        entry.name(),
+        peer,
+        null,
+        node.interval().toMillis(),
+        peer == null
+            ? "No peer archives it yet"
+            : "Peer " + peer + ", which archives it, does not respond",
+        null);
+  }
+}

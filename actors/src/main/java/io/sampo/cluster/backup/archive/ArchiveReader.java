@@ -1,0 +1,172 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.data.feed.FeedArchive;
+import io.sampo.cluster.data.feed.FeedCursor;
+import io.sampo.cluster.data.feed.FeedOperation;
+import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.memory.MemoryBudget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Reads a shard's operations from this peer's store, for positions that no WAL has. Methods block.
+ */
+final class ArchiveReader implements FeedArchive {
+  /** Bounds one read. Only its first chunk is certain to have operations of the shard. */
+  private static final int MAX_CHUNKS = 16;
+
+  private static final int MAX_HINTS = 4096;
+
+  private record Place(UUID chain, ShardLog log) {}
+
+  /** The operations of a shard that one read asks for. */
+  private record Query(
+      ShardLog log, VersionVector known, VersionVector wanted, long maxBytes, long horizonMillis) {}
+
+  private final ArchiveContext node;
+
+  /** The chunk in which the last read of a shard ended. The next one usually starts there. */
+  private final Map<Place, Long> hints = new ConcurrentHashMap<>();
+
+  ArchiveReader(ArchiveContext node) {
+    this.node = node;
+  }
+
+  @Override
+  public List<FeedOperation> read(
+      UUID collection, ShardLog log, VersionVector known, VersionVector wanted, long maxBytes) {
+    var retention =
+        node.archived(collection).flatMap(entry -> entry.config().settings().changeRetention());
+    if (retention.isPresent()) {
+      for (var chain : node.repository().chainsOf(collection).reversed()) {
+        if (node.isForeign(chain)) {
+          continue; // a copy of this cluster gives the same stamps to other operations
+        }
+        long horizon = ArchivePolicy.horizon(chain.retainedFor(retention.get()), node.nowMillis());
+        var found = read(chain, new Query(log, known, wanted, maxBytes, horizon));
+        if (!found.isEmpty()) {
+          return found;
+        }
+      }
+    }
+    return List.of();
+  }
+
+  private List<FeedOperation> read(Chain chain, Query query) {
+    var hint = hints.get(new Place(chain.id(), query.log()));
+    var found =
+        hint == null
+            ? List.<FeedOperation>of()
+            : scan(chain, list(chain, hint, hint + MAX_CHUNKS, query), query);
+    if (!found.isEmpty()) {
+      return found;
+    }
+    // The bases divide a long chain into parts that are short enough to list.
+    long from = chain.firstChunk();
+    long to = Long.MAX_VALUE;
+    for (var base : chain.bases().reversed()) {
+      var chunks = node.repository().chunks().iterate(chain, base.chunk());
+      if (chunks.hasNext() && isKnown(chunks.next(), query)) {
+        from = base.chunk();
+        break;
+      }
+      to = base.chunk();
+    }
+    var chunks = list(chain, from, to, query);
+    return scan(chain, chunks.subList(firstUnknown(chunks, query), chunks.size()), query);
+  }
+
+  /** A base may keep older chunks, but readers get what retain_sec promises and no more. */
+  private List<StoredChunk> list(Chain chain, long from, long to, Query query) {
+    var chunks = new ArrayList<StoredChunk>();
+    for (var all = node.repository().chunks().iterate(chain, from); all.hasNext(); ) {
+      var chunk = all.next();
+      if (chunk.name().number() > to) {
+        break;
+      }
+      if (chunk.name().has(ChunkName.OPERATIONS)
+          && isRetained(chunk.name(), query.horizonMillis())) {
+        chunks.add(chunk);
+      }
+    }
+    return chunks;
+  }
+
+  private List<FeedOperation> scan(Chain chain, List<StoredChunk> chunks, Query query) {
+    var found = new ArrayList<FeedOperation>();
+    var wanted = query.wanted();
+    var reached = query.known();
+    long bytes = 0;
+    for (var chunk : chunks.subList(0, Math.min(chunks.size(), MAX_CHUNKS))) {
+      for (var operation : operations(chunk, query.log())) {
+        var stamp = operation.stamp();
+        boolean isNext = reached.hasPredecessor(stamp) || !wanted.hasPredecessor(stamp);
+        if (isNext && wanted.has(stamp) && !reached.has(stamp)) {
+          remember(new Place(chain.id(), query.log()), chunk);
+          found.add(operation);
+          reached = reached.with(stamp);
+          bytes += ChunkCodec.estimateBytes(operation);
+          if (bytes >= query.maxBytes() || reached.covers(wanted)) {
+            return found;
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  private void remember(Place place, StoredChunk chunk) {
+    if (hints.size() >= MAX_HINTS) {
+      hints.clear();
+    }
+    hints.put(place, chunk.name().number());
+  }
+
+  private static boolean isRetained(ChunkName name, long horizonMillis) {
+    return Math.max(name.completeMillis(), name.oldestMillis()) >= horizonMillis;
+  }
+
+  private List<FeedOperation> operations(StoredChunk chunk, ShardLog log) {
+    try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
+      return node.repository().chunks().read(chunk, reserved).sections().stream()
+          .filter(section -> section.log().equals(log))
+          .flatMap(section -> section.operations().stream())
+          .toList();
+    }
+  }
+
+  /** Finds the first chunk that ends beyond what the reader has, by a binary search. */
+  private int firstUnknown(List<StoredChunk> chunks, Query query) {
+    int low = 0;
+    int high = chunks.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (isKnown(chunks.get(middle), query)) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /** Returns true if the reader has all operations of the shard up to the chunk's end. */
+  private boolean isKnown(StoredChunk chunk, Query query) {
+    var cursor = FeedCursor.decode(node.repository().chunks().readHeader(chunk).cursor());
+    var position = cursor.positions().get(query.log());
+    return position == null ? isCreatedAfter(query.log(), cursor) : query.known().covers(position);
+  }
+
+  /** Tells a shard that did not exist yet from a removed one. A removal leaves the key. */
+  private static boolean isCreatedAfter(ShardLog log, FeedCursor cursor) {
+    return log.incarnation() > cursor.index()
+        || (log.key() != null
+            && cursor.positions().keySet().stream()
+                .noneMatch(other -> Objects.equals(log.key(), other.key())));
+  }
+}

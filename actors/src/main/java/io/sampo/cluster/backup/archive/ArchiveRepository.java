@@ -1,0 +1,252 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.store.SnapshotStore;
+import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
+import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The chains in this peer's store. Each collection has a folder, so that its chains are found
+ * without listing the others. Methods block.
+ *
+ * @param roomBytes how much more the store may take
+ */
+public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSupplier roomBytes) {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveRepository.class);
+  private static final String ROOT = "backups/archives";
+  private static final String SUFFIX = ".json";
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+  /** Hides the latency of a bucket with the chains of many collections. */
+  static final int MAX_CONCURRENT_READS = 16;
+
+  /** The heap that a chunk takes while it is read and decoded, in multiples of its size. */
+  static final int DECODED_FACTOR = 3;
+
+  /** The file that describes a chain. */
+  record Descriptor(UUID collection, UUID chain, StoredFile file) {}
+
+  /** A collection's valid chains by their files, and the descriptors that cannot be used. */
+  record Listing(Map<StoredFile, Chain> valid, List<Descriptor> damaged) {
+    static final Listing EMPTY = new Listing(Map.of(), List.of());
+
+    /** Returns the valid chains, oldest first. */
+    List<Chain> chains() {
+      return valid.values().stream()
+          .sorted(Comparator.comparingLong(Chain::startedMillis))
+          .toList();
+    }
+
+    /** Returns the backups that the valid chains need. */
+    Set<String> bases() {
+      return valid.values().stream()
+          .flatMap(chain -> chain.bases().stream())
+          .map(Chain.Base::backup)
+          .collect(Collectors.toSet());
+    }
+  }
+
+  ChunkRepository chunks() {
+    return new ChunkRepository(this);
+  }
+
+  /** Reads the valid chains, except for those with a known id. */
+  List<Chain> chains(Set<UUID> known) {
+    return read(
+        store.listFolders(ROOT).stream()
+            .flatMap(name -> parseId(name).stream())
+            .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_READS, this::descriptorsOf))
+            .flatMap(List::stream)
+            .filter(descriptor -> !known.contains(descriptor.chain()))
+            .toList());
+  }
+
+  /** Reads a collection's valid chains, oldest first. */
+  List<Chain> chainsOf(UUID collection) {
+    return read(descriptorsOf(collection));
+  }
+
+  Listing list(UUID collection) {
+    return list(collection, Listing.EMPTY);
+  }
+
+  /** Does not read the files again whose tags are those of an earlier listing. */
+  Listing list(UUID collection, Listing earlier) {
+    var valid = new LinkedHashMap<StoredFile, Chain>();
+    var damaged = new ArrayList<Descriptor>();
+    for (var descriptor : descriptorsOf(collection)) {
+      var file = descriptor.file();
+      Optional.ofNullable(file.tag() == null ? null : earlier.valid().get(file))
+          .or(() -> readIfValid(descriptor))
+          .ifPresentOrElse(chain -> valid.put(file, chain), () -> damaged.add(descriptor));
+    }
+    return new Listing(valid, damaged);
+  }
+
+  /**
+   * Gives each folder of chunks that has lost its descriptor an empty one, so that it expires like
+   * any damaged chain. Returns true if there was such a folder.
+   */
+  boolean describeOrphans(UUID collection, Listing listing) {
+    var described = new HashSet<UUID>();
+    listing.chains().forEach(chain -> described.add(chain.id()));
+    listing.damaged().forEach(descriptor -> described.add(descriptor.chain()));
+    var orphans =
+        store.listFolders(folderOf(collection)).stream()
+            .flatMap(name -> parseId(name).stream())
+            .filter(chain -> !described.contains(chain))
+            // In this order, because a descriptor is written first and deleted last.
+            .filter(chain -> findDescriptor(collection, chain).isEmpty())
+            .filter(chain -> !store.listFolders(prefix(collection, chain)).isEmpty())
+            .toList();
+    orphans.forEach(chain -> store.write(descriptor(collection, chain), new byte[0]));
+    return !orphans.isEmpty();
+  }
+
+  Optional<Chain> find(UUID collection, UUID chain) {
+    return findDescriptor(collection, chain).flatMap(this::readIfValid);
+  }
+
+  /** Finds a chain's descriptor, even a damaged one. */
+  Optional<Descriptor> findDescriptor(UUID collection, UUID chain) {
+    return store
+        .find(descriptor(collection, chain))
+        .map(file -> new Descriptor(collection, chain, file));
+  }
+
+  private List<Descriptor> descriptorsOf(UUID collection) {
+    var descriptors = new ArrayList<Descriptor>();
+    for (var file : store.list(folderOf(collection))) {
+      var name = file.shortName();
+      if (name.endsWith(SUFFIX)) {
+        parseId(name.substring(0, name.length() - SUFFIX.length()))
+            .ifPresent(chain -> descriptors.add(new Descriptor(collection, chain, file)));
+      }
+    }
+    return descriptors;
+  }
+
+  private static Optional<UUID> parseId(String name) {
+    return Optional.of(name).filter(ID.asMatchPredicate()).map(UUID::fromString);
+  }
+
+  private List<Chain> read(List<Descriptor> descriptors) {
+    return descriptors.stream()
+        .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_READS, this::readIfValid))
+        .flatMap(Optional::stream)
+        .sorted(Comparator.comparingLong(Chain::startedMillis))
+        .toList();
+  }
+
+  Optional<Chain> readIfValid(Descriptor descriptor) {
+    var file = descriptor.file();
+    try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
+      reserved.grow(DECODED_FACTOR * file.sizeBytes());
+      var chain =
+          Optional.ofNullable(
+                  CatalogCodec.read(bytes(file.name(), store.read(file.name())), Chain.class))
+              .filter(
+                  found ->
+                      found.format() == Chain.FORMAT
+                          && found.collection().equals(descriptor.collection())
+                          && found.id().equals(descriptor.chain()));
+      if (chain.isEmpty()) {
+        LOG.warn("Archive {} is damaged, or written by a later version of Sampo", file.name());
+      }
+      return chain;
+    } catch (UncheckedIOException e) {
+      LOG.warn("Archive {} cannot be used: {}", file.name(), e.getMessage());
+      return Optional.empty();
+    } catch (StorageException | RejectedException e) {
+      if (store.find(file.name()).isPresent()) {
+        throw e;
+      }
+      return Optional.empty(); // deleted since it was listed
+    }
+  }
+
+  void write(Chain chain) {
+    store.write(descriptor(chain.collection(), chain.id()), CatalogCodec.write(chain, Chain.class));
+  }
+
+  /** Writes a chain, unless its descriptor has changed since it was found. */
+  boolean replace(Descriptor seen, Chain chain) {
+    return store.replace(seen.file(), CatalogCodec.write(chain, Chain.class));
+  }
+
+  /** Changes a chain that this peer is not appending to. Throws if it has changed meanwhile. */
+  void update(Chain before, Chain after) {
+    var seen =
+        findDescriptor(before.collection(), before.id())
+            .filter(descriptor -> readIfValid(descriptor).equals(Optional.of(before)));
+    if (seen.isEmpty() || !replace(seen.get(), after)) {
+      throw changedMeanwhile();
+    }
+  }
+
+  static RejectedException changedMeanwhile() {
+    return new RejectedException(
+        new Rejection.ShardUnavailable("another writer has changed the archive meanwhile"));
+  }
+
+  /** Returns false if so many more bytes could leave no room for the collections on that disk. */
+  boolean hasRoom(long bytes) {
+    return roomBytes.getAsLong() > bytes;
+  }
+
+  void requireRoom(long bytes) {
+    if (!hasRoom(bytes)) {
+      throw new RejectedException(
+          new Rejection.InsufficientStorage("the disk of storage.snapshots_path is nearly full"));
+    }
+  }
+
+  static byte[] bytes(String name, InputStream content) {
+    try (content) {
+      return content.readAllBytes();
+    } catch (IOException e) {
+      throw StorageException.of(Path.of(name), e);
+    }
+  }
+
+  /** Deletes a chain with all its chunks. */
+  void remove(Chain chain) {
+    chunks().removeAll(chain);
+    store.remove(descriptor(chain.collection(), chain.id()));
+    store.removeEmptyFolder(folderOf(chain.collection()));
+  }
+
+  private static String folderOf(UUID collection) {
+    return ROOT + "/" + collection;
+  }
+
+  static String prefix(UUID collection, UUID chain) {
+    return folderOf(collection) + "/" + chain;
+  }
+
+  private static String descriptor(UUID collection, UUID chain) {
+    return prefix(collection, chain) + SUFFIX;
+  }
+}

@@ -1,0 +1,139 @@
+package io.sampo.cluster.backup.archive;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the retention to all chains of a collection. It decides from the last listing, so it
+ * sends requests only when something has expired. Methods block; one thread calls them.
+ */
+final class ArchiveRetention {
+  private final ArchiveContext node;
+  private final UUID collection;
+  private final Supplier<Optional<OpenChain>> open;
+  private final ArchiveWatch watch;
+  private final Runnable releaseClaim;
+  private final ChainExpirer expirer;
+
+  private volatile boolean isOutdated = true;
+  private long dueNanos;
+  private boolean hasSeenOpenChain;
+
+  /** The open chain before a trim, until the files that it gave up are deleted. */
+  private @Nullable Chain untrimmed;
+
+  ArchiveRetention(
+      ArchiveContext node,
+      UUID collection,
+      Supplier<Optional<OpenChain>> open,
+      ArchiveWatch watch,
+      Runnable releaseClaim) {
+    this.node = node;
+    this.collection = collection;
+    this.open = open;
+    this.watch = watch;
+    this.releaseClaim = releaseClaim;
+    expirer = new ChainExpirer(node);
+    dueNanos = node.scheduler().nanoTime();
+  }
+
+  /** Notes that the last listing lacks a chain or its end. Thread-safe; does not block. */
+  void invalidate() {
+    isOutdated = true;
+  }
+
+  void applyIfDue() {
+    var chain = open.get().orElse(null);
+    if (chain != null && !hasSeenOpenChain) {
+      hasSeenOpenChain = true;
+      // The former writer may have stopped between a trim and the deletion of its files.
+      untrimmed = chain.stored().firstChunk() > 0 ? chain.stored() : null;
+    }
+    var retention = node.retentionOf(collection).orElse(null);
+    if (chain != null && retention != null && retention.toSeconds() != chain.stored().retainSec()) {
+      chain.update(stored -> stored.retainedFor(retention));
+      dueNanos = node.scheduler().nanoTime(); // for the other chains
+    }
+    if (node.scheduler().nanoTime() - dueNanos >= 0
+        && (isOutdated || hasWork(watch.listing()))
+        && !node.isBeingRestored(collection)) {
+      dueNanos = node.scheduler().nanoTime() + node.policy().upkeepPause().toNanos();
+      isOutdated = false;
+      var listing = watch.list();
+      if (hasWork(listing)) {
+        invalidate();
+        apply(listing);
+      }
+    }
+  }
+
+  private boolean hasWork(ArchiveRepository.Listing listing) {
+    var current = open.get();
+    return untrimmed != null
+        || current.filter(chain -> expirer.needsTrim(chain.stored())).isPresent()
+        || !dueChains(listing, current).isEmpty()
+        || !dueDescriptors(listing, current).isEmpty()
+        || isGone(listing, current);
+  }
+
+  private void apply(ArchiveRepository.Listing listing) {
+    // Read after the listing, so that a chain that has just been opened is not taken for abandoned.
+    var current = open.get();
+    var reason =
+        node.archived(collection).isPresent()
+            ? "another range took over"
+            : node.reasonOfEnd(collection);
+    dueChains(listing, current).forEach(chain -> expirer.retire(chain, reason));
+    dueDescriptors(listing, current).forEach(expirer::remove);
+    current.ifPresent(this::trim);
+    if (untrimmed != null) {
+      var before = untrimmed;
+      node.repository()
+          .find(collection, before.id())
+          .ifPresent(stored -> expirer.removeTrimmed(before, stored));
+      untrimmed = null;
+    }
+    if (isGone(listing, current)) {
+      releaseClaim.run();
+    }
+  }
+
+  private void trim(OpenChain chain) {
+    var before = chain.stored();
+    if (expirer.needsTrim(before)) {
+      chain.update(expirer::trim);
+      if (untrimmed == null && !chain.stored().equals(before)) {
+        untrimmed = before;
+      }
+    }
+  }
+
+  private List<Chain> dueChains(ArchiveRepository.Listing listing, Optional<OpenChain> current) {
+    boolean isOpening = current.isEmpty() && node.archived(collection).isPresent();
+    return listing.chains().stream()
+        .filter(chain -> !isOpen(chain.id(), current) && (chain.end() != null || !isOpening))
+        .filter(expirer::needsRetiring)
+        .toList();
+  }
+
+  private List<ArchiveRepository.Descriptor> dueDescriptors(
+      ArchiveRepository.Listing listing, Optional<OpenChain> current) {
+    return listing.damaged().stream()
+        .filter(damaged -> !isOpen(damaged.chain(), current) && expirer.isExpired(damaged))
+        .toList();
+  }
+
+  private static boolean isOpen(UUID chain, Optional<OpenChain> current) {
+    return current.filter(one -> one.writer().id().equals(chain)).isPresent();
+  }
+
+  private boolean isGone(ArchiveRepository.Listing listing, Optional<OpenChain> current) {
+    return current.isEmpty()
+        && node.archived(collection).isEmpty()
+        && listing.valid().isEmpty()
+        && listing.damaged().isEmpty();
+  }
+}

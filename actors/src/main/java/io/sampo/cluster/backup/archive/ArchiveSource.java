@@ -1,0 +1,392 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.cluster.backup.incremental.BackupSource;
+import io.sampo.cluster.backup.restore.RestorePlan;
+import io.sampo.cluster.backup.restore.RestoreSource;
+import io.sampo.cluster.backup.restore.RestoreTarget;
+import io.sampo.cluster.backup.snapshot.SnapshotHeader;
+import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
+import io.sampo.cluster.backup.snapshot.SnapshotHeaderValidator;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.engine.OperationConverter;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionSetting;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A collection at a moment, as the source of a restore: a base backup, and the archived operations
+ * that it lacks. Every point keeps its stamps, so the operations apply in any order. Methods block.
+ */
+final class ArchiveSource implements RestoreSource {
+  /** The chunks of one step, whose progress is committed. */
+  private static final long STEP_BYTES = 64L << 20;
+
+  private static final int MAX_STEP_CHUNKS = 1000;
+
+  /** Small chunks are written together. */
+  private static final long BATCH_BYTES = 2L << 20;
+
+  private static final int MAX_BATCH_CHUNKS = 256;
+
+  private static final int PAGE = 256;
+  private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(1);
+
+  private final ArchiveContext node;
+  private final RestoreEntry.Source.Archive origin;
+  private final Runnable onDamage;
+  private final BackupSource base;
+  private final RestorePlan basePlan;
+  private final Map<Integer, VersionVector> inBase;
+  private final ReplayPlan replay;
+  private final RestorePlan plan;
+  private final OperationConverter converter;
+
+  /** The lowest shard of each key. A key that is created again gets higher ones. */
+  private final Map<ShardKey, Integer> firstShards = new HashMap<>();
+
+  /** Opens the source; {@code onDamage} runs before the error for a damaged chunk. */
+  ArchiveSource(
+      ArchiveContext node, UUID job, RestoreEntry.Source.Archive origin, Runnable onDamage) {
+    this.onDamage = onDamage;
+    this.node = node;
+    this.origin = origin;
+    var chain = chain(node, origin.collection(), origin.chain());
+    base =
+        reporting(onDamage, () -> node.backups().openBase(job, origin.backup(), origin.target()));
+    basePlan = base.plans().getFirst();
+    inBase = base.versionVectors();
+    var ofBase = basePlan.content();
+    replay = reporting(onDamage, () -> ReplayPlan.read(node.repository(), chain, origin, ofBase));
+    var content = fitted(replay.content(), node.members().known().size());
+    plan = new RestorePlan(origin.target(), content, 0, content.shards());
+    converter = new OperationConverter(content.config().params());
+    content.keys().forEach(key -> firstShards.put(key.key(), key.firstShard()));
+  }
+
+  /** Reads from the store. An error that no repetition would cure is a sign of damage. */
+  static <T> T reporting(Runnable onDamage, Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (RejectedException e) {
+      if (!e.rejection().isTransient()) {
+        onDamage.run();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Lowers {@code sampo_min_in_sync} to the new replicas, or they could not apply any operation.
+   */
+  private static Content fitted(Content content, int peers) {
+    var config = content.config();
+    long replicas = Math.min(peers, config.params().replicationFactor());
+    if (config.settings().minInSync() <= replicas) {
+      return content;
+    }
+    var lowered =
+        new HashMap<String, @Nullable Object>(
+            Objects.requireNonNullElse(config.metadata(), Map.of()));
+    var key = CollectionSetting.MIN_IN_SYNC.key();
+    lowered.put(key, replicas);
+    var changed =
+        new CollectionConfig(
+                config.params(),
+                config.hnsw(),
+                config.optimizers(),
+                config.wal(),
+                config.quantization(),
+                config.strictMode(),
+                lowered,
+                config.rescoring(),
+                config.settings(),
+                config.versions())
+            .withSettingsFrom(Map.of(key, replicas));
+    return new Content(
+        content.name(),
+        changed,
+        content.indexes(),
+        content.keys(),
+        content.shardCount(),
+        content.shards(),
+        false,
+        content.keyProperties());
+  }
+
+  private static Chain chain(ArchiveContext node, UUID collection, UUID id) {
+    return node.repository()
+        .find(collection, id)
+        .orElseThrow(
+            () -> new RejectedException(new Rejection.NotFound("The archive has been deleted")));
+  }
+
+  /** Selects the base and the chunks for a request, and makes the checks that need no download. */
+  static ArchiveSource plan(
+      ArchiveContext node, BackupRequest.RestoreMoment request, Runnable onDamage) {
+    var chain = chain(node, request.collection(), request.chain());
+    var base =
+        chain
+            .baseAt(request.atMillis())
+            .orElseThrow(
+                () ->
+                    new RejectedException(new Rejection.BadInput("That moment has just expired")));
+    var origin =
+        new RestoreEntry.Source.Archive(
+            chain.collection(),
+            chain.name(),
+            chain.id(),
+            request.atMillis(),
+            request.target(),
+            base.backup(),
+            base.startedMillis(),
+            base.index(),
+            base.chunk(),
+            reporting(
+                onDamage,
+                () -> ReplayPlan.lastChunk(node.repository(), chain, base, request.atMillis())));
+    var source = new ArchiveSource(node, node.ids().get(), origin, onDamage);
+    source.base.check();
+    try {
+      SnapshotHeaderValidator.check(
+          new SnapshotHeader(
+              SnapshotHeader.FORMAT,
+              SnapshotHeader.Kind.COLLECTION,
+              List.of(source.plan.content()),
+              Map.of()));
+    } catch (BadSnapshotException e) {
+      throw new RejectedException(
+          new Rejection.BadInput("The archive cannot be used: " + e.getMessage()));
+    }
+    return source;
+  }
+
+  @Override
+  public UUID id() {
+    return base.id();
+  }
+
+  @Override
+  public RestoreEntry.Source origin() {
+    return origin;
+  }
+
+  @Override
+  public List<RestorePlan> plans() {
+    return List.of(plan);
+  }
+
+  @Override
+  public Map<String, String> aliases() {
+    return Map.of();
+  }
+
+  @Override
+  public int shardsToValidate() {
+    return base.shardsToValidate();
+  }
+
+  @Override
+  public int validate(int done) {
+    return base.validate(done);
+  }
+
+  /** A shard's key, with its shards at the moment and in the base, which may lack the key. */
+  private record Ring(@Nullable ShardKey key, List<Integer> shards, List<Integer> baseShards) {}
+
+  private Ring ringOf(int shard) {
+    for (var key : plan.content().keys()) {
+      if (key.shards().contains(shard)) {
+        var before =
+            basePlan.content().keys().stream()
+                .filter(old -> old.firstShard() == key.firstShard())
+                .map(ShardKeyEntry::shards)
+                .findAny();
+        return new Ring(key.key(), key.shards(), before.orElse(List.of()));
+      }
+    }
+    return new Ring(null, plan.shards(), basePlan.shards());
+  }
+
+  @Override
+  public Optional<PeerId> stage(RestorePlan plan, int shard, List<PeerId> holders, boolean isSole) {
+    var ring = ringOf(shard);
+    boolean takesFiles =
+        ring.shards().equals(ring.baseShards())
+            && ReplayPlan.hasSameSchema(basePlan.content(), plan.content())
+            && replay.drops().equals(VectorDrops.NONE);
+    return takesFiles ? base.stage(basePlan, shard, holders, isSole) : Optional.empty();
+  }
+
+  @Override
+  public boolean install(
+      RestorePlan plan, int shard, ReplicaId target, PeerId holder, long catalogIndex) {
+    return base.install(basePlan, shard, target, holder, catalogIndex);
+  }
+
+  /** Merges the base's points. New writes would get new stamps, and beat the operations. */
+  @Override
+  public void write(RestorePlan plan, int shard, RestoreTarget target) {
+    var ring = ringOf(shard);
+    boolean isSame = ring.shards().equals(ring.baseShards());
+    if (isSame || shard == ring.shards().getFirst()) {
+      for (int source : isSame ? List.of(shard) : ring.baseShards()) {
+        merge(source, ring.key(), target);
+      }
+    }
+  }
+
+  private void merge(int shard, @Nullable ShardKey key, RestoreTarget target) {
+    var dropped =
+        replay
+            .drops()
+            .afterBase(log -> log.shard().value() == shard && !isNewerThanBase(log), this::inBase);
+    try (var engine =
+        target.engines().open(base.download(basePlan, shard), basePlan.content().config())) {
+      target.engines().watchRepairs(target.entry().uuid(), engine);
+      var view = engine.view();
+      PointId after = null;
+      while (true) {
+        var page =
+            view.readSync(
+                new ShardReadRequest.ReadPointStates(after, PAGE, Filter.ALL),
+                Deadline.in("restore", PAGE_TIMEOUT));
+        if (page.isEmpty()) {
+          return;
+        }
+        var states = converter.convert(Stamp.BEGINNING, new UpdateOperation.MergePoints(page));
+        node.writer()
+            .merge(
+                target.entry().uuid(),
+                key,
+                withoutDeleted(states, dropped, basePlan.content().config().versions().version()));
+        after = page.getLast().id();
+      }
+    }
+  }
+
+  @Override
+  public int chunksToReplay() {
+    return Math.toIntExact(origin.lastChunk() - origin.baseChunk());
+  }
+
+  @Override
+  public int replay(int done, UUID target) {
+    int end = Math.min(chunksToReplay(), done + MAX_STEP_CHUNKS);
+    var left =
+        replay.chunks().stream()
+            .filter(chunk -> position(chunk) >= done && position(chunk) < end)
+            .collect(Collectors.toCollection(ArrayDeque::new));
+    long bytes = 0;
+    while (!left.isEmpty() && bytes < STEP_BYTES) {
+      var batch = takeBatch(left);
+      apply(batch, target);
+      bytes += batch.stream().mapToLong(StoredChunk::sizeBytes).sum();
+    }
+    return left.isEmpty() ? end : position(left.getFirst());
+  }
+
+  /** Returns how many chunks precede this one in the replay. */
+  private int position(StoredChunk chunk) {
+    return (int) (chunk.name().number() - origin.baseChunk() - 1);
+  }
+
+  /** Takes chunks from the queue, all of a number at once. */
+  private List<StoredChunk> takeBatch(Deque<StoredChunk> left) {
+    var batch = new ArrayList<StoredChunk>();
+    long bytes = 0;
+    while (!left.isEmpty()
+        && ((bytes < BATCH_BYTES && batch.size() < MAX_BATCH_CHUNKS)
+            || position(left.getFirst()) == position(batch.getLast()))) {
+      bytes += left.getFirst().sizeBytes();
+      batch.add(left.removeFirst());
+    }
+    return batch;
+  }
+
+  private void apply(List<StoredChunk> batch, UUID target) {
+    var byKey = new HashMap<Optional<ShardKey>, List<ReplicatedPoint>>();
+    try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
+      for (var chunk :
+          reporting(onDamage, () -> node.repository().chunks().read(batch, reserved))) {
+        for (var section : chunk.sections()) {
+          var key = section.log().key();
+          if (key == null
+              || section.log().shard().value()
+                  >= firstShards.getOrDefault(key, Integer.MAX_VALUE)) {
+            convert(
+                section, byKey.computeIfAbsent(Optional.ofNullable(key), _ -> new ArrayList<>()));
+          }
+        }
+      }
+      byKey.forEach((key, states) -> node.writer().merge(target, key.orElse(null), states));
+    }
+  }
+
+  /** Skips what the base has: it may have purged the tombstones that would override it again. */
+  private void convert(Chunk.Section section, List<ReplicatedPoint> into) {
+    var log = section.log();
+    var known = inBase(log);
+    for (var operation : section.operations()) {
+      if (operation.time().toEpochMilli() <= origin.atMillis() && !known.has(operation.stamp())) {
+        into.addAll(
+            withoutDeleted(
+                converter.convert(operation.stamp(), operation.update()),
+                replay.drops().after(log, operation),
+                operation.vectorVersion()));
+      }
+    }
+  }
+
+  /** Removes the values of vectors that were deleted by an operation, or after their version. */
+  private List<ReplicatedPoint> withoutDeleted(
+      List<ReplicatedPoint> states, Set<String> dropped, long version) {
+    var recreated = replay.content().config().versions().recreatedAfter(version);
+    return VectorDrops.without(VectorDrops.without(states, dropped), recreated);
+  }
+
+  private VersionVector inBase(ShardLog log) {
+    return isNewerThanBase(log)
+        ? VersionVector.NONE
+        : inBase.getOrDefault(log.shard().value(), VersionVector.NONE);
+  }
+
+  private boolean isNewerThanBase(ShardLog log) {
+    return log.incarnation() > origin.baseIndex();
+  }
+
+  @Override
+  public void close() {
+    base.close();
+  }
+}

@@ -1,0 +1,75 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.RejectedException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks archives on request, and has the damage that any reader finds recorded. Methods block. */
+record ArchiveVerifier(
+    ArchiveContext node, Archivers archivers, ArchiverClient client, ArchiveLister lister) {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveVerifier.class);
+
+  BackupsApi.Verification verify(UUID collection, String backup) {
+    var active = lister.archiving();
+    for (var chain : node.repository().chainsOf(collection)) {
+      for (var base : chain.bases()) {
+        if (base.backup().equals(backup)) {
+          long storedMillis =
+              active.stream()
+                  .filter(archiving -> chain.id().equals(archiving.chain()))
+                  .mapToLong(BackupRequest.Archiving::storedMillis)
+                  .max()
+                  .orElse(0);
+          var verified =
+              ArchiveSource.reporting(
+                  () -> inspect(collection),
+                  () -> new ChainInspector(node).verify(chain, base, storedMillis));
+          if (base.problem().isPresent()) {
+            inspect(collection); // the files have returned
+          }
+          return verified;
+        }
+      }
+    }
+    return new BackupsApi.Verification(0, 0, 0);
+  }
+
+  void inspectBases() {
+    try {
+      node.backups().forgetDamage();
+      node.repository().chains(Set.of()).stream()
+          .filter(new ChainInspector(node)::hasOutdatedBase)
+          .map(Chain::collection)
+          .distinct()
+          .forEach(this::inspect);
+    } catch (RejectedException | StorageException e) {
+      LOG.warn("Cannot inspect the bases of the archives: {}", e.getMessage());
+    }
+  }
+
+  /**
+   * Has damage recorded before its finder reports it, so that the ranges show it. This peer does
+   * that for the chains that no archiver of its cluster sees. Blocks, and never throws.
+   */
+  void inspect(UUID collection) {
+    client.inspect(collection).join();
+    var archiver = archivers.peerOf(collection);
+    if (archiver.equals(Optional.of(node.self()))) {
+      return;
+    }
+    try {
+      node.backups().forgetDamage();
+      node.repository().chainsOf(collection).stream()
+          .filter(chain -> chain.end() != null || !archiver.equals(Optional.of(chain.peer())))
+          .forEach(new ChainInspector(node)::inspect);
+    } catch (RejectedException | StorageException e) {
+      LOG.warn("Cannot record the damage of archive {}: {}", collection, e.getMessage());
+    }
+  }
+}

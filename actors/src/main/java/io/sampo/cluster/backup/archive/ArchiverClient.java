@@ -1,0 +1,168 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.incremental.BackupPeers;
+import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.runtime.Futures;
+import io.sampo.storage.schema.CollectionDiff;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the peer that archives a collection in step with commands and with findings. */
+record ArchiverClient(ArchiveContext node, Archivers archivers, BackupPeers peers) {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiverClient.class);
+
+  /** How long a deletion or a shutdown waits for the last chunk. */
+  static final Duration LAST_CHUNK_TIMEOUT = Duration.ofSeconds(5);
+
+  /** How long the request that switches archiving on waits for the first base. */
+  private static final Duration FIRST_BASE_TIMEOUT = Duration.ofSeconds(3);
+
+  /** Without a leader, the command that follows an announcement waits and fails by itself. */
+  private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(2);
+
+  /** How long the finder of damage waits until the ranges show it. */
+  private static final Duration INSPECTION_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration BASE_POLL = Duration.ofMillis(20);
+
+  /** Sends a metadata command, and waits for the archiver where that is needed. */
+  CompletionStage<Boolean> around(CatalogCommand command, Supplier<CompletionStage<Boolean>> send) {
+    if (command instanceof CatalogCommand.DeleteCollection(var name)) {
+      return flushBefore(name, send);
+    }
+    if (command instanceof CatalogCommand.DropShardKey(var name, _)) {
+      return flushBefore(name, send);
+    }
+    if (command instanceof CatalogCommand.CreateCollection create) {
+      return awaitBaseAfter(create.name(), send);
+    }
+    if (command instanceof CatalogCommand.UpdateCollection(var name, var diff)) {
+      return awaitBaseAfter(name, () -> announceBefore(name, isUserMetadata(diff), send));
+    }
+    return schemaTarget(command).map(name -> announceBefore(name, false, send)).orElseGet(send);
+  }
+
+  private static boolean isUserMetadata(CollectionDiff diff) {
+    var metadata = diff.metadata();
+    return metadata != null
+        && diff.equals(new CollectionDiff(null, null, null, null, null, null, null, metadata))
+        && metadata.keySet().stream().noneMatch(key -> key.startsWith("sampo_"));
+  }
+
+  private static Optional<String> schemaTarget(CatalogCommand command) {
+    if (command instanceof CatalogCommand.CreateIndex create) {
+      return Optional.of(create.collection());
+    }
+    if (command instanceof CatalogCommand.DropIndex drop) {
+      return Optional.of(drop.collection());
+    }
+    if (command instanceof CatalogCommand.CreateVector create) {
+      return Optional.of(create.collection());
+    }
+    return command instanceof CatalogCommand.DropVector drop
+        ? Optional.of(drop.collection())
+        : Optional.empty();
+  }
+
+  /** The catalog has no times, and an archiver may learn a change much later. */
+  private CompletionStage<Boolean> announceBefore(
+      String name, boolean isMetadata, Supplier<CompletionStage<Boolean>> send) {
+    var entry = archived(name).filter(_ -> node.isUpgraded()).orElse(null);
+    if (entry == null) {
+      return send.get();
+    }
+    // A moment in the same millisecond may precede the request.
+    var announcement =
+        ArchiveClaims.announce(
+            node.catalog().state(), entry.uuid(), node.nowMillis() + 1, isMetadata);
+    return node.commands()
+        .execute(announcement, ANNOUNCEMENT_TIMEOUT)
+        .exceptionally(_ -> false)
+        .thenCompose(_ -> send.get());
+  }
+
+  /** Has the archiver examine its files. Never fails: it then does so within the hour. */
+  CompletableFuture<Boolean> inspect(UUID collection) {
+    var inspected =
+        archivers
+            .peerOf(collection)
+            .filter(peer -> peer.equals(node.self()) || (peers.canAsk(peer) && node.isUpgraded()))
+            .map(peer -> peers.ask(peer, new BackupRequest.Inspect(collection)))
+            .orElseGet(() -> CompletableFuture.completedFuture(false));
+    return node.scheduler().within(INSPECTION_TIMEOUT, inspected).exceptionally(_ -> false);
+  }
+
+  private Optional<CollectionEntry> archived(String name) {
+    return node.catalog().state().resolve(name).filter(ArchiveClaims::isArchived);
+  }
+
+  /** The last writes to a collection or shard key cannot be read after its deletion. */
+  private CompletionStage<Boolean> flushBefore(
+      String name, Supplier<CompletionStage<Boolean>> send) {
+    return archived(name)
+        .<CompletionStage<Boolean>>map(
+            entry ->
+                flush(entry, node.nowMillis(), LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
+        .orElseGet(send);
+  }
+
+  /** A client that has switched archiving on expects that its next writes can be restored. */
+  private CompletionStage<Boolean> awaitBaseAfter(
+      String name, Supplier<CompletionStage<Boolean>> send) {
+    if (archived(name).isPresent()) {
+      return send.get();
+    }
+    return send.get()
+        .thenCompose(
+            result ->
+                archived(name)
+                    .map(
+                        entry -> node.async(() -> awaitBase(entry.uuid())).handle((_, _) -> result))
+                    .orElseGet(() -> CompletableFuture.completedFuture(result)));
+  }
+
+  /** Gives up soon, because the base of a large collection takes long. */
+  private boolean awaitBase(UUID collection) {
+    long start = node.scheduler().nanoTime();
+    while (node.scheduler().nanoTime() - start < FIRST_BASE_TIMEOUT.toNanos()) {
+      var peer = archivers.peerOf(collection);
+      if (peer.isPresent()
+          && node.scheduler()
+              .within(
+                  FIRST_BASE_TIMEOUT, peers.ask(peer.get(), new BackupRequest.HasBase(collection)))
+              .join()) {
+        return true;
+      }
+      node.scheduler().pause(BASE_POLL).join();
+    }
+    return false;
+  }
+
+  /** Never fails: the range then ends earlier. */
+  CompletableFuture<Boolean> flush(CollectionEntry entry, long untilMillis, Duration limit) {
+    var flushed =
+        archivers
+            .peerOf(entry.uuid())
+            .filter(peers::canAsk)
+            .map(peer -> peers.ask(peer, new BackupRequest.Flush(entry.uuid(), untilMillis)))
+            .orElseGet(() -> CompletableFuture.completedFuture(false));
+    return node.scheduler()
+        .within(limit, flushed)
+        .exceptionally(
+            failure -> {
+              LOG.warn(
+                  "Cannot archive the last writes to collection {}: {}",
+                  entry.name(),
+                  Futures.cause(failure).toString());
+              return false;
+            });
+  }
+}

@@ -1,0 +1,276 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Claims collections for this peer, and runs an archiver for each. It has no timer while no
+ * collection has {@code sampo_changes} or an archive. Thread-safe.
+ */
+final class Archivers {
+  private static final Logger LOG = LoggerFactory.getLogger(Archivers.class);
+
+  private static final int MAX_CONCURRENT_ROUNDS = 4;
+  private static final Duration MAX_TICK = Duration.ofMillis(250);
+
+  /** The upkeep pauses between searches for chains that this peer wrote before a takeover. */
+  private static final int PAUSES_PER_SEARCH = 60;
+
+  /** The intervals for which a peer keeps the operations that another one archives. */
+  private static final int HELD_INTERVALS = 3;
+
+  private final ArchiveContext node;
+  private final Semaphore permits = new Semaphore(MAX_CONCURRENT_ROUNDS, true);
+  private final Map<UUID, CollectionArchiver> own = new ConcurrentHashMap<>();
+  private final Set<UUID> archived = ConcurrentHashMap.newKeySet();
+  private final RepeatedTask claiming;
+
+  private final Map<UUID, PeerId> claims = new ConcurrentHashMap<>();
+
+  /** The collections that may have chains which only this peer's store has. */
+  private final Set<UUID> handedOver = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean isStarted;
+  private CatalogState seen = CatalogState.EMPTY;
+  private boolean isTicking;
+  private boolean isStopped;
+
+  /** When each peer was first seen down. Only the claiming task uses it and the next fields. */
+  private final Map<PeerId, Long> downSinceNanos = new HashMap<>();
+
+  private long searchDueNanos;
+  private boolean hasSearchedStore;
+
+  Archivers(ArchiveContext node) {
+    this.node = node;
+    claiming =
+        new RepeatedTask(
+            node,
+            node.interval(),
+            this::claim,
+            error -> LOG.warn("Cannot take over the archiving of collections now: {}", error));
+    searchDueNanos = node.scheduler().nanoTime() + node.policy().upkeepPause().toNanos();
+  }
+
+  void start() {
+    node.catalog().listen(_ -> follow());
+    follow();
+    isStarted = true;
+  }
+
+  /** Stores what is pending, and ends all work. */
+  synchronized CompletableFuture<Void> stop() {
+    isStopped = true;
+    return CompletableFuture.allOf(
+        own.values().stream()
+            .map(
+                archiver ->
+                    CompletableFuture.runAsync(archiver::flush, node.tasks())
+                        .whenComplete((_, _) -> archiver.close()))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  Optional<CollectionArchiver> find(UUID collection) {
+    return Optional.ofNullable(own.get(collection));
+  }
+
+  Optional<PeerId> peerOf(UUID collection) {
+    return Optional.ofNullable(claims.get(collection));
+  }
+
+  /** Returns the collections with {@code sampo_changes}, whichever peer archives them. */
+  List<CollectionEntry> collections() {
+    return archived.stream()
+        .flatMap(collection -> node.archived(collection).stream())
+        .sorted(Comparator.comparing(CollectionEntry::name))
+        .toList();
+  }
+
+  List<BackupRequest.Archiving> describe() {
+    return collections().stream()
+        .flatMap(entry -> find(entry.uuid()).map(archiver -> archiver.describe(entry)).stream())
+        .toList();
+  }
+
+  /** Returns the time from which a replica's operations may not be archived yet. */
+  Optional<Instant> unarchivedSince(ReplicaId replica) {
+    if (node.archived(replica.collection()).isEmpty()) {
+      return Optional.empty();
+    }
+    var recent =
+        Instant.ofEpochMilli(node.nowMillis()).minus(node.interval().multipliedBy(HELD_INTERVALS));
+    return find(replica.collection())
+        .map(CollectionArchiver::unarchivedSince)
+        .or(() -> Optional.of(isStarted ? recent : Instant.EPOCH));
+  }
+
+  private synchronized void follow() {
+    var state = node.catalog().state();
+    boolean isNew = false;
+    for (var change : state.changesSince(seen)) {
+      var entry = change.entry();
+      if (change.after() != null && ArchiveClaims.isArchived(entry)) {
+        isNew |= archived.add(entry.uuid());
+      } else {
+        archived.remove(entry.uuid());
+      }
+      find(entry.uuid())
+          .ifPresent(archiver -> archiver.changed(change, announced(entry.uuid(), state)));
+    }
+    var claimed = ArchiveClaims.changes(seen, state);
+    claimed.forEach(this::assign);
+    seen = state;
+    if (isNew || !claimed.isEmpty()) {
+      claiming.hurry();
+      startDue();
+      tickLater();
+    }
+  }
+
+  /** Returns the announcements since the last state that this peer saw, or else the last one. */
+  private List<Long> announced(UUID collection, CatalogState state) {
+    var all = ArchiveClaims.announcements(state, collection);
+    var known = ArchiveClaims.announcements(seen, collection);
+    return all.stream()
+        .filter(millis -> !known.contains(millis) || millis.equals(all.getLast()))
+        .toList();
+  }
+
+  private void assign(UUID collection, Optional<PeerId> peer) {
+    if (peer.equals(Optional.of(node.self()))) {
+      own.computeIfAbsent(
+          collection, _ -> new CollectionArchiver(node, collection, permits, this::follow));
+    } else {
+      var former = own.remove(collection);
+      if (former != null) {
+        former.close();
+        handedOver.add(collection);
+      }
+    }
+    claims.compute(collection, (_, _) -> peer.orElse(null));
+  }
+
+  private void startDue() {
+    if (!isStopped) {
+      claiming.startIfDue();
+      own.values().forEach(CollectionArchiver::tick);
+    }
+  }
+
+  private void tickLater() {
+    if (!isTicking && !isStopped && !(archived.isEmpty() && claims.isEmpty())) {
+      isTicking = true;
+      var pause = Collections.min(List.of(MAX_TICK, node.interval().dividedBy(4)));
+      node.scheduler().later(pause, this::tick);
+    }
+  }
+
+  private synchronized void tick() {
+    isTicking = false;
+    startDue();
+    tickLater();
+  }
+
+  private void claim() {
+    var members = node.members();
+    if (!members.isUpToDate()) {
+      claiming.hurry();
+      return;
+    }
+    downSinceNanos.keySet().removeIf(members::isAlive);
+    var candidates = members.placementCandidates();
+    var all = new HashSet<>(archived);
+    all.addAll(claims.keySet());
+    for (var collection : all) {
+      if (ArchiveClaims.successor(collection, candidates).equals(Optional.of(node.self()))
+          && isVacant(collection)) {
+        node.commit(ArchiveClaims.set(collection, node.self()));
+      }
+    }
+    if (node.scheduler().nanoTime() - searchDueNanos >= 0 && claims.size() > own.size()) {
+      searchDueNanos =
+          node.scheduler().nanoTime() + PAUSES_PER_SEARCH * node.policy().upkeepPause().toNanos();
+      retireAbandonedChains();
+    }
+  }
+
+  /**
+   * A peer with another store would need a base of its own, so it first waits for the return of the
+   * one that is down.
+   */
+  private boolean isVacant(UUID collection) {
+    var peer = claims.get(collection);
+    if (peer == null) {
+      return archived.contains(collection);
+    }
+    if (!node.members().known().contains(peer)) {
+      return true;
+    }
+    if (node.members().isAlive(peer) || !archived.contains(collection)) {
+      return false;
+    }
+    long now = node.scheduler().nanoTime();
+    return now - downSinceNanos.computeIfAbsent(peer, _ -> now)
+            >= node.policy().upkeepPause().toNanos()
+        || node.repository().chainsOf(collection).stream()
+            .anyMatch(chain -> chain.peer().equals(peer));
+  }
+
+  /** Applies the retention to chains that the peer which has taken over may be unable to see. */
+  private void retireAbandonedChains() {
+    if (!hasSearchedStore) {
+      node.repository().chains(Set.of()).stream()
+          .filter(chain -> chain.peer().equals(node.self()))
+          .forEach(chain -> handedOver.add(chain.collection()));
+      hasSearchedStore = true;
+    }
+    for (var collection : List.copyOf(handedOver)) {
+      var peer = claims.get(collection);
+      if (peer == null || peer.equals(node.self()) || !retireAbandonedChains(collection, peer)) {
+        handedOver.remove(collection);
+      }
+    }
+  }
+
+  /** Returns true if the collection has to be visited again. */
+  private boolean retireAbandonedChains(UUID collection, PeerId archiver) {
+    boolean hasMore = false;
+    for (var chain : node.repository().chainsOf(collection)) {
+      if (chain.peer().equals(node.self())) {
+        var isShared =
+            node.backups()
+                .peers()
+                .ask(archiver, new BackupRequest.HasChain(collection, chain.id()))
+                .handle((has, _) -> Optional.ofNullable(has))
+                .join();
+        hasMore |= !isShared.orElse(false);
+        if (!isShared.orElse(true) && !node.isBeingRestored(collection)) {
+          new ChainExpirer(node).retire(chain, "a peer with another store took over");
+          node.repository()
+              .find(collection, chain.id())
+              .ifPresent(new ChainInspector(node)::inspect);
+        }
+      }
+    }
+    return hasMore;
+  }
+}

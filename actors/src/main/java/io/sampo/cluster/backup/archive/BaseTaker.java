@@ -1,0 +1,120 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the bases of an open chain when they are due. Methods block; one thread calls them. */
+final class BaseTaker {
+  private final ArchiveContext node;
+  private final OpenChain chain;
+
+  /** The last base that it took, and the writer's count of bytes that this includes. */
+  private @Nullable String taken;
+
+  private long takenBytes;
+
+  private @Nullable Comparison comparison;
+
+  /** The definition in a base, and how an entry differs from it. */
+  private record Comparison(
+      String base,
+      Optional<Content> definition,
+      CollectionEntry entry,
+      ArchivePolicy.Backlog backlog) {}
+
+  BaseTaker(ArchiveContext node, OpenChain chain) {
+    this.node = node;
+    this.chain = chain;
+  }
+
+  OpenChain chain() {
+    return chain;
+  }
+
+  boolean isDue() {
+    var stored = chain.stored();
+    return chain
+        .writer()
+        .checkpoint()
+        // Without a base, the chunks after an old checkpoint may have expired.
+        .filter(checkpoint -> checkpoint.chunk() >= stored.firstChunk())
+        .filter(checkpoint -> BaseCheck.isSettled(checkpoint.entry()))
+        .filter(
+            checkpoint ->
+                ArchivePolicy.lacksBase(stored)
+                    ? isBeyondHole(stored, checkpoint)
+                    : isOutdated(stored, checkpoint))
+        .isPresent();
+  }
+
+  private boolean isOutdated(Chain stored, ChainWriter.Checkpoint checkpoint) {
+    var base = stored.bases().getLast();
+    long now = node.nowMillis();
+    return node.policy().needsBase(stored, backlog(base, checkpoint), now)
+        || node.lastVacuum(stored.collection())
+            .filter(vacuum -> ArchivePolicy.precedes(base, vacuum, now))
+            .isPresent();
+  }
+
+  /** A base before the hole would have the same one. */
+  private boolean isBeyondHole(Chain stored, ChainWriter.Checkpoint checkpoint) {
+    var hole = stored.bases().isEmpty() ? null : stored.bases().getLast().hole();
+    return hole == null
+        || checkpoint.chunk() >= Math.min(hole.chunk(), chain.writer().lastChunk().number());
+  }
+
+  /** Compares with the base itself, so that a restart forgets no change. */
+  private ArchivePolicy.Backlog backlog(Chain.Base base, ChainWriter.Checkpoint checkpoint) {
+    var known = comparison != null && comparison.base().equals(base.backup()) ? comparison : null;
+    var entry = checkpoint.entry();
+    if (known == null || !known.entry().equals(entry)) {
+      var definition =
+          known == null ? node.backups().definitionIn(base.backup()) : known.definition();
+      var backlog =
+          definition
+              .map(old -> ArchivePolicy.Backlog.between(old, Content.of(entry, List.of())))
+              .orElse(new ArchivePolicy.Backlog(0, true, true));
+      known = new Comparison(base.backup(), definition, entry, backlog);
+      comparison = known;
+    }
+    return known
+        .backlog()
+        .withBytes(checkpoint.bytes() - (base.backup().equals(taken) ? takenBytes : 0));
+  }
+
+  /** Takes a base at the writer's checkpoint, and returns false if it may not. */
+  boolean take() {
+    var checkpoint = chain.writer().checkpoint().orElseThrow();
+    if (!BaseCheck.isSettled(checkpoint.entry())
+        // Otherwise a successor may have continued from before the checkpoint.
+        || node.confirmClaim(chain.stored().collection()).isEmpty()) {
+      return false;
+    }
+    node.repository().requireRoom(0);
+    long correctionMillis = node.nowMillis() - node.clock().millis();
+    var backup =
+        node.backups()
+            .createBase(
+                checkpoint.entry(),
+                new BaseCheck(node.catalog(), checkpoint)::require,
+                node.repository()::requireRoom);
+    var origin = Objects.requireNonNull(backup.origin());
+    var base =
+        new Chain.Base(
+            backup.name(),
+            origin.startedMillis() + correctionMillis,
+            origin.capturedMillis() + Math.max(0, correctionMillis) + 1,
+            backup.sizeBytes(),
+            checkpoint.chunk(),
+            checkpoint.cursor().index());
+    chain.update(stored -> stored.with(base));
+    taken = base.backup();
+    takenBytes = checkpoint.bytes();
+    comparison = null;
+    return true;
+  }
+}

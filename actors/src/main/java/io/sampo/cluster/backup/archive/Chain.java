@@ -1,0 +1,260 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.incremental.BaseDamage;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored description of a series of chunks without a gap, and of the backups to which they
+ * apply. Times are epoch milliseconds. Release 0.3.0 ignores and drops the last three components.
+ *
+ * @param name the collection's name
+ * @param peer the peer that wrote to it last
+ * @param firstChunk the lowest number of a chunk that has not expired
+ * @param bases oldest first
+ * @param session that of the last writer
+ * @param aliveMillis renewed daily by the writer, also while the collection is idle
+ * @param incident the last damage that was found
+ */
+record Chain(
+    int format,
+    UUID collection,
+    UUID id,
+    String name,
+    PeerId peer,
+    long retainSec,
+    long startedMillis,
+    long firstChunk,
+    List<Base> bases,
+    @Nullable End end,
+    @Nullable ArchiveSession session,
+    long aliveMillis,
+    @Nullable Incident incident) {
+  static final int FORMAT = 1;
+
+  /**
+   * A backup that has every operation of the chunks up to {@code chunk}.
+   *
+   * @param index a catalog index from which its shards kept their incarnations
+   * @param damage why the backup could not be restored at the last inspection
+   * @param hole where its chunks broke off at the last inspection, before the next base
+   */
+  record Base(
+      String backup,
+      long startedMillis,
+      long capturedMillis,
+      long sizeBytes,
+      long chunk,
+      long index,
+      @Nullable BaseDamage damage,
+      @Nullable Hole hole) {
+    Base {
+      Objects.requireNonNull(backup);
+    }
+
+    Base(
+        String backup,
+        long startedMillis,
+        long capturedMillis,
+        long sizeBytes,
+        long chunk,
+        long index) {
+      this(backup, startedMillis, capturedMillis, sizeBytes, chunk, index, null, null);
+    }
+
+    Base with(@Nullable BaseDamage newDamage, @Nullable Hole newHole) {
+      return new Base(
+          backup, startedMillis, capturedMillis, sizeBytes, chunk, index, newDamage, newHole);
+    }
+
+    /** Describes its damage or its hole. */
+    Optional<String> problem() {
+      return Optional.ofNullable(damage)
+          .map(BaseDamage::reason)
+          .or(() -> Optional.ofNullable(hole).map(Hole::reason));
+    }
+  }
+
+  /**
+   * A chunk that is missing or damaged, and the moment up to which those before it are complete.
+   */
+  record Hole(long chunk, long completeMillis) {
+    String reason() {
+      return "the archive lacks its chunk " + chunk + ", which is missing or damaged";
+    }
+  }
+
+  /**
+   * When the chain was closed, which starts its retention.
+   *
+   * @param lastChunk the file of the last chunk, if its writer has closed it
+   */
+  record End(long millis, String reason, @Nullable String lastChunk) {}
+
+  /** Damage that an operator should know of, also after a new base. */
+  record Incident(long millis, String description) {}
+
+  Chain {
+    Objects.requireNonNull(collection);
+    Objects.requireNonNull(id);
+    Objects.requireNonNull(name);
+    Objects.requireNonNull(peer);
+    bases = List.copyOf(bases);
+  }
+
+  /** Creates a chain as release 0.3.0 has it. */
+  Chain(
+      int format,
+      UUID collection,
+      UUID id,
+      String name,
+      PeerId peer,
+      long retainSec,
+      long startedMillis,
+      long firstChunk,
+      List<Base> bases,
+      @Nullable End end) {
+    this(
+        format,
+        collection,
+        id,
+        name,
+        peer,
+        retainSec,
+        startedMillis,
+        firstChunk,
+        bases,
+        end,
+        null,
+        0,
+        null);
+  }
+
+  /** Returns the bases without known damage, oldest first. */
+  List<Base> usableBases() {
+    return bases.stream().filter(base -> base.damage() == null).toList();
+  }
+
+  Optional<Base> newestBase() {
+    return baseAt(Long.MAX_VALUE);
+  }
+
+  /** Returns the newest usable base that has no write of a later time. */
+  Optional<Base> baseAt(long millis) {
+    return usableBases().reversed().stream()
+        .filter(base -> base.capturedMillis() <= millis)
+        .findFirst();
+  }
+
+  /** Returns the first moment that a later base than this one restores. */
+  long supersededMillis(Base base) {
+    return bases.subList(bases.indexOf(base) + 1, bases.size()).stream()
+        .filter(later -> later.damage() == null)
+        .mapToLong(Base::capturedMillis)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /** Returns the number of a chunk that exists and is followed by few others. */
+  long recentChunk() {
+    return bases.isEmpty() ? firstChunk : bases.getLast().chunk();
+  }
+
+  Optional<ChunkName> lastChunk() {
+    return Optional.ofNullable(end).map(End::lastChunk).flatMap(ChunkName::parse);
+  }
+
+  /** Returns true if it is known to be of another owner than the session. */
+  boolean isForeignTo(ArchiveSession own) {
+    return session != null && !session.owner().equals(own.owner());
+  }
+
+  /** Returns true if its writer has the session's owner, but did not lead to that session. */
+  boolean hasRivalOf(ArchiveSession own) {
+    return session != null && !isForeignTo(own) && !own.continues(session);
+  }
+
+  /** Adds a base, whose name may be that of a missing one. */
+  Chain with(Base base) {
+    var others = bases.stream().filter(other -> !other.backup().equals(base.backup()));
+    return retaining(firstChunk, Stream.concat(others, Stream.of(base)).toList());
+  }
+
+  Chain retaining(long first, List<Base> kept) {
+    return copy(peer, retainSec, first, kept, end, session, aliveMillis, incident);
+  }
+
+  Chain retainedFor(Duration retention) {
+    return copy(
+        peer, retention.toSeconds(), firstChunk, bases, end, session, aliveMillis, incident);
+  }
+
+  Chain writtenBy(PeerId writer, ArchiveSession current, long nowMillis) {
+    return copy(writer, retainSec, firstChunk, bases, end, current, nowMillis, incident);
+  }
+
+  Chain after(@Nullable Incident latest) {
+    return copy(peer, retainSec, firstChunk, bases, end, session, aliveMillis, latest);
+  }
+
+  /** Keeps an earlier end. */
+  Chain ended(long millis, String reason) {
+    return ended(new End(millis, reason, null));
+  }
+
+  Chain ended(End next) {
+    var first = Objects.requireNonNullElse(end, next);
+    return copy(peer, retainSec, firstChunk, bases, first, session, aliveMillis, incident);
+  }
+
+  /** Returns a copy with other values for all components that can change. */
+  private Chain copy(
+      PeerId peer,
+      long retainSec,
+      long firstChunk,
+      List<Base> bases,
+      @Nullable End end,
+      @Nullable ArchiveSession session,
+      long aliveMillis,
+      @Nullable Incident incident) {
+    return new Chain(
+        format,
+        collection,
+        id,
+        name,
+        peer,
+        retainSec,
+        startedMillis,
+        firstChunk,
+        bases,
+        end,
+        session,
+        aliveMillis,
+        incident);
+  }
+
+  /** Takes over the findings for the bases that it still has. A new one is an incident. */
+  Chain inspected(List<Base> found, long nowMillis) {
+    var latest = incident;
+    var updated = new ArrayList<Base>();
+    for (var base : bases) {
+      var now =
+          found.stream()
+              .filter(other -> other.with(null, null).equals(base.with(null, null)))
+              .findAny()
+              .orElse(base);
+      if (now.problem().isPresent() && !now.problem().equals(base.problem())) {
+        latest = new Incident(nowMillis, now.problem().get());
+      }
+      updated.add(now);
+    }
+    return retaining(firstChunk, updated).after(latest);
+  }
+}

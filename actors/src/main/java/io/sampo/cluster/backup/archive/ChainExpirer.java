@@ -1,0 +1,152 @@
+package io.sampo.cluster.backup.archive;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes what the retention no longer needs. Methods block. */
+record ChainExpirer(ArchiveContext node) {
+  private static final Logger LOG = LoggerFactory.getLogger(ChainExpirer.class);
+
+  /** The retention of a damaged chain whose collection no longer has one. */
+  private static final Duration DAMAGED_RETENTION = Duration.ofDays(7);
+
+  /** A writer that has given no sign of life for so long is gone. */
+  private static final Duration ABANDONED_AFTER = ArchivePolicy.ALIVE_INTERVAL.multipliedBy(3);
+
+  /** The longest time from the publication of a base until its chain lists it. */
+  private static final Duration MAX_UNLISTED_AGE = Duration.ofHours(1);
+
+  /** Returns true if {@link #trim} has something to do. Does not block. */
+  boolean needsTrim(Chain open) {
+    long now = node.nowMillis();
+    return open.bases().isEmpty()
+        ? open.startedMillis() < ArchivePolicy.horizon(open, now)
+        : !ArchivePolicy.trim(open, now).equals(open);
+  }
+
+  /** Returns what is to be kept of the open chain. */
+  Chain trim(Chain stored) {
+    var chain = withCurrentRetention(stored);
+    long now = node.nowMillis();
+    if (!chain.bases().isEmpty()) {
+      return ArchivePolicy.trim(chain, now);
+    }
+    // Base backups keep failing, and only the change stream can use the chunks.
+    long first = chain.firstChunk();
+    for (var chunks = node.repository().chunks().iterate(chain, first); chunks.hasNext(); ) {
+      var name = chunks.next().name();
+      if (name.completeMillis() >= ArchivePolicy.horizon(chain, now)) {
+        break;
+      }
+      first = name.number();
+    }
+    return chain.retaining(first, List.of());
+  }
+
+  /**
+   * A change of {@code retain_sec} applies to all chains, also to those that have ended. It never
+   * shortens one that another cluster may count on.
+   */
+  private Chain withCurrentRetention(Chain chain) {
+    return node.retentionOf(chain.collection())
+        .filter(retention -> retention.toSeconds() > chain.retainSec() || !node.isForeign(chain))
+        .map(chain::retainedFor)
+        .orElse(chain);
+  }
+
+  /** Deletes the chunks and backups that a stored chain no longer lists. */
+  void removeTrimmed(Chain before, Chain stored) {
+    node.repository().chunks().removeExpired(stored);
+    removeUnusedBases(before);
+  }
+
+  /** Returns true if {@link #retire(Chain, String)} has something to do. Does not block. */
+  boolean needsRetiring(Chain stored) {
+    long now = node.nowMillis();
+    if (stored.end() == null) {
+      return !node.isForeign(stored) || now - stored.aliveMillis() > ABANDONED_AFTER.toMillis();
+    }
+    var chain = withCurrentRetention(stored);
+    return ArchivePolicy.isExpired(chain, now) || !ArchivePolicy.trim(chain, now).equals(stored);
+  }
+
+  /** Ends a chain that no peer writes, and deletes it once its retention has passed. */
+  void retire(Chain stored, String reason) {
+    if (!needsRetiring(stored)) {
+      return;
+    }
+    var chain = withCurrentRetention(stored);
+    long now = node.nowMillis();
+    if (chain.end() == null) {
+      node.repository()
+          .update(stored, chain.ended(now, node.isForeign(chain) ? "its writer is gone" : reason));
+    } else if (ArchivePolicy.isExpired(chain, now)) {
+      remove(chain);
+    } else {
+      var trimmed = ArchivePolicy.trim(chain, now);
+      node.repository().update(stored, trimmed);
+      removeTrimmed(stored, trimmed);
+    }
+  }
+
+  /** Returns true once an operator has had the time of the retention to replace the file. */
+  boolean isExpired(ArchiveRepository.Descriptor damaged) {
+    var age = Duration.between(damaged.file().written(), Instant.ofEpochMilli(node.nowMillis()));
+    return age.compareTo(node.retentionOf(damaged.collection()).orElse(DAMAGED_RETENTION)) > 0;
+  }
+
+  void remove(ArchiveRepository.Descriptor damaged) {
+    var collection = damaged.collection();
+    remove(
+        new Chain(
+            Chain.FORMAT,
+            collection,
+            damaged.chain(),
+            collection.toString(),
+            node.self(),
+            0,
+            0,
+            0,
+            List.of(),
+            new Chain.End(0, "its descriptor was damaged", null)));
+  }
+
+  /** First takes the range away, so that a crash leaves no range that cannot be restored. */
+  void remove(Chain chain) {
+    var emptied = chain.retaining(chain.firstChunk(), List.of());
+    node.repository().write(emptied);
+    removeUnusedBases(chain);
+    node.repository().remove(emptied);
+    LOG.info("Deleted an archived range of collection {}", chain.name());
+  }
+
+  /**
+   * Deletes the bases that a chain has given up, even damaged ones, and those that a failure has
+   * left in no chain. A damaged chain may list any of the latter that is not newer than itself, and
+   * a copy of this cluster may be about to list a new one.
+   */
+  private void removeUnusedBases(Chain before) {
+    var all = node.backups().basesOf(before.collection());
+    var listing = node.repository().list(before.collection());
+    boolean isShared =
+        listing.chains().stream().anyMatch(chain -> chain.end() == null && node.isForeign(chain));
+    var settled =
+        isShared ? Instant.ofEpochMilli(node.nowMillis()).minus(MAX_UNLISTED_AGE) : Instant.MAX;
+    var unused = new HashSet<String>();
+    before.bases().forEach(base -> unused.add(base.backup()));
+    all.forEach(
+        (name, written) -> {
+          if (written.isBefore(settled)
+              && listing.damaged().stream()
+                  .allMatch(damaged -> written.isAfter(damaged.file().written()))) {
+            unused.add(name);
+          }
+        });
+    unused.removeAll(listing.bases());
+    node.backups().deleteBases(unused);
+  }
+}

@@ -1,0 +1,83 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.storage.memory.MemoryBudget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the missing and damaged files of chains, and records them there. Methods block. */
+record ChainInspector(ArchiveContext node) {
+  /** The chunks that a verification holds in memory. */
+  private static final long BATCH_BYTES = 8L << 20;
+
+  /**
+   * Returns the bases with their present damage and holes. It only lists files: a damaged content
+   * counts once a reader has marked it.
+   *
+   * @param last the last chunk that is known to have been stored
+   */
+  List<Chain.Base> examine(Chain chain, Optional<ChunkName> last) {
+    long period = ArchivePolicy.period(node.nowMillis());
+    var bases =
+        chain.bases().stream()
+            .map(
+                base ->
+                    base.with(node.backups().damageOf(base.backup(), period).orElse(null), null))
+            .toList();
+    var holes = node.repository().chunks().holes(chain.retaining(chain.firstChunk(), bases), last);
+    return bases.stream()
+        .map(base -> base.damage() == null ? base.with(null, holes.apply(base).orElse(null)) : base)
+        .toList();
+  }
+
+  /** Inspects a chain that this peer is not appending to. Returns true if that has changed it. */
+  boolean inspect(Chain chain) {
+    var inspected = chain.inspected(examine(chain, chain.lastChunk()), node.nowMillis());
+    if (!inspected.equals(chain)) {
+      node.repository().update(chain, inspected);
+    }
+    return !inspected.equals(chain);
+  }
+
+  /** Returns true if the state of a base differs from what the chain records. */
+  boolean hasOutdatedBase(Chain chain) {
+    long period = ArchivePolicy.period(node.nowMillis());
+    return chain.bases().stream()
+        .anyMatch(
+            base ->
+                !node.backups()
+                    .damageOf(base.backup(), period)
+                    .equals(Optional.ofNullable(base.damage())));
+  }
+
+  /**
+   * Reads and decodes the chunks between a base and the next, or throws.
+   *
+   * @param storedMillis a moment up to which the chain is known to have had chunks
+   */
+  BackupsApi.Verification verify(Chain chain, Chain.Base base, long storedMillis) {
+    long until = chain.supersededMillis(base);
+    var line = node.repository().chunks().line(chain, base.chunk(), until);
+    var batch = new ArrayList<StoredChunk>();
+    long bytes = 0;
+    for (var chunk : line.chunks()) {
+      batch.add(chunk);
+      bytes += chunk.sizeBytes();
+      if (batch.size() == ArchiveRepository.MAX_CONCURRENT_READS
+          || batch.stream().mapToLong(StoredChunk::sizeBytes).sum() >= BATCH_BYTES
+          || chunk.equals(line.chunks().getLast())) {
+        try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
+          node.repository().chunks().read(batch, reserved);
+        }
+        batch.clear();
+      }
+    }
+    long expected = storedMillis > base.capturedMillis() ? Math.min(until, storedMillis) : 0;
+    if (line.holeBefore(until, chain.lastChunk()).isPresent() || line.completeMillis() < expected) {
+      throw ReplayPlan.lacks(
+          chain, line.end().chunk(), Math.max(line.completeMillis(), base.capturedMillis()));
+    }
+    return new BackupsApi.Verification(0, line.chunks().size(), bytes);
+  }
+}

@@ -1,0 +1,163 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Begins the sessions of an archiver, and parts from a copy of the cluster that writes to the same
+ * store. Methods block, and one thread calls them at a time.
+ */
+final class ChainOpener {
+  private static final Logger LOG = LoggerFactory.getLogger(ChainOpener.class);
+
+  private static final String FOREIGN_WRITER =
+      "a copy of this cluster, or this one before its disks were rolled back, wrote to the same archive";
+
+  private static final String LOST_CHUNK = "the last chunk is missing or damaged";
+
+  private final ArchiveContext node;
+  private final UUID collection;
+  private final DefinitionLog definitions;
+  private final BooleanSupplier isClosed;
+
+  /** A session that is committed, but whose chain could not be opened yet. */
+  private @Nullable ArchiveSession pending;
+
+  /** What the next new chain is to report. */
+  private Chain.@Nullable Incident incident;
+
+  ChainOpener(
+      ArchiveContext node, UUID collection, DefinitionLog definitions, BooleanSupplier isClosed) {
+    this.node = node;
+    this.collection = collection;
+    this.definitions = definitions;
+    this.isClosed = isClosed;
+  }
+
+  /**
+   * Continues this cluster's last chain, or starts another.
+   *
+   * @param term from a confirmation of the claim just before the call
+   */
+  OpenChain open(CollectionEntry entry, long term) {
+    var retention = entry.config().settings().changeRetention().orElseThrow();
+    var chains = node.repository().chainsOf(collection);
+    var session = begin(chains, term);
+    var chain =
+        chains.stream()
+            .filter(one -> !one.isForeignTo(session))
+            .reduce((_, later) -> later)
+            .filter(last -> last.end() == null)
+            .flatMap(last -> resume(last, session, retention))
+            .orElseGet(() -> start(entry, session, retention));
+    pending = null;
+    return chain;
+  }
+
+  private ArchiveSession begin(List<Chain> chains, long term) {
+    if (hasRival(chains)) {
+      // A former archiver may have committed that session after this peer's last confirmation.
+      node.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
+    }
+    boolean hasParted = hasRival(chains);
+    var known = node.session(collection).orElse(null);
+    if (hasParted) {
+      report(FOREIGN_WRITER);
+    } else if (known != null && known.equals(pending)) {
+      return known;
+    }
+    return commit(
+        new ArchiveSession(
+            known == null || hasParted ? node.ids().get() : known.owner(), node.ids().get(), term));
+  }
+
+  /**
+   * Returns true if a chain has a session that this cluster's metadata lack. They forget the last
+   * one when an archive expires, of which the store of another peer may still have ended chains.
+   */
+  private boolean hasRival(List<Chain> chains) {
+    var known = node.session(collection).orElse(null);
+    return chains.stream()
+        .anyMatch(
+            chain ->
+                known == null
+                    ? chain.session() != null && chain.end() == null
+                    : chain.hasRivalOf(known));
+  }
+
+  private ArchiveSession commit(ArchiveSession session) {
+    node.commit(ArchiveClaims.begin(collection, session));
+    pending = session;
+    return session;
+  }
+
+  private void report(String description) {
+    LOG.warn("Archive {} needs a new range, because {}", collection, description);
+    incident = new Chain.Incident(node.nowMillis(), description);
+  }
+
+  private Optional<OpenChain> resume(Chain last, ArchiveSession session, Duration retention) {
+    var taken = last.retainedFor(retention).writtenBy(node.self(), session, node.nowMillis());
+    var writer = ChainWriter.resume(node, definitions, last, session.term(), node::isUpgraded);
+    // A chain without a base may have failed before its first chunk.
+    if (writer.isEmpty() && !last.bases().isEmpty()) {
+      report(LOST_CHUNK);
+    }
+    node.repository()
+        .update(
+            last, writer.isPresent() ? taken : taken.ended(node.nowMillis(), "gap: " + LOST_CHUNK));
+    return writer.map(resumed -> new OpenChain(node, resumed, taken, isClosed));
+  }
+
+  private OpenChain start(CollectionEntry entry, ArchiveSession session, Duration retention) {
+    node.repository().requireRoom(0);
+    long now = node.nowMillis();
+    var chain =
+        new Chain(
+            Chain.FORMAT,
+            collection,
+            node.ids().get(),
+            entry.name(),
+            node.self(),
+            retention.toSeconds(),
+            now,
+            0,
+            List.of(),
+            null,
+            session,
+            now,
+            incident);
+    var writer = ChainWriter.start(node, definitions, chain, session.term(), node::isUpgraded);
+    incident = null;
+    return new OpenChain(node, writer, chain, isClosed);
+  }
+
+  /**
+   * Gives up a chain that another writer has taken. If that is a copy of this cluster, the chain
+   * ends at this writer's last chunk, and later ones get another owner. Throws unless this peer has
+   * the claim, because only then does it know all sessions of its cluster.
+   */
+  void leave(OpenChain chain, Chain rival) {
+    long term = node.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
+    var other = rival.session();
+    if (other == null || node.session(collection).filter(own -> own.continues(other)).isPresent()) {
+      return;
+    }
+    var parted = new ArchiveSession(node.ids().get(), node.ids().get(), term);
+    // Otherwise the other writer has noticed first, and has ended the chain at its own chunk.
+    if (!rival.isForeignTo(chain.session())) {
+      chain.writer().seal();
+      var ended = chain.stored().writtenBy(node.self(), parted, node.nowMillis());
+      node.repository().update(rival, ended.ended(chain.endHere("gap: " + FOREIGN_WRITER)));
+    }
+    commit(parted);
+    report(FOREIGN_WRITER);
+  }
+}

@@ -1,0 +1,66 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.incremental.BackupRequest.StoredRange;
+import io.sampo.storage.model.PeerId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Derives the moments that a chain restores. */
+final class ChainRanges {
+  private ChainRanges() {}
+
+  /**
+   * Returns the ranges, oldest first. The last one may be empty, and stands for the chain's end.
+   *
+   * @param peer a peer whose store has the chain
+   * @param recent the chunks after the newest usable base; the others are as last inspected
+   */
+  static List<StoredRange> of(Chain chain, PeerId peer, Optional<ChunkLine> recent) {
+    var reason = chain.end() == null ? null : chain.end().reason();
+    var ranges = new ArrayList<StoredRange>();
+    for (var base : chain.usableBases()) {
+      long superseded = chain.supersededMillis(base);
+      var line = recent.filter(_ -> superseded == Long.MAX_VALUE);
+      var hole =
+          Optional.ofNullable(base.hole())
+              .or(() -> line.flatMap(found -> found.holeBefore(superseded, chain.lastChunk())))
+              .orElse(null);
+      long to =
+          hole == null
+              ? line.map(ChunkLine::completeMillis).orElse(superseded - 1)
+              : hole.completeMillis();
+      // A hole that follows a base closely also ends the range of the one before.
+      long limit = recent.map(ChunkLine::completeMillis).filter(millis -> millis > 0).orElse(to);
+      var range = range(chain, peer, base.capturedMillis());
+      if (!ranges.isEmpty() && ranges.getLast().toMillis() + 1 >= base.capturedMillis()) {
+        range = ranges.removeLast();
+        to = Math.max(to, base.capturedMillis() - 1);
+      }
+      ranges.add(
+          range.until(Math.min(to, limit), hole == null ? reason : hole.reason(), hole != null));
+    }
+    if (ranges.isEmpty()) {
+      var problem =
+          chain.bases().isEmpty() ? Optional.<String>empty() : chain.bases().getLast().problem();
+      ranges.add(
+          range(chain, peer, Long.MAX_VALUE).until(0, problem.orElse(reason), problem.isPresent()));
+    }
+    return ranges;
+  }
+
+  private static StoredRange range(Chain chain, PeerId peer, long fromMillis) {
+    return new StoredRange(
+        chain.collection(),
+        chain.id(),
+        chain.name(),
+        peer,
+        chain.retainSec(),
+        fromMillis,
+        0,
+        null,
+        false,
+        chain.session() == null ? null : chain.session().owner(),
+        chain.startedMillis());
+  }
+}

@@ -1,0 +1,91 @@
+package io.sampo.cluster.backup.archive;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a listing tells of a chunk, so that ranges and restores read few chunks.
+ *
+ * @param number the position in the chain; two chunks may have the same after a failure
+ * @param term a catalog index at which its writer had the claim, so a successor's is higher
+ * @param completeMillis this and the earlier chunks have every write acknowledged before that time
+ * @param oldestMillis the earliest time of anything in the chunk
+ * @param parts a letter for each kind of content
+ * @param checksum that of the content, which also tells chunks with the same number apart
+ * @param parent the {@link #id} of the chunk that it continues; absent in the first one, and in
+ *     those that release 0.3.0 has written or may have to read
+ */
+record ChunkName(
+    long number,
+    long term,
+    long completeMillis,
+    long oldestMillis,
+    String parts,
+    int checksum,
+    @Nullable Integer parent) {
+  static final String OPERATIONS = "o";
+  static final String DEFINITIONS = "d";
+  static final String VECTOR_DROPS = "v";
+
+  /** A former writer may store higher numbers than its successor. */
+  static final Comparator<ChunkName> BY_WRITER =
+      Comparator.comparingLong(ChunkName::term)
+          .thenComparingLong(ChunkName::number)
+          .thenComparingLong(ChunkName::completeMillis);
+
+  private static final Pattern FORM =
+      Pattern.compile(
+          "(\\d{10})_(\\d{1,18})_(\\d{1,18})_(\\d{1,18})_([a-z]*)_([0-9a-f]{8})(?:x([0-9a-f]{8}))?\\.chunk");
+
+  /** Returns empty for another file, such as an unfinished one. */
+  static Optional<ChunkName> parse(String file) {
+    return Optional.of(FORM.matcher(file))
+        .filter(Matcher::matches)
+        .map(
+            name ->
+                new ChunkName(
+                    Long.parseLong(name.group(1)),
+                    Long.parseLong(name.group(2)),
+                    Long.parseLong(name.group(3)),
+                    Long.parseLong(name.group(4)),
+                    name.group(5),
+                    HexFormat.fromHexDigits(name.group(6)),
+                    name.group(7) == null ? null : HexFormat.fromHexDigits(name.group(7))));
+  }
+
+  /** Returns the start of the files with this number. It sorts as the number does. */
+  static String prefix(long number) {
+    return String.format(Locale.ROOT, "%010d", number);
+  }
+
+  boolean has(String part) {
+    return parts.contains(part);
+  }
+
+  String file() {
+    return String.format(
+        Locale.ROOT,
+        "%s_%d_%d_%d_%s_%08x%s.chunk",
+        prefix(number),
+        term,
+        completeMillis,
+        oldestMillis,
+        parts,
+        checksum,
+        parent == null ? "" : "x" + HexFormat.of().toHexDigits(parent));
+  }
+
+  /** Returns a checksum of the name, and so of the content of this chunk and of its ancestors. */
+  int id() {
+    var crc = new CRC32C();
+    crc.update(file().getBytes(StandardCharsets.US_ASCII));
+    return (int) crc.getValue();
+  }
+}

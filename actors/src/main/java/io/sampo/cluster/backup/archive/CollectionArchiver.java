@@ -1,0 +1,378 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.cluster.control.catalog.CollectionChange;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.storage.model.RejectedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Archives one collection that this peer has claimed. Rounds append chunks. Upkeep takes bases and
+ * applies the retention, which can take hours, so rounds, inspections and vacuums run beside it.
+ * Thread-safe.
+ */
+final class CollectionArchiver {
+  private static final Logger LOG = LoggerFactory.getLogger(CollectionArchiver.class);
+
+  /** Enough for a replica to start. A shard that is down delays a request by as much. */
+  private static final Duration FLUSH_PATIENCE = Duration.ofSeconds(2);
+
+  private static final Duration FLUSH_PAUSE = Duration.ofMillis(50);
+
+  private final ArchiveContext node;
+  private final UUID collection;
+  private final Semaphore permits;
+  private final Runnable followCatalog;
+  private final DefinitionLog definitions = new DefinitionLog();
+  private final ChainOpener opener;
+  private final ArchiveWatch watch;
+  private final ArchiveRetention retention;
+  private final RepeatedTask rounds;
+  private final RepeatedTask upkeep;
+  private final RepeatedTask inspections;
+  private final RepeatedTask vacuums;
+  private final Object roundLock = new Object();
+
+  private volatile @Nullable OpenChain open;
+  private volatile boolean isClosed;
+
+  /** The newest moment that an earlier chain restores, or when this archiver started. */
+  private volatile long coveredMillis;
+
+  /** The announced changes that the stored chunks are known to cover. Guarded by the round lock. */
+  private List<Long> sealedAnnouncements = List.of();
+
+  /** Only the upkeep uses it. */
+  private @Nullable BaseTaker bases;
+
+  /**
+   * Creates an archiver.
+   *
+   * @param permits bounds the rounds of all collections, and their heap
+   * @param followCatalog calls {@link #changed} now for any change that it has not been told
+   */
+  CollectionArchiver(
+      ArchiveContext node, UUID collection, Semaphore permits, Runnable followCatalog) {
+    this.node = node;
+    this.collection = collection;
+    this.permits = permits;
+    this.followCatalog = followCatalog;
+    opener = new ChainOpener(node, collection, definitions, () -> isClosed);
+    watch = new ArchiveWatch(node, collection, () -> Optional.ofNullable(open));
+    retention =
+        new ArchiveRetention(
+            node, collection, () -> Optional.ofNullable(open), watch, this::releaseClaim);
+    rounds = new RepeatedTask(node, node.interval(), () -> archive(false), this::warn);
+    upkeep = new RepeatedTask(node, node.policy().minBaseAge(), this::maintain, this::warn);
+    inspections =
+        new RepeatedTask(node, node.policy().minBaseAge(), this::inspectIfDue, this::warn);
+    var runner = new VacuumRunner(node, collection);
+    vacuums =
+        new RepeatedTask(node, node.policy().upkeepPause(), () -> vacuumIfDue(runner), this::warn);
+    coveredMillis = node.nowMillis();
+    var state = node.catalog().state();
+    state
+        .collection(collection)
+        .filter(ArchiveClaims::isArchived)
+        .ifPresent(
+            entry ->
+                definitions.add(
+                    coveredMillis, entry, ArchiveClaims.announcements(state, collection)));
+  }
+
+  private void warn(String error) {
+    node.archived(collection)
+        .ifPresentOrElse(
+            entry -> LOG.warn("Cannot archive collection {} now: {}", entry.name(), error),
+            () -> LOG.warn("Cannot expire archive {} now: {}", collection, error));
+  }
+
+  /** Starts the work that is due. Does not block. */
+  void tick() {
+    rounds.startIfDue();
+    upkeep.startIfDue();
+    inspections.startIfDue();
+    vacuums.startIfDue();
+  }
+
+  /**
+   * Notes a change of the collection. Does not block.
+   *
+   * @param announced as in {@link DefinitionLog.Version}
+   */
+  void changed(CollectionChange change, List<Long> announced) {
+    var after = change.after();
+    if (after != null) {
+      definitions.add(node.nowMillis(), after, announced);
+    }
+    // A crash before the next round would leave the order of several changes unknown.
+    if (change.affects(CollectionEntry::config)
+        || change.affects(CollectionEntry::indexes)
+        || change.affects(entry -> Optional.ofNullable(entry.restore()))) {
+      rounds.hurry();
+    }
+  }
+
+  /** Stops all further work, because another peer has claimed the collection. */
+  void close() {
+    isClosed = true;
+  }
+
+  /** Stores everything that has been acknowledged, and makes the present restorable. Blocks. */
+  void flush() {
+    archive(true);
+  }
+
+  /**
+   * Flushes again for a limited time while the open chain lacks a past moment. A round cannot read
+   * a replica that is still starting, such as that of a new shard key. Blocks.
+   */
+  void flushUntil(long millis) {
+    boolean isPast = millis <= node.nowMillis();
+    long startNanos = node.scheduler().nanoTime();
+    flush();
+    while (isPast
+        && lacks(millis)
+        && node.scheduler().nanoTime() - startNanos < FLUSH_PATIENCE.toNanos()) {
+      node.scheduler().pause(FLUSH_PAUSE).join();
+      flush();
+    }
+  }
+
+  private boolean lacks(long millis) {
+    var chain = open;
+    return !isClosed && chain != null && chain.writer().completeMillis() < millis;
+  }
+
+  /** Examines the archive's files now, and starts a base if it needs one. Blocks. */
+  void inspect() {
+    watch.suspect();
+    inspectIfDue();
+    upkeep.wake();
+  }
+
+  private void inspectIfDue() {
+    if (!isClosed && node.members().isUpToDate()) {
+      watch.inspectIfDue();
+    }
+  }
+
+  private void vacuumIfDue(VacuumRunner runner) {
+    var chain = open;
+    if (!isClosed && chain != null && node.members().isUpToDate()) {
+      runner.runIfDue(chain.stored());
+    }
+  }
+
+  private void archive(boolean seals) {
+    synchronized (roundLock) {
+      permits.acquireUninterruptibly();
+      try {
+        if (!isClosed && !round(seals)) {
+          round(seals);
+        }
+      } finally {
+        permits.release();
+      }
+    }
+  }
+
+  /** Returns false if it has left the chain to another writer. */
+  private boolean round(boolean seals) {
+    var state = node.catalog().state();
+    var entry = state.collection(collection).orElse(null);
+    var chain = open;
+    if (entry == null || !ArchiveClaims.isArchived(entry)) {
+      if (chain != null && entry != null) {
+        appendLast(chain, entry);
+      }
+      return chain == null || end(chain, node.reasonOfEnd(collection));
+    }
+    if (chain == null) {
+      chain = tryOpen(entry);
+      if (chain == null) {
+        rounds.hurry();
+        return true;
+      }
+    }
+    var writer = chain.writer();
+    var last = writer.lastChunk();
+    var gap = writer.append(entry, this::confirm);
+    if (gap.isPresent()) {
+      LOG.warn("The archive of collection {} has a {}", entry.name(), gap.get());
+      rounds.hurry();
+      return end(chain, gap.get());
+    }
+    // An announcement without a change must not look like a missed one to a successor.
+    var announced = ArchiveClaims.announcements(state, collection);
+    if (seals || !announced.equals(sealedAnnouncements)) {
+      writer.seal();
+      sealedAnnouncements = writer.obstacle().isEmpty() ? announced : sealedAnnouncements;
+    }
+    boolean checksWriter = seals || !last.equals(writer.lastChunk()) || chain.rival().isPresent();
+    if (checksWriter && !update(chain, UnaryOperator.identity())) {
+      return false;
+    }
+    upkeep.wake();
+    return true;
+  }
+
+  private @Nullable OpenChain tryOpen(CollectionEntry entry) {
+    var term =
+        node.members().isUpToDate() && RestoreRules.unfinished(entry).isEmpty()
+            ? node.confirmClaim(collection)
+            : OptionalLong.empty();
+    if (term.isEmpty()) {
+      return null;
+    }
+    if (definitions.pending().isEmpty()) {
+      definitions.add(node.nowMillis(), entry);
+    }
+    var chain = opener.open(entry, term.getAsLong());
+    open = chain;
+    return chain;
+  }
+
+  private boolean confirm() {
+    boolean isClaimed = node.confirmClaim(collection).isPresent();
+    followCatalog.run(); // a new state is visible before its listeners have run
+    return isClaimed;
+  }
+
+  private void appendLast(OpenChain chain, CollectionEntry entry) {
+    try {
+      chain.writer().append(entry, this::confirm);
+    } catch (RejectedException e) {
+      LOG.warn("Cannot archive the last writes to collection {}: {}", entry.name(), e.getMessage());
+    }
+  }
+
+  private boolean end(OpenChain chain, String reason) {
+    chain.writer().seal();
+    var end = chain.endHere(reason);
+    boolean isOwn = update(chain, stored -> stored.ended(end));
+    release(chain);
+    return isOwn;
+  }
+
+  /** Changes the descriptor. If another writer has it, leaves the chain and returns false. */
+  private boolean update(OpenChain chain, UnaryOperator<Chain> change) {
+    var incident = chain.stored().incident();
+    if (!chain.tryUpdate(change)) {
+      opener.leave(chain, chain.rival().orElseThrow(ArchiveRepository::changedMeanwhile));
+      release(chain);
+      return false;
+    }
+    if (!Objects.equals(incident, chain.stored().incident())) {
+      watch.suspect(); // more than the descriptor may be lost
+    }
+    return true;
+  }
+
+  private void release(OpenChain chain) {
+    coveredMillis = chain.restorableMillis().orElse(coveredMillis);
+    open = null;
+    retention.invalidate();
+  }
+
+  private void maintain() {
+    if (isClosed || !node.members().isUpToDate()) {
+      return;
+    }
+    try {
+      var chain = open;
+      if (chain != null) {
+        repairSession(chain);
+        takeBaseIfDue(chain);
+      }
+    } finally {
+      retention.applyIfDue(); // also after a failure, which may be a full disk
+    }
+  }
+
+  /** Excludes rounds, because a chain whose session is deleted looks like that of a copy. */
+  private void releaseClaim() {
+    synchronized (roundLock) {
+      if (open == null && node.archived(collection).isEmpty()) {
+        ArchiveClaims.release(collection).forEach(node::commit);
+      }
+    }
+  }
+
+  /** A former archiver's commit may have come late. A successor would take this one for a copy. */
+  private void repairSession(OpenChain chain) {
+    var own = chain.session();
+    if (node.session(collection)
+        .filter(other -> !other.equals(own) && other.term() <= own.term())
+        .isPresent()) {
+      node.commit(ArchiveClaims.begin(collection, own));
+    }
+  }
+
+  private void takeBaseIfDue(OpenChain chain) {
+    var taker = bases != null && bases.chain().equals(chain) ? bases : new BaseTaker(node, chain);
+    bases = taker;
+    if (taker.isDue()) {
+      synchronized (roundLock) {
+        if (isClosed || !chain.equals(open)) {
+          return;
+        }
+        chain.writer().prepareBase();
+      }
+      if (taker.take()) {
+        flush();
+      }
+    }
+  }
+
+  boolean hasBase() {
+    var chain = open;
+    return chain != null && chain.restorableMillis().isPresent();
+  }
+
+  /** Returns the time from which this peer's WAL must keep the operations. */
+  Instant unarchivedSince() {
+    var chain = open;
+    return chain == null ? Instant.EPOCH : Instant.ofEpochMilli(chain.writer().completeMillis());
+  }
+
+  /** Describes the archive of the collection, which has {@code sampo_changes}. */
+  BackupRequest.Archiving describe(CollectionEntry entry) {
+    var chain = open;
+    long newest = chain == null ? coveredMillis : chain.restorableMillis().orElse(coveredMillis);
+    var damage = watch.damage();
+    var error =
+        rounds
+            .error()
+            .or(() -> Optional.ofNullable(chain).flatMap(known -> known.writer().obstacle()))
+            .or(upkeep::error)
+            .or(inspections::error)
+            .or(vacuums::error)
+            .or(() -> damage);
+    return new BackupRequest.Archiving(
+        collection,
+        chain == null ? null : chain.writer().id(),
+        newest,
+        chain == null ? 0 : chain.writer().lastChunk().completeMillis(),
+        new ArchivesApi.Status(
+            entry.name(),
+            node.self(),
+            Math.max(0, node.nowMillis() - newest),
+            node.interval().toMillis(),
+            error.orElse(null),
+            damage.orElse(null)));
+  }
+}

@@ -1,0 +1,206 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.data.feed.FeedCursor;
+import io.sampo.cluster.data.feed.FeedOperation;
+import io.sampo.shard.core.UpdatedPointIdExtractor;
+import io.sampo.shard.model.Origin;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.schema.VectorShape;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dates definitions no later than the first writes that need their new shard keys and vectors. A
+ * peer that is paused, cut off or taking over learns a definition after those. Not thread-safe.
+ */
+final class DefinitionDates {
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /** The shards of keys that had operations when the writer started. */
+  private final Set<Integer> usedShards;
+
+  /** The time of the first write to each shard of a key. */
+  private final Map<Integer, Long> writes = new HashMap<>();
+
+  /** The catalog index at the writer's start. Earlier versions of the vectors are archived. */
+  private final long startIndex;
+
+  /** The time of the first operation under each version of the vectors. */
+  private final NavigableMap<Long, Long> firstUses = new TreeMap<>();
+
+  /** By vector, when shards have logged its creation or deletion beside a peer of 0.3.0. */
+  private final Map<String, NavigableSet<Long>> creations = new HashMap<>();
+
+  private final Map<String, NavigableSet<Long>> drops = new HashMap<>();
+
+  /**
+   * What the operations show of one definition's vectors.
+   *
+   * @param created the time from which its vectors were in use, or {@link #NEVER}
+   * @param dropped the time of its last deletion of a vector, or 0
+   */
+  private record Times(long created, long dropped) {}
+
+  DefinitionDates(FeedCursor start) {
+    startIndex = start.index();
+    usedShards =
+        start.positions().entrySet().stream()
+            .filter(position -> position.getKey().key() != null && position.getValue().size() > 0)
+            .map(position -> position.getKey().shard().value())
+            .collect(Collectors.toSet());
+  }
+
+  /** Takes operations into account. Idempotent. */
+  void note(List<Chunk.Section> sections) {
+    for (var section : sections) {
+      int shard = section.log().shard().value();
+      for (var operation : section.operations()) {
+        long millis = operation.time().toEpochMilli();
+        if (operation.vectorVersion() > 0) {
+          firstUses.merge(operation.vectorVersion(), millis, Math::min);
+        }
+        if (operation.update() instanceof UpdateOperation.CreateVectorName(var name, _)) {
+          creations.computeIfAbsent(name, _ -> new TreeSet<>()).add(millis);
+        } else if (operation.update() instanceof UpdateOperation.DeleteVectorName(var name)) {
+          drops.computeIfAbsent(name, _ -> new TreeSet<>()).add(millis);
+        } else if (section.log().key() != null
+            && millis < writes.getOrDefault(shard, NEVER)
+            && isWrite(operation)) {
+          writes.put(shard, millis);
+        }
+      }
+    }
+  }
+
+  /** Copies fill a key before it is part of the definition. */
+  private static boolean isWrite(FeedOperation operation) {
+    return (operation.origin() == Origin.CLIENT || operation.origin() == Origin.CLUSTER)
+        && !UpdatedPointIdExtractor.of(operation.update()).isEmpty();
+  }
+
+  /** Forgets the operations up to a time, once the dates of all earlier definitions are final. */
+  void forget(long millis) {
+    writes.values().removeIf(first -> first <= millis);
+    firstUses.values().removeIf(first -> first <= millis);
+    for (var byName : List.of(creations, drops)) {
+      byName.values().forEach(times -> times.headSet(millis, true).clear());
+      byName.values().removeIf(Set::isEmpty);
+    }
+  }
+
+  /**
+   * Returns the definitions with their dates. Returns empty if one stands for several changes, and
+   * either a deleted vector or a new part would lack its writes.
+   *
+   * @param before the definition before them, or {@code null} if this writer does not know it
+   * @param learned dated by when this peer learned them
+   * @param completeMillis a time at which none of them was known to a majority
+   */
+  Optional<List<Chunk.Definition>> date(
+      @Nullable Content before, List<Chunk.Definition> learned, long completeMillis) {
+    var dated = new ArrayList<Chunk.Definition>();
+    var changedAt = new HashMap<String, Long>();
+    long earliest = completeMillis + 1;
+    var last = before;
+    for (var version : learned) {
+      var content = version.content();
+      var times = findTimes(last, version, changedAt);
+      long needed = Math.max(earliest, Math.min(times.created(), firstWrite(last, content)));
+      if (needed < Math.min(version.sinceMillis(), times.dropped())) {
+        return Optional.empty();
+      }
+      dated.add(new Chunk.Definition(Math.min(version.sinceMillis(), needed), content));
+      earliest = Math.max(earliest, times.dropped());
+      last = content;
+    }
+    return Optional.of(dated);
+  }
+
+  private long firstWrite(@Nullable Content before, Content after) {
+    var old =
+        before == null
+            ? usedShards
+            : before.keys().stream().map(ShardKeyEntry::firstShard).collect(Collectors.toSet());
+    return after.keys().stream()
+        .filter(key -> key.shards().stream().noneMatch(old::contains))
+        .flatMap(key -> key.shards().stream())
+        .mapToLong(shard -> writes.getOrDefault(shard, NEVER))
+        .min()
+        .orElse(NEVER);
+  }
+
+  private Times findTimes(
+      @Nullable Content before, Chunk.Definition learned, Map<String, Long> changedAt) {
+    var versions = learned.content().config().versions();
+    long known = before == null ? startIndex : before.config().versions().version();
+    if (versions.version() > known) {
+      long dropped = Math.min(learned.sinceMillis(), firstUseAfter(versions.lastDrop() - 1));
+      return new Times(firstUseAfter(known), versions.lastDrop() > known ? dropped : 0);
+    }
+    return before == null
+        ? findAllUpTo(learned.sinceMillis(), changedAt)
+        : findNext(before, learned.content(), changedAt);
+  }
+
+  private long firstUseAfter(long version) {
+    return firstUses.tailMap(version, false).values().stream().reduce(NEVER, Math::min);
+  }
+
+  /** Attributes all changes of vectors up to a time to one definition. */
+  private Times findAllUpTo(long millis, Map<String, Long> changedAt) {
+    creations.keySet().forEach(name -> changedAt.put(name, millis));
+    drops.keySet().forEach(name -> changedAt.put(name, millis));
+    return new Times(
+        upTo(creations, millis).min().orElse(NEVER), upTo(drops, millis).max().orElse(0));
+  }
+
+  private static LongStream upTo(Map<String, NavigableSet<Long>> byName, long millis) {
+    return byName.values().stream()
+        .flatMap(times -> times.headSet(millis, true).stream())
+        .mapToLong(Long::longValue);
+  }
+
+  /** A name can come and go repeatedly, so each change is sought after the name's previous one. */
+  private Times findNext(Content before, Content after, Map<String, Long> changedAt) {
+    var old = VectorShape.of(before.config().params());
+    var now = VectorShape.of(after.config().params());
+    long created = NEVER;
+    long dropped = 0;
+    for (var vector : old.entrySet()) {
+      if (!vector.getValue().equals(now.get(vector.getKey()))) {
+        long millis = advance(drops, vector.getKey(), changedAt);
+        dropped = millis == NEVER ? dropped : Math.max(dropped, millis);
+      }
+    }
+    for (var vector : now.entrySet()) {
+      if (!vector.getValue().equals(old.get(vector.getKey()))) {
+        created = Math.min(created, advance(creations, vector.getKey(), changedAt));
+      }
+    }
+    return new Times(created, dropped);
+  }
+
+  private static long advance(
+      Map<String, NavigableSet<Long>> byName, String name, Map<String, Long> changedAt) {
+    var times = byName.getOrDefault(name, Collections.emptyNavigableSet());
+    long millis =
+        Objects.requireNonNullElse(times.ceiling(changedAt.getOrDefault(name, 0L)), NEVER);
+    changedAt.put(name, millis);
+    return millis;
+  }
+}

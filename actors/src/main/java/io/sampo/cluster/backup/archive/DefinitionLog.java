@@ -1,0 +1,130 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * The versions of a collection's catalog entry whose dates in the archive are not final yet.
+ * Thread-safe.
+ */
+final class DefinitionLog {
+  /** Beyond this, as during a long outage of the store, versions are lost. */
+  private static final int MAX_VERSIONS = 256;
+
+  /** Each version lists all shards. Beyond so many in total, versions are combined if possible. */
+  private static final int MAX_LISTED_SHARDS = 4096;
+
+  /** Changes that were announced so close together may share a date. */
+  private static final long MAX_COMBINED_MILLIS = 1000;
+
+  /**
+   * A catalog entry, from when this peer learned it.
+   *
+   * @param announced when the last change of its settings was sent, preceded by the times of any
+   *     earlier ones whose results this peer has not seen
+   */
+  record Version(long sinceMillis, CollectionEntry entry, List<Long> announced) {
+    Version(long sinceMillis, CollectionEntry entry) {
+      this(sinceMillis, entry, List.of());
+    }
+
+    /** Returns the date of its settings, given a time up to which all are archived. */
+    long settingsMillis(long completeMillis) {
+      return announcedAfter(completeMillis).max().orElse(sinceMillis);
+    }
+
+    /** Returns true if it hides other settings, which were in force after that time. */
+    boolean hidesSettings(long completeMillis) {
+      long first = announcedAfter(completeMillis).min().orElse(sinceMillis);
+      return settingsMillis(completeMillis) - first > MAX_COMBINED_MILLIS;
+    }
+
+    private LongStream announcedAfter(long completeMillis) {
+      return announced.stream()
+          .mapToLong(Long::longValue)
+          .filter(millis -> completeMillis < millis && millis <= sinceMillis);
+    }
+
+    /** Describes the shards that serve reads, which is how a restore creates the collection. */
+    Content content() {
+      var content = Content.of(entry, List.of());
+      var shards =
+          entry.isKeyed()
+              ? content.keys().stream().flatMap(key -> key.shards().stream()).toList()
+              : IntStream.range(0, content.shardCount()).boxed().toList();
+      return new Content(
+          content.name(),
+          content.config(),
+          content.indexes(),
+          content.keys(),
+          content.shardCount(),
+          shards,
+          false,
+          content.keyProperties());
+    }
+  }
+
+  private final List<Version> versions = new ArrayList<>();
+
+  private boolean hasOverflowed;
+
+  void add(long nowMillis, CollectionEntry entry) {
+    add(nowMillis, entry, List.of());
+  }
+
+  synchronized void add(long nowMillis, CollectionEntry entry, List<Long> announced) {
+    var version = new Version(nowMillis, entry, announced);
+    if (isCrowded(entry) && onlyAdds(versions.getLast().entry(), entry)) {
+      // A key that appears too early is empty. One that appeared too late would lack its points.
+      var last = versions.removeLast();
+      version = new Version(last.sinceMillis(), entry, last.announced());
+    } else if (versions.size() > MAX_VERSIONS) {
+      versions.removeLast();
+      hasOverflowed = true;
+    }
+    versions.add(version);
+  }
+
+  private boolean isCrowded(CollectionEntry entry) {
+    return versions.size() >= MAX_VERSIONS / 2
+        || (long) versions.size() * entry.shards().size() > MAX_LISTED_SHARDS;
+  }
+
+  /** Returns true if the entries differ at most in their replicas and in new shard keys. */
+  private static boolean onlyAdds(CollectionEntry before, CollectionEntry after) {
+    return before.config().equals(after.config())
+        && before.indexes().equals(after.indexes())
+        && before.hasSameReshardingState(after)
+        && after.keys().byFirstShard().changesSince(before.keys().byFirstShard()).stream()
+            .noneMatch(change -> change.after() == null);
+  }
+
+  /** Returns true if a version has been lost, so that the chain cannot go on. */
+  synchronized boolean hasOverflowed() {
+    return hasOverflowed;
+  }
+
+  /** Forgets all but the newest version, for a new chain. */
+  synchronized void restart() {
+    versions.subList(0, Math.max(0, versions.size() - 1)).clear();
+    versions.replaceAll(version -> new Version(version.sinceMillis(), version.entry()));
+    hasOverflowed = false;
+  }
+
+  synchronized List<Version> pending() {
+    return List.copyOf(versions);
+  }
+
+  /** Forgets versions that {@link #pending} has returned. */
+  synchronized void remove(List<Version> archived) {
+    for (var version : archived) {
+      if (!versions.isEmpty() && versions.getFirst().equals(version)) {
+        versions.removeFirst();
+      }
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.api.backup.ArchivesApi.Restored;
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.api.moment.Moment;
+import io.sampo.cluster.api.moment.MomentParser;
+import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.cluster.backup.incremental.BackupRequest.StoredRange;
+import io.sampo.cluster.backup.restore.RestorePlan;
+import io.sampo.cluster.backup.restore.RestoreService;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the range with a requested moment, and has a peer whose store has it restore that. */
+record MomentRestorer(
+    ArchiveContext node, RestoreService restores, ArchiveLister lister, ArchiverClient client) {
+  /** How long a restore waits for the writes up to its moment. */
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
+
+  CompletionStage<Restored> restore(@Nullable String source, String at, String name) {
+    var moment = moment(at);
+    requireNew(name);
+    return node.async(() -> select(source, moment, name))
+        .thenCompose(
+            selected ->
+                node.backups()
+                    .peers()
+                    .ask(selected.range().peer(), selected.request())
+                    .thenApply(
+                        _ ->
+                            new Restored(
+                                selected.range().name(), name, selected.request().atMillis())));
+  }
+
+  /** Returns empty for the latest moment. */
+  private OptionalLong moment(String text) {
+    var now = Instant.ofEpochMilli(node.nowMillis());
+    return switch (MomentParser.parse(text, now, ZoneId.systemDefault())) {
+      case Moment.Latest() -> OptionalLong.empty();
+      case Moment.At(var time) -> OptionalLong.of(time.toEpochMilli());
+      case Moment.Unconfirmed(var reason, var choices) ->
+          throw new RejectedException(
+              new Rejection.BadInput(
+                  "The time '%s' %s. Send the one that you mean: %s"
+                      .formatted(
+                          text,
+                          reason,
+                          choices.stream()
+                              .map(Moment.Choice::label)
+                              .collect(Collectors.joining(" or ")))));
+    };
+  }
+
+  private void requireNew(String name) {
+    var state = node.catalog().state();
+    if (state.resolve(name).isPresent()) {
+      throw new RejectedException(
+          new Rejection.AlreadyExists(
+              "Collection `%s` already exists. A restore to a moment needs a new name"
+                  .formatted(name)));
+    }
+    RestorePlan.checkTarget(new SnapshotScope.OfCollection(name), state);
+    if (!restores.isDurable()) {
+      throw new RejectedException(
+          new Rejection.BadRequest(
+              "A peer runs an earlier version or has not been reached yet. Upgrade or start it first"));
+    }
+  }
+
+  private record Selection(StoredRange range, BackupRequest.RestoreMoment request) {}
+
+  private Selection select(@Nullable String source, OptionalLong moment, String target) {
+    var all = lister.index(lister.archiving());
+    var name =
+        source == null ? all.soleName(moment.orElse(Long.MAX_VALUE)) : resolve(source, moment, all);
+    var index = all.only(name);
+    // Even a listed moment needs that, because it may be from a copy that has taken the chain.
+    var own = index.ranges().stream().map(StoredRange::collection).distinct();
+    for (var entry : own.flatMap(collection -> node.archived(collection).stream()).toList()) {
+      client.flush(entry, moment.orElse(0), FLUSH_TIMEOUT).join();
+      index = lister.index(List.of()).only(name);
+    }
+    index.damaged().forEach(collection -> client.inspect(collection).join());
+    long atMillis = moment.isPresent() ? moment.getAsLong() : index.latest();
+    var range = index.at(atMillis);
+    return new Selection(
+        range,
+        new BackupRequest.RestoreMoment(range.collection(), range.chain(), atMillis, target));
+  }
+
+  /** An alias may have taken the name of a deleted collection, which it meant at the moment. */
+  private String resolve(String name, OptionalLong moment, ArchiveIndex all) {
+    return moment.isPresent() && all.covers(name, moment.getAsLong())
+        ? name
+        : node.catalog().state().aliases().getOrDefault(name, name);
+  }
+}

@@ -1,0 +1,123 @@
+package io.sampo.cluster.backup.archive;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The chain that this peer appends to. Its copy of the descriptor is the valid one, and replaces
+ * that in the store unless a later or foreign writer has taken the chain. Thread-safe; methods
+ * block.
+ */
+final class OpenChain {
+  /** A conditional write fails only if another writer is at work, or after its own repetition. */
+  private static final int MAX_ATTEMPTS = 3;
+
+  private final ArchiveContext node;
+  private final ChainWriter writer;
+  private final BooleanSupplier isClosed;
+
+  private volatile Chain stored;
+  private volatile @Nullable Chain rival;
+
+  /** The store's tag of a descriptor that equals {@link #stored}. */
+  private @Nullable String tag;
+
+  OpenChain(ArchiveContext node, ChainWriter writer, Chain stored, BooleanSupplier isClosed) {
+    this.node = node;
+    this.writer = writer;
+    this.stored = stored;
+    this.isClosed = isClosed;
+  }
+
+  ChainWriter writer() {
+    return writer;
+  }
+
+  /** Does not block. */
+  Chain stored() {
+    return stored;
+  }
+
+  /** Does not block. */
+  ArchiveSession session() {
+    return Objects.requireNonNull(stored.session());
+  }
+
+  /** Returns the descriptor of another writer, if an update has found one. Does not block. */
+  Optional<Chain> rival() {
+    return Optional.ofNullable(rival);
+  }
+
+  /** Changes the descriptor, or throws if there is a {@link #rival}. */
+  void update(UnaryOperator<Chain> change) {
+    if (!tryUpdate(change)) {
+      throw ArchiveRepository.changedMeanwhile();
+    }
+  }
+
+  /**
+   * Changes the descriptor, and replaces a lost one. Returns false if there is a {@link #rival}.
+   */
+  synchronized boolean tryUpdate(UnaryOperator<Chain> change) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      var seen = node.repository().findDescriptor(stored.collection(), stored.id()).orElse(null);
+      if (isClosed.getAsBoolean()
+          || (seen == null && node.archived(stored.collection()).isEmpty())) {
+        return true; // an archive that is switched off may be deleted
+      }
+      var found = seen == null ? null : read(seen);
+      if (found != null && (found.session() == null || !session().continues(found.session()))) {
+        rival = found;
+        return false;
+      }
+      var changed = change.apply(stored);
+      if (found == null) {
+        changed =
+            changed.after(
+                new Chain.Incident(
+                    node.nowMillis(),
+                    "the descriptor of the growing range was missing or damaged"));
+      }
+      boolean isCurrent = changed.equals(found);
+      if (isCurrent || write(seen, changed)) {
+        tag = isCurrent && seen != null ? seen.file().tag() : null;
+        stored = changed;
+        rival = null;
+        return true;
+      }
+    }
+    throw ArchiveRepository.changedMeanwhile();
+  }
+
+  private @Nullable Chain read(ArchiveRepository.Descriptor seen) {
+    return tag != null && tag.equals(seen.file().tag())
+        ? stored
+        : node.repository().readIfValid(seen).orElse(null);
+  }
+
+  private boolean write(ArchiveRepository.@Nullable Descriptor seen, Chain chain) {
+    if (seen != null) {
+      return node.repository().replace(seen, chain);
+    }
+    node.repository().write(chain);
+    return true;
+  }
+
+  /** Returns an end at this writer's last chunk, which hides those of any other. */
+  Chain.End endHere(String reason) {
+    return new Chain.End(node.nowMillis(), reason, writer.lastChunk().file());
+  }
+
+  /** Returns the newest moment that it restores, if it has a usable base. Does not block. */
+  OptionalLong restorableMillis() {
+    var base = stored.newestBase().orElse(null);
+    return base == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(
+            base.hole() == null ? writer.completeMillis() : base.hole().completeMillis());
+  }
+}

@@ -1,0 +1,125 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.data.feed.FeedCursor;
+import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.schema.VectorShape;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a restore to a moment adds to its base.
+ *
+ * @param content the collection's definition at that moment
+ * @param chunks those with operations of that time or an earlier one, in order
+ */
+record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) {
+
+  /** How long after the moment a replica that was cut off may have delivered its writes. */
+  private static final Duration MAX_LATENESS = Duration.ofDays(1);
+
+  /** Returns the number of the last chunk that a moment needs, or throws if one is missing. */
+  static long lastChunk(ArchiveRepository repository, Chain chain, Chain.Base base, long atMillis) {
+    var line = line(repository, chain, base.chunk(), atMillis);
+    if (line.completeMillis() < atMillis) {
+      throw lacks(
+          chain, line.end().chunk(), Math.max(line.completeMillis(), base.capturedMillis()));
+    }
+    long last = base.chunk();
+    long completeMillis = 0;
+    for (var chunk : line.chunks()) {
+      var name = chunk.name();
+      if (completeMillis < atMillis || name.oldestMillis() <= atMillis) {
+        last = name.number();
+      }
+      completeMillis = Math.max(completeMillis, name.completeMillis());
+    }
+    return last;
+  }
+
+  private static ChunkLine line(
+      ArchiveRepository repository, Chain chain, long baseChunk, long atMillis) {
+    return repository.chunks().line(chain, baseChunk, atMillis + MAX_LATENESS.toMillis());
+  }
+
+  static RejectedException lacks(Chain chain, long chunk, long sinceMillis) {
+    return new RejectedException(
+        new Rejection.BadInput(
+            "The archive of collection `%s` lacks its chunk %s, with the writes after %s"
+                .formatted(chain.name(), chunk, Instant.ofEpochMilli(sinceMillis))));
+  }
+
+  /** Reads the plan. Blocks. */
+  static ReplayPlan read(
+      ArchiveRepository repository, Chain chain, RestoreEntry.Source.Archive source, Content base) {
+    var line = line(repository, chain, source.baseChunk(), source.atMillis());
+    if (line.end().chunk() <= source.lastChunk()) {
+      throw lacks(chain, line.end().chunk(), source.baseMillis());
+    }
+    var needed =
+        line.chunks().stream()
+            .filter(chunk -> chunk.name().number() <= source.lastChunk())
+            .filter(chunk -> chunk.name().oldestMillis() <= source.atMillis())
+            .toList();
+    var byWriter = needed.stream().sorted(StoredChunk.BY_WRITER).toList();
+    var content = definition(repository, byWriter, source).orElse(base);
+    return new ReplayPlan(
+        content,
+        needed.stream().filter(chunk -> chunk.name().has(ChunkName.OPERATIONS)).toList(),
+        drops(repository, byWriter, source.atMillis(), content));
+  }
+
+  private static Optional<Content> definition(
+      ArchiveRepository repository, List<StoredChunk> chunks, RestoreEntry.Source.Archive source) {
+    return chunks.reversed().stream()
+        .filter(chunk -> chunk.name().has(ChunkName.DEFINITIONS))
+        .flatMap(chunk -> repository.chunks().readHeader(chunk).definitions().reversed().stream())
+        .filter(version -> version.sinceMillis() <= source.atMillis())
+        .findFirst()
+        .map(Chunk.Definition::content);
+  }
+
+  private static VectorDrops drops(
+      ArchiveRepository repository, List<StoredChunk> chunks, long atMillis, Content content) {
+    var drops = new ArrayList<VectorDrops.Drop>();
+    for (var chunk : chunks) {
+      if (chunk.name().has(ChunkName.VECTOR_DROPS)) {
+        try (var reserved = repository.memory().open(MemoryBudget.Use.REQUEST)) {
+          repository
+              .chunks()
+              .read(chunk, reserved)
+              .vectorDrops()
+              .filter(drop -> drop.time().toEpochMilli() <= atMillis)
+              .forEach(drops::add);
+        }
+      }
+    }
+    if (drops.isEmpty()) {
+      return VectorDrops.NONE;
+    }
+    // A shard id may have been used again. The cursor lists its latest incarnation last.
+    var current = new HashMap<Integer, ShardLog>();
+    FeedCursor.decode(repository.chunks().readHeader(chunks.getLast()).cursor())
+        .positions()
+        .keySet()
+        .forEach(log -> current.put(log.shard().value(), log));
+    current.keySet().retainAll(Set.copyOf(content.shards()));
+    return VectorDrops.of(drops, current.values());
+  }
+
+  /** Returns true if the files of a shard with one definition suit the other. */
+  static boolean hasSameSchema(Content one, Content other) {
+    return one.indexes().equals(other.indexes())
+        && one.config().versions().equals(other.config().versions())
+        && VectorShape.of(one.config().params()).equals(VectorShape.of(other.config().params()));
+  }
+}

@@ -1,0 +1,149 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.runtime.Futures;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has a collection's replicas vacuumed periodically while its bases hold deleted data. A base
+ * copies whole segments, so such data would otherwise enter every new one. The period is counted in
+ * the cluster's metadata, and so outlasts restarts, takeovers and chains. Methods block; one thread
+ * calls them.
+ */
+final class VacuumRunner {
+  /** Each keeps a replica open, and a collection may have thousands of closed ones. */
+  private static final int MAX_CONCURRENT_REPLICAS = 8;
+
+  private record Replica(ShardId shard, PeerId peer) {}
+
+  /** The shards that hold deleted data in a base. */
+  private record Finding(String base, List<ShardId> shards) {}
+
+  /** A vacuum that has not ended. A retry skips the replicas that are done. */
+  private record Attempt(long startedMillis, Set<Replica> done) {}
+
+  private final ArchiveContext node;
+  private final UUID collection;
+  private @Nullable Finding finding;
+  private @Nullable Attempt attempt;
+
+  VacuumRunner(ArchiveContext node, UUID collection) {
+    this.node = node;
+    this.collection = collection;
+  }
+
+  void runIfDue(Chain chain) {
+    var base = chain.newestBase().orElse(null);
+    var entry = node.archived(collection).filter(this::mayVacuum).orElse(null);
+    if (base == null || entry == null || shardsToVacuum(base).isEmpty()) {
+      return;
+    }
+    long now = node.nowMillis();
+    var last = node.lastVacuum(collection).orElse(null);
+    if (last == null) {
+      commit(new ArchiveClaims.Vacuum(now, 0));
+    } else if (!ArchivePolicy.precedes(base, last, now)
+        && node.policy().isVacuumDue(chain, base, last.startedMillis(), now)) {
+      if (attempt == null || node.policy().isVacuumDue(chain, base, attempt.startedMillis(), now)) {
+        requireRoom(base);
+        attempt = new Attempt(now, ConcurrentHashMap.newKeySet());
+      }
+      run(attempt, entry, shardsToVacuum(base));
+      attempt = null;
+    }
+  }
+
+  /** A local store links the old files, so rewriting them frees nothing until the base expires. */
+  private void requireRoom(Chain.Base base) {
+    if (!node.repository().hasRoom(base.sizeBytes())) {
+      throw new RejectedException(
+          new Rejection.InsufficientStorage(
+              "deleted data stay in the archive, because the disk of storage.snapshots_path has no"
+                  + " room for a second copy of the collection (%d bytes)"
+                      .formatted(base.sizeBytes())));
+    }
+  }
+
+  private boolean mayVacuum(CollectionEntry entry) {
+    return entry.config().optimizers().hasThreads()
+        && BaseCheck.isSettled(entry)
+        && node.isUpgraded();
+  }
+
+  private List<ShardId> shardsToVacuum(Chain.Base base) {
+    if (finding == null || !finding.base().equals(base.backup())) {
+      finding = new Finding(base.backup(), node.backups().shardsWithDeletedData(base.backup()));
+    }
+    return finding.shards();
+  }
+
+  private void run(Attempt current, CollectionEntry entry, List<ShardId> shards) {
+    var errors =
+        shards.stream()
+            .flatMap(shard -> replicas(entry, shard))
+            .filter(replica -> !current.done().contains(replica))
+            .gather(
+                Gatherers.mapConcurrent(
+                    MAX_CONCURRENT_REPLICAS, replica -> vacuum(replica, current.done())))
+            .flatMap(Optional::stream)
+            .toList();
+    if (!errors.isEmpty()) {
+      throw new RejectedException(new Rejection.ShardUnavailable(errors.getFirst()));
+    }
+    commit(new ArchiveClaims.Vacuum(current.startedMillis(), node.nowMillis()));
+  }
+
+  /** Returns the replicas that a base may copy, without those that are down if others are up. */
+  private Stream<Replica> replicas(CollectionEntry entry, ShardId shard) {
+    var active =
+        entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
+            .filter(replica -> replica.getValue().isActive())
+            .map(replica -> new Replica(shard, new PeerId(replica.getKey())))
+            .toList();
+    var alive = active.stream().filter(replica -> node.members().isAlive(replica.peer())).toList();
+    return (alive.isEmpty() ? active : alive).stream();
+  }
+
+  /** Returns the error, if there is one. */
+  private Optional<String> vacuum(Replica replica, Set<Replica> done) {
+    return node.backups()
+        .peers()
+        .ask(replica.peer(), new BackupRequest.Vacuum(collection, replica.shard()))
+        .handle(
+            (isHosted, failure) -> {
+              if (failure == null && isHosted) {
+                done.add(replica);
+                return Optional.<String>empty();
+              }
+              return Optional.of(
+                  "peer %s cannot vacuum the deleted data of shard %s: %s"
+                      .formatted(
+                          replica.peer(),
+                          replica.shard(),
+                          failure == null
+                              ? "it has no such replica"
+                              : Futures.cause(failure).getMessage()));
+            })
+        .join();
+  }
+
+  /** Hours may have passed, and a key that is set after the claim's release would stay for good. */
+  private void commit(ArchiveClaims.Vacuum vacuum) {
+    if (node.archived(collection).isPresent()) {
+      node.commit(ArchiveClaims.setVacuum(collection, vacuum));
+    }
+  }
+}

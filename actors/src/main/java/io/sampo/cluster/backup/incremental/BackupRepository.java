@@ -1,0 +1,234 @@
+package io.sampo.cluster.backup.incremental;
+
+import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.cluster.api.backup.BackupsApi.Backup;
+import io.sampo.cluster.backup.snapshot.JsonMemoryEstimator;
+import io.sampo.cluster.backup.store.SnapshotStore;
+import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
+import io.sampo.cluster.backup.store.TemporaryFiles;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The backups in this peer's snapshot store: one descriptor each, and data files that they share by
+ * content key. Methods block.
+ */
+public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, MemoryBudget memory) {
+  static final String ROOT = "backups";
+  static final String SUFFIX = ".json";
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackupRepository.class);
+  private static final String DAMAGED = ROOT + "/damaged";
+
+  /** Hides the latency of a bucket. */
+  private static final int MAX_CONCURRENT_LOOKUPS = 16;
+
+  private static final DateTimeFormatter SECOND =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss", Locale.ROOT);
+
+  /** Describes the valid backups, except for those named in {@code known}. */
+  List<Backup> list(Set<String> known) {
+    return descriptors(ROOT).stream()
+        .filter(file -> !known.contains(nameOf(file)))
+        .flatMap(file -> readIfValid(file).map(descriptor -> describe(file, descriptor)).stream())
+        .toList();
+  }
+
+  List<StoredFile> descriptors(String folder) {
+    return store.list(folder).stream().filter(file -> file.name().endsWith(SUFFIX)).toList();
+  }
+
+  Optional<StoredFile> find(String backup) {
+    return backup.indexOf('/') < 0 && backup.indexOf('\0') < 0
+        ? store.find(ROOT + "/" + backup + SUFFIX)
+        : Optional.empty();
+  }
+
+  /** Reads a descriptor; empty if it has been deleted since it was listed. */
+  Optional<BackupDescriptor> read(StoredFile file) throws BadSnapshotException {
+    try (var reserved = memory.open(MemoryBudget.Use.REQUEST);
+        var in = store.read(file.name())) {
+      reserved.grow(2 * file.sizeBytes());
+      return Optional.of(
+          BackupDescriptor.read(JsonMemoryEstimator.reserved(in.readAllBytes(), reserved)));
+    } catch (IOException e) {
+      throw StorageException.of(Path.of(file.name()), e);
+    } catch (StorageException | RejectedException e) {
+      if (store.find(file.name()).isEmpty()) {
+        return Optional.empty();
+      }
+      if (e instanceof RejectedException rejected
+          && rejected.rejection() instanceof Rejection.BadInput(var why)) {
+        throw new BadSnapshotException(why);
+      }
+      throw e;
+    }
+  }
+
+  /** Reads a descriptor. An invalid one yields empty, so it cannot block listing or deleting. */
+  Optional<BackupDescriptor> readIfValid(StoredFile file) {
+    try {
+      return read(file);
+    } catch (BadSnapshotException e) {
+      LOG.warn("Backup {} cannot be used: {}", nameOf(file), e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the collection whose archive has taken a backup. */
+  Optional<UUID> archiveOf(StoredFile file) {
+    return readIfValid(file).map(BackupDescriptor::origin).map(BackupsApi.Origin::archive);
+  }
+
+  /** Stores a descriptor under an unused name, which makes the backup visible. */
+  Backup publish(BackupDescriptor descriptor, PeerId creator, Instant now) {
+    for (var time = now.atZone(ZoneId.systemDefault()); ; time = time.plusSeconds(1)) {
+      var name = ROOT + "/" + SECOND.format(time) + "-" + creator + SUFFIX;
+      if (store.find(name).isEmpty()) {
+        store.write(name, descriptor.toBytes());
+        return describe(store.find(name).orElseThrow(), descriptor);
+      }
+    }
+  }
+
+  /** Returns the keys of all data files in a pool. */
+  Set<String> keys(long pool) {
+    return names(folder(pool));
+  }
+
+  private Set<String> names(String folder) {
+    return store.list(folder).stream()
+        .map(StoredFile::shortName)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** Lists all data files of the shared pool. */
+  List<StoredFile> dataFiles() {
+    return store.list(folder(BackupDescriptor.SHARED_POOL));
+  }
+
+  /** Looks up data files one by one, at a cost that does not depend on the size of the pool. */
+  List<StoredFile> dataFiles(Set<String> keys) {
+    return keys.stream()
+        .map(key -> dataFile(BackupDescriptor.SHARED_POOL, key))
+        .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_LOOKUPS, store::find))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  /** Stores a data file, which {@code copier} writes to the path that it is given. */
+  void add(String key, Consumer<Path> copier) {
+    var copy = temporary.next();
+    try {
+      copier.accept(copy);
+      store.add(copy, dataFile(BackupDescriptor.SHARED_POOL, key));
+    } finally {
+      LocalDisk.INSTANCE.delete(copy);
+    }
+  }
+
+  /** Returns the keys of the files, and the names of the backups, that were found damaged. */
+  Set<String> damagedKeys() {
+    return names(DAMAGED);
+  }
+
+  /** Returns when each of the {@link #damagedKeys} was marked. */
+  Map<String, Instant> damageTimes() {
+    return store.list(DAMAGED).stream()
+        .collect(Collectors.toMap(StoredFile::shortName, StoredFile::written));
+  }
+
+  /**
+   * Makes the next backup store the file again instead of depending on the damaged copy. Given the
+   * name of a backup, it makes an archive replace that base.
+   */
+  void markDamaged(String key) {
+    writeMarker(DAMAGED + "/" + key);
+  }
+
+  void unmarkDamaged(String key) {
+    removeMarker(DAMAGED + "/" + key);
+  }
+
+  /** Only warns of a failure, because restores work with credentials that cannot write. */
+  private void writeMarker(String name) {
+    try {
+      store.write(name, new byte[0]);
+    } catch (StorageException | RejectedException e) {
+      LOG.warn("Cannot write {}: {}", name, e.getMessage());
+    }
+  }
+
+  /** Only warns of a failure, because backups work with credentials that cannot delete. */
+  void removeMarker(String name) {
+    try {
+      store.remove(name);
+    } catch (StorageException | RejectedException e) {
+      LOG.warn("Cannot delete {}: {}", name, e.getMessage());
+    }
+  }
+
+  static String dataFile(long pool, String key) {
+    return folder(pool) + "/" + key;
+  }
+
+  private static String folder(long pool) {
+    return ROOT + "/files/" + pool;
+  }
+
+  static RejectedException notFound(String backup) {
+    return new RejectedException(new Rejection.NotFound("Backup " + backup + " not found"));
+  }
+
+  static RejectedException broken(String backup, BadSnapshotException why) {
+    return new RejectedException(new Rejection.BadInput(unusable(backup) + why.getMessage()));
+  }
+
+  /** Recognizes a {@link #broken} error, also from another peer, which sends only its text. */
+  static boolean isBroken(String backup, Throwable failure) {
+    return failure instanceof RejectedException rejected
+        && rejected.rejection() instanceof Rejection.BadInput(var message)
+        && message.startsWith(unusable(backup));
+  }
+
+  private static String unusable(String backup) {
+    return "The backup " + backup + " cannot be used: ";
+  }
+
+  static String nameOf(StoredFile file) {
+    var name = file.shortName();
+    return name.substring(0, name.length() - SUFFIX.length());
+  }
+
+  private static Backup describe(StoredFile file, BackupDescriptor descriptor) {
+    return new Backup(
+        nameOf(file),
+        file.written().toEpochMilli(),
+        descriptor.collectionNames(),
+        descriptor.sizeBytes(),
+        descriptor.addedBytes(),
+        descriptor.origin());
+  }
+}

@@ -1,0 +1,53 @@
+package io.sampo.cluster.backup.incremental;
+
+import io.sampo.cluster.backup.restore.ForkTask;
+import io.sampo.cluster.backup.restore.RestoreClient;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Reaches the peers that run the steps of restores.
+ *
+ * @param stores finds a live peer whose store has a backup
+ */
+record PeerRestoreClient(
+    BackupPeers peers,
+    Function<String, CompletionStage<Optional<PeerId>>> stores,
+    MetadataCommandClient commands,
+    ClusterMembershipView members)
+    implements RestoreClient {
+
+  @Override
+  public CompletionStage<?> runStep(PeerId peer, UUID collection, long since) {
+    return peers.ask(peer, new BackupRequest.RunStep(collection, since));
+  }
+
+  @Override
+  public CompletionStage<Optional<PeerId>> findPeerWith(RestoreEntry.Source source) {
+    return switch (source) {
+      case RestoreEntry.Source.Backup backup -> stores.apply(backup.name());
+      case RestoreEntry.Source.Archive archive -> stores.apply(archive.backup());
+      case RestoreEntry.Source.Fork _ ->
+          CompletableFuture.completedStage(Optional.of(peers.self()));
+      case RestoreEntry.Source.Snapshot() -> CompletableFuture.completedStage(Optional.empty());
+    };
+  }
+
+  @Override
+  public CompletionStage<ForkTask.Result> runForkTask(PeerId peer, ForkTask task) {
+    return peers.ask(peer, new BackupRequest.Fork(task));
+  }
+
+  @Override
+  public CompletionStage<Boolean> commit(CatalogCommand command) {
+    return commands.execute(command, null);
+  }
+}

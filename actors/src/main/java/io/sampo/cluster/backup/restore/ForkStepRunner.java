@@ -1,0 +1,175 @@
+package io.sampo.cluster.backup.restore;
+
+import io.sampo.cluster.api.backup.RestoreStage;
+import io.sampo.cluster.api.collections.ShardKeyProperties;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.IncarnationRules;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.VectorShape;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Fills some shards of a fork on all their peers. A replica that fails is left to recovery, as long
+ * as another one succeeds. Every step can be repeated after a crash. Methods block.
+ */
+record ForkStepRunner(
+    Catalog catalog, RestoreClient client, CollectionEntry entry, RestoreEntry restore) {
+  /** Bounds the replicas that a peer pins at once, and the work that a crash repeats. */
+  private static final int SHARDS_PER_STEP = 32;
+
+  /** Returns the command that commits the next step. */
+  CatalogCommand.AdvanceRestore next() {
+    var step = restore.step();
+    var wanted = new LinkedHashMap<ShardId, List<PeerId>>();
+    entry.shards().keySet().stream()
+        .skip(step.done())
+        .limit(SHARDS_PER_STEP)
+        .map(ShardId::new)
+        .forEach(shard -> wanted.put(shard, holders(shard)));
+    requireUnchangedSource(wanted);
+    var filled = align(link(wanted));
+    requireUnchangedSource(Map.of());
+
+    var failed = new LinkedHashMap<ShardId, List<PeerId>>();
+    wanted.forEach(
+        (shard, peers) -> failed.put(shard, without(peers, filled.getOrDefault(shard, List.of()))));
+    failed.values().removeIf(List::isEmpty);
+    int done = step.done() + wanted.size();
+    if (done == step.total()
+        && entry.shardIds().stream().anyMatch(shard -> holders(shard).isEmpty())) {
+      throw failure("a peer with its only replica of a shard was removed");
+    }
+    var next = step.at(done < step.total() ? RestoreStage.COPYING : RestoreStage.FINISHED, done);
+    return new CatalogCommand.AdvanceRestore(entry.uuid(), restore.since(), next, null, failed);
+  }
+
+  /** Returns the peers that have linked each shard, or throws if some shard has none. */
+  private Map<ShardId, List<PeerId>> link(Map<ShardId, List<PeerId>> wanted) {
+    var errors = run(ForkTask.Phase.LINK, wanted);
+    var linked = new LinkedHashMap<ShardId, List<PeerId>>();
+    wanted.forEach(
+        (shard, peers) -> {
+          var failed = errors.getOrDefault(shard, Map.of());
+          if (failed.size() == peers.size()) {
+            throw new RejectedException(failed.values().iterator().next());
+          }
+          linked.put(shard, without(peers, failed.keySet()));
+        });
+    return linked;
+  }
+
+  /** Returns the peers whose replicas are equal: those that have all writes, or else any one. */
+  private Map<ShardId, List<PeerId>> align(Map<ShardId, List<PeerId>> linked) {
+    var replicated = new LinkedHashMap<>(linked);
+    replicated.values().removeIf(peers -> peers.size() == 1);
+    var equal = new LinkedHashMap<>(linked);
+    run(ForkTask.Phase.ALIGN, replicated)
+        .forEach(
+            (shard, failed) -> {
+              var peers = linked.getOrDefault(shard, List.of());
+              var aligned = without(peers, failed.keySet());
+              var reachable =
+                  peers.stream()
+                      .filter(peer -> failed.get(peer) instanceof Rejection.Precondition)
+                      .limit(1)
+                      .toList();
+              if (aligned.isEmpty() && reachable.isEmpty()) {
+                throw new RejectedException(failed.values().iterator().next());
+              }
+              equal.put(shard, aligned.isEmpty() ? reachable : aligned);
+            });
+    return equal;
+  }
+
+  /** Runs a phase on all peers in parallel, and returns the errors by shard and peer. */
+  private Map<ShardId, Map<PeerId, Rejection>> run(
+      ForkTask.Phase phase, Map<ShardId, List<PeerId>> shards) {
+    var results = new HashMap<PeerId, CompletableFuture<ForkTask.Result>>();
+    for (var peer : shards.values().stream().flatMap(List::stream).distinct().toList()) {
+      var own = new LinkedHashMap<>(shards);
+      own.values().removeIf(peers -> !peers.contains(peer));
+      results.put(peer, ask(peer, new ForkTask(phase, entry.uuid(), restore.since(), own)));
+    }
+    var errors = new HashMap<ShardId, Map<PeerId, Rejection>>();
+    results.forEach(
+        (peer, result) ->
+            result
+                .join()
+                .errors()
+                .forEach(
+                    (shard, error) ->
+                        errors.computeIfAbsent(shard, _ -> new HashMap<>()).put(peer, error)));
+    return errors;
+  }
+
+  private CompletableFuture<ForkTask.Result> ask(PeerId peer, ForkTask task) {
+    var error = new Rejection.ShardUnavailable("peer " + peer + " does not respond");
+    var unreachable =
+        new ForkTask.Result(
+            task.shards().keySet().stream().collect(Collectors.toMap(shard -> shard, _ -> error)));
+    return client.members().isAlive(peer)
+        ? client.runForkTask(peer, task).exceptionally(_ -> unreachable).toCompletableFuture()
+        : CompletableFuture.completedFuture(unreachable);
+  }
+
+  /** Fails the fork if the source's files no longer fit it, or no longer are on its peers. */
+  private void requireUnchangedSource(Map<ShardId, List<PeerId>> needed) {
+    var source =
+        catalog
+            .state()
+            .collection(restore.fork().orElseThrow().collection())
+            .orElseThrow(() -> failure("its source was deleted"));
+    var restored = source.restore();
+    if (source.lastResharding() > restore.started()
+        || (restored != null && restored.started() > restore.started())) {
+      throw failure("its source was resharded or restored meanwhile");
+    }
+    if (!VectorShape.of(source.config().params()).equals(VectorShape.of(entry.config().params()))
+        || !source.config().versions().recreatedAfter(restore.started()).isEmpty()) {
+      throw failure("the named vectors changed meanwhile");
+    }
+    for (var key : source.keys()) {
+      // Its points may have left the fallback key before that was linked.
+      if (key.firstShard() <= entry.lastKeyed()
+          && entry.key(key.key()).isEmpty()
+          && !ShardKeyProperties.awaitsPoints(source, key)) {
+        throw failure("the shard key " + key.key().shown() + " got its points meanwhile");
+      }
+    }
+    needed.forEach(
+        (shard, peers) -> {
+          if (peers.stream()
+              .flatMap(peer -> source.stateAt(peer, shard).stream())
+              .noneMatch(ReplicaState::isActive)) {
+            throw failure("shard " + shard + " of its source was moved or deleted meanwhile");
+          }
+        });
+  }
+
+  private RejectedException failure(String why) {
+    return new RejectedException(
+        new Rejection.BadRequest(
+            "The fork %s failed, because %s; try again".formatted(entry.name(), why)));
+  }
+
+  private List<PeerId> holders(ShardId shard) {
+    return IncarnationRules.carriedOver(entry, shard);
+  }
+
+  private static List<PeerId> without(List<PeerId> peers, Collection<PeerId> removed) {
+    return peers.stream().filter(peer -> !removed.contains(peer)).toList();
+  }
+}

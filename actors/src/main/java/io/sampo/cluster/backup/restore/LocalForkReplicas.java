@@ -1,0 +1,194 @@
+package io.sampo.cluster.backup.restore;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.model.WriteTerms;
+import io.sampo.shard.replication.PerKeyTaskQueue;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Fills this peer's replicas of forks from its replicas of their sources. Sealed files are linked,
+ * and neither read nor verified. Thread-safe.
+ */
+public final class LocalForkReplicas {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** The size of one batch of operations from another peer's WAL. */
+  private static final long BATCH_BYTES = 8L << 20;
+
+  private final RestoreService.Dependencies node;
+  private final SoleReplicaFiles files;
+  private final ReplicaClient others;
+  private final Executor waits;
+
+  /** A repeated step may reach a replica while the earlier attempt is still at work. */
+  private final PerKeyTaskQueue<ReplicaId> turns = new PerKeyTaskQueue<>();
+
+  /** Creates the service; {@code waits} runs tasks that wait for replicas and other peers. */
+  public LocalForkReplicas(
+      RestoreService.Dependencies node,
+      SoleReplicaFiles files,
+      ReplicaClient others,
+      Executor waits) {
+    this.node = node;
+    this.files = files;
+    this.others = others;
+    this.waits = waits;
+  }
+
+  /** Runs a task for all its shards in parallel. */
+  public CompletionStage<ForkTask.Result> run(ForkTask task) {
+    var errors = new ConcurrentHashMap<ShardId, Rejection>();
+    return node.catalog()
+        .await(task.since(), TIMEOUT)
+        .thenCompose(
+            _ ->
+                CompletableFuture.allOf(
+                    task.shards().keySet().stream()
+                        .map(
+                            shard ->
+                                run(task, new ReplicaId(task.collection(), shard))
+                                    .exceptionally(
+                                        failure -> {
+                                          errors.put(shard, RestoreActor.errorOf(failure));
+                                          return null;
+                                        })
+                                    .toCompletableFuture())
+                        .toArray(CompletableFuture[]::new)))
+        .thenApply(_ -> new ForkTask.Result(errors));
+  }
+
+  private CompletionStage<Void> run(ForkTask task, ReplicaId id) {
+    return turns.take(
+        id,
+        () ->
+            CompletableFuture.runAsync(
+                () -> {
+                  var fork =
+                      current(task)
+                          .orElseThrow(
+                              () ->
+                                  new RejectedException(
+                                      new Rejection.Precondition("this step of the fork is over")));
+                  var source = new ReplicaId(fork.collection(), id.shard());
+                  switch (task.phase()) {
+                    case LINK -> link(task, source, id);
+                    case ALIGN ->
+                        task.shards().getOrDefault(id.shard(), List.of()).stream()
+                            .filter(peer -> !peer.equals(node.self()))
+                            .forEach(peer -> align(task, source, id, peer));
+                  }
+                },
+                waits));
+  }
+
+  private Optional<RestoreEntry.Source.Fork> current(ForkTask task) {
+    return node.catalog()
+        .state()
+        .collection(task.collection())
+        .flatMap(CollectionEntry::runningRestore)
+        .filter(restore -> restore.since() == task.since())
+        .flatMap(RestoreEntry::fork);
+  }
+
+  private void link(ForkTask task, ReplicaId source, ReplicaId id) {
+    node.points()
+        .awaitLocalReplica(id)
+        .toCompletableFuture()
+        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .join();
+    var replica =
+        node.replicas()
+            .find(source)
+            .filter(ReplicaFileSnapshotStore::isCurrent)
+            .orElseThrow(() -> unavailable(source));
+    var pinned = files.files().frozen().resolve(files.ids().get().toString());
+    try {
+      replica.freeze(pinned).toCompletableFuture().join();
+      files.install(id, pinned, false, () -> current(task).isPresent());
+    } finally {
+      LocalDisk.INSTANCE.delete(pinned);
+    }
+  }
+
+  /**
+   * Adds the operations that only the fork's replica on {@code peer} has. Its own WAL lacks them,
+   * so they come from that of its source, where later writes follow them.
+   *
+   * @throws RejectedException a {@code Precondition} if this replica is intact, but cannot get them
+   */
+  private void align(ForkTask task, ReplicaId source, ReplicaId id, PeerId peer) {
+    var replica = node.replicas().find(id).orElseThrow(() -> unavailable(id));
+    var terms = WriteTerms.when(() -> current(task).isPresent());
+    var wanted = ask(peer, others.version(peer, id, TIMEOUT)).versionVector();
+    for (var own = versionOf(replica); !own.covers(wanted); own = versionOf(replica)) {
+      var delta = ask(peer, others.missing(peer, source, own, BATCH_BYTES, TIMEOUT)).missing();
+      var logged =
+          (delta instanceof WalDelta.Operations(var operations, _)
+                  ? operations
+                  : List.<ReplicaEvent.OperationLogged>of())
+              .stream()
+                  .filter(operation -> wanted.has(operation.stamp()))
+                  .map(
+                      operation ->
+                          replica
+                              .submit(
+                                  new ReplicaWriteRequest.Copied(
+                                      operation.stamp(), operation.update()),
+                                  false,
+                                  terms)
+                              .here()
+                              .logged()
+                              .toCompletableFuture())
+                  .toList();
+      if (logged.isEmpty()) {
+        throw new RejectedException(
+            new Rejection.Precondition(
+                "the WAL of peer " + peer + " lacks writes to shard " + id.shard()));
+      }
+      logged.forEach(CompletableFuture::join);
+    }
+    replica.settled().toCompletableFuture().join();
+  }
+
+  private static <T> T ask(PeerId peer, CompletionStage<T> response) {
+    try {
+      return response.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw new RejectedException(
+          new Rejection.Precondition(
+              "peer " + peer + " has failed: " + RestoreActor.errorOf(e).text()));
+    }
+  }
+
+  private static VersionVector versionOf(ReplicaHandle replica) {
+    return replica.replica().toCompletableFuture().join().versionVector();
+  }
+
+  private RejectedException unavailable(ReplicaId id) {
+    return new RejectedException(
+        new Rejection.ShardUnavailable(
+            "peer %s has no current replica of shard %s".formatted(node.self(), id.shard())));
+  }
+}

@@ -1,0 +1,182 @@
+package io.sampo.cluster.backup.restore;
+
+import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.api.collections.ShardKeyProperties;
+import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.IncarnationRules;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.NewVector;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a collection the shard keys, replicas, vectors and payload indexes that a restore needs.
+ * Idempotent.
+ */
+record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
+  private static final Logger LOG = LoggerFactory.getLogger(RestorePreparer.class);
+  private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(10);
+
+  /** Blocks. */
+  void prepare() {
+    var plan = run.plan();
+    // The collection may have changed while the files were downloaded.
+    RestorePlan.compare(run.entry(), plan.content());
+    createKeys(plan.content());
+    join(node.points().awaitReplicas(run.entry()));
+    var retained = run.source().retention().indexes();
+    for (var shard : plan.targets(run.entry())) {
+      var entry = run.entry();
+      var setAside =
+          retained == RestoreSource.Retention.Indexes.ALL
+              ? List.<PeerId>of()
+              : node.incarnations().setAsideElsewhere(entry, shard);
+      if (isLost(entry, shard, setAside)) {
+        recreate(entry, shard, setAside);
+      }
+    }
+    createVectors(plan.content());
+    alignIndexes(run.entry(), plan.content().indexes(), retained);
+  }
+
+  private void createKeys(Content content) {
+    var replicas = new HashMap<ShardKey, @Nullable Integer>();
+    content.keyProperties().forEach(key -> replicas.put(key.key(), key.replicas()));
+    for (var key : content.keys()) {
+      var entry = run.entry();
+      if (entry.key(key.key()).isEmpty()) {
+        var wanted =
+            new ShardKeyProperties(key.key(), key.shards().size(), false, replicas.get(key.key()));
+        join(
+            node.points().createShardKey(entry.name(), NewShardKey.copyOf(wanted, entry.config())));
+      }
+    }
+  }
+
+  /** Creates the missing keys that were Partial. They take no part in the restore. Blocks. */
+  void createUnfilledKeys() {
+    for (var key : run.plan().content().keyProperties()) {
+      var entry = run.entry();
+      if (key.unfilled() && entry.key(key.key()).isEmpty()) {
+        join(
+            node.collections()
+                .createShardKey(entry.name(), NewShardKey.copyOf(key, entry.config()), null));
+      }
+    }
+  }
+
+  /** Creates the named vectors that have been deleted since. */
+  private void createVectors(Content content) {
+    NewVector.of(content.config().params())
+        .forEach(
+            (name, vector) -> {
+              var entry = run.entry();
+              if (!NewVector.of(entry.config().params()).containsKey(name)) {
+                join(
+                    node.collections()
+                        .createVectorName(entry.name(), name, vector, WriteOptions.WAIT));
+              }
+            });
+  }
+
+  private boolean isLost(CollectionEntry entry, ShardId shard, List<PeerId> setAside) {
+    boolean isHere =
+        entry.stateAt(node.self(), shard).filter(IncarnationRules::isInSync).isPresent()
+            && !isLocal(entry.replica(shard), replica -> replica.damage().isPresent());
+    return !isHere && !entry.hasInSyncReplicaElsewhere(node.self(), shard, setAside);
+  }
+
+  /**
+   * Gives a shard without a usable replica an empty one on this peer.
+   *
+   * @param setAside the peers whose in-sync replicas are unusable and may be given up
+   */
+  private void recreate(CollectionEntry entry, ShardId shard, List<PeerId> setAside) {
+    LOG.warn(
+        "Shard {} of collection {} has no usable replica; recreating it on this peer",
+        shard,
+        entry.name());
+    var id = entry.replica(shard);
+    var renewal =
+        run.isDurable() ? new CatalogCommand.ReviveShard.Renewal.Recreate(setAside) : null;
+    node.commit(new CatalogCommand.ReviveShard(entry.uuid(), shard, node.self(), renewal));
+    await(
+        shard,
+        "its new replica does not open",
+        OPEN_TIMEOUT,
+        _ -> isLocal(id, ReplicaHandle::isOpen));
+    node.commit(
+        new CatalogCommand.SetReplicaStates(
+            entry.uuid(), List.of(shard), node.self(), ReplicaState.PARTIAL, ReplicaState.ACTIVE));
+    await(
+        shard,
+        "its new replica does not serve",
+        OPEN_TIMEOUT,
+        _ -> isLocal(id, ReplicaHandle::leads));
+    if (renewal == null) {
+      // Without incarnations, Dead replicas resend their old writes, which the restore must follow.
+      await(
+          shard,
+          "its Dead replicas are not back yet",
+          RECOVERY_TIMEOUT,
+          now ->
+              node.members().alive().stream()
+                  .flatMap(peer -> now.stateAt(peer, shard).stream())
+                  .allMatch(ReplicaState::isHealthy));
+    }
+  }
+
+  private void alignIndexes(
+      CollectionEntry entry,
+      Map<String, FieldSchema> wanted,
+      RestoreSource.Retention.Indexes retained) {
+    for (var field : entry.indexes().keySet()) {
+      if (retained == RestoreSource.Retention.Indexes.NONE && !wanted.containsKey(field)) {
+        join(
+            node.collections()
+                .deleteFieldIndex(entry.name(), JsonPath.of(field), WriteOptions.WAIT));
+      }
+    }
+    wanted.forEach(
+        (field, schema) -> {
+          var own = entry.indexes().get(field);
+          if (own == null
+              || (retained != RestoreSource.Retention.Indexes.ALL && !own.equals(schema))) {
+            join(node.points().createFieldIndex(entry.name(), JsonPath.of(field), schema));
+          }
+        });
+  }
+
+  private boolean isLocal(ReplicaId id, Predicate<ReplicaHandle> condition) {
+    return node.replicas().find(id).filter(condition).isPresent();
+  }
+
+  private void await(
+      ShardId shard, String otherwise, Duration limit, Predicate<CollectionEntry> condition) {
+    if (!run.await(limit, condition)) {
+      throw RestoreRun.unavailable(shard, otherwise);
+    }
+  }
+
+  private static void join(CompletionStage<?> stage) {
+    stage.toCompletableFuture().join();
+  }
+}

@@ -1,0 +1,386 @@
+package io.sampo.cluster.backup.restore;
+
+import io.sampo.cluster.api.backup.RestoreStage;
+import io.sampo.cluster.api.collections.CollectionsApi;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.IncarnationRules;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreOutcome;
+import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.collection.RestoredPointWriter;
+import io.sampo.cluster.data.incarnation.ShardIncarnations;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.port.EngineFactory;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.PerKeyTaskQueue;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts restores whose source is on this peer, and runs their steps when a supervisor asks. It
+ * retains a source until its restore has ended. Thread-safe.
+ */
+public final class RestoreService {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreService.class);
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
+
+  /** How long a caller waits for its turn, and then for the end of its restore. */
+  private static final Duration WAIT_TIMEOUT = Duration.ofDays(7);
+
+  /**
+   * The services of this peer.
+   *
+   * @param engines opens a shard of a source for reading
+   * @param opensShards false in recovery mode
+   * @param steps has a thread for each running restore
+   */
+  public record Dependencies(
+      PeerId self,
+      Catalog catalog,
+      MetadataCommandClient commands,
+      ClusterMembershipView members,
+      ReplicaRegistry replicas,
+      CollectionsApi collections,
+      RestoredPointWriter points,
+      ShardIncarnations incarnations,
+      EngineFactory engines,
+      boolean opensShards,
+      Executor steps) {
+
+    boolean commit(CatalogCommand command) {
+      return commands.execute(command, COMMIT_TIMEOUT).toCompletableFuture().join();
+    }
+  }
+
+  private final Dependencies node;
+  private final Function<RestoreEntry.Job, RestoreSource> reopen;
+  private final StagedSnapshots snapshots;
+  private final Map<UUID, RestoreSource> sources = new ConcurrentHashMap<>();
+
+  /** The jobs whose callers are waiting; the catalog may not have them yet. */
+  private final Set<UUID> awaited = ConcurrentHashMap.newKeySet();
+
+  /** Orders the steps of each job, and the release of its source. */
+  private final PerKeyTaskQueue<UUID> turns = new PerKeyTaskQueue<>();
+
+  private final Object withoutCatalogLock = new Object();
+
+  /** Set once this peer has opened its shards. */
+  private volatile @Nullable RestoreClient client;
+
+  /** Creates the service; {@code reopen} opens the source of a job that this peer takes up. */
+  public RestoreService(
+      Dependencies node,
+      StagedSnapshots snapshots,
+      Function<RestoreEntry.Job, RestoreSource> reopen) {
+    this.node = node;
+    this.snapshots = snapshots;
+    this.reopen = reopen;
+  }
+
+  /** Accepts steps from now on, and starts deleting the sources that no restore needs. */
+  public void start(RestoreClient peers) {
+    client = peers;
+    SystemScheduler.INSTANCE.repeat(SWEEP_INTERVAL, node.steps(), this::sweep);
+  }
+
+  /** Returns true if all peers can apply a restore's events, so that it outlasts a crash. */
+  public boolean isDurable() {
+    return node.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_3);
+  }
+
+  /** Returns true if a caller on this peer is waiting for a restore. */
+  public boolean isBusy() {
+    return !awaited.isEmpty();
+  }
+
+  /** Restores all collections of the source, which it closes when the restore ends. Blocks. */
+  public void restore(RestoreSource source) {
+    var id = source.id();
+    awaited.add(id);
+    sources.put(id, source);
+    try {
+      requireAvailable(source);
+      if (source.plans().isEmpty()) {
+        return;
+      }
+      var job = new RestoreEntry.Job(id, source.origin(), 0, source.plans().size());
+      if (isDurable()) {
+        startAndAwait(job, source);
+      } else {
+        synchronized (withoutCatalogLock) {
+          runWithoutCatalog(job, source);
+        }
+      }
+      node.members()
+          .awaitCatalog(node.catalog().state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
+          .exceptionally(_ -> null) // a slow peer fails nothing
+          .toCompletableFuture()
+          .join();
+      release(id).toCompletableFuture().join();
+    } finally {
+      awaited.remove(id);
+      // After a start without a response, only current metadata show whether the restore runs.
+      if (node.members().isUpToDate() && !runningJobs().contains(id)) {
+        var _ = release(id);
+      }
+    }
+  }
+
+  /** Rejects a restore that could only wait, before it changes anything. */
+  private void requireAvailable(RestoreSource source) {
+    if (!node.opensShards()) {
+      throw new RejectedException(
+          new Rejection.Precondition("this peer is in recovery mode, and restores nothing"));
+    }
+    for (var plan : source.plans()) {
+      var entry = node.catalog().state().resolve(plan.collection()).orElse(null);
+      if (entry == null) {
+        continue;
+      }
+      var readOnly = StandbyRules.readOnly(node.catalog().state(), entry);
+      if (readOnly.isPresent()) {
+        throw new RejectedException(readOnly.get());
+      }
+      if (!queues(source) && entry.runningRestore().isPresent()) {
+        throw new RejectedException(RestoreRules.unfinished(entry).orElseThrow());
+      }
+      for (var shard : plan.targets(entry)) {
+        var inSync =
+            node.members().known().stream()
+                .filter(
+                    peer ->
+                        entry.stateAt(peer, shard).filter(IncarnationRules::isInSync).isPresent())
+                .toList();
+        if (!inSync.isEmpty()
+            && inSync.stream().noneMatch(node.members()::isAlive)
+            && !source.retention().shards().contains(shard)) {
+          throw RestoreRun.unavailable(shard, "its in-sync replicas are down");
+        }
+      }
+    }
+  }
+
+  /** Snapshots wait for their turn, because tools upload those of a collection's shards at once. */
+  private static boolean queues(RestoreSource source) {
+    return source.origin() instanceof RestoreEntry.Source.Snapshot;
+  }
+
+  private void startAndAwait(RestoreEntry.Job job, RestoreSource source) {
+    var outcome =
+        new RestoreOutcome(job.id(), source.plans().stream().map(RestorePlan::collection).toList());
+    // Listen first: the next restore of the collection may replace the outcome at once.
+    var _ = node.catalog().await(outcome, WAIT_TIMEOUT);
+    try {
+      startInTurn(job, source);
+    } catch (RuntimeException e) {
+      outcome.cancel();
+      throw e;
+    }
+    outcome.startedBy(node.catalog().state().index());
+    node.catalog().await(outcome, WAIT_TIMEOUT).toCompletableFuture().join();
+    outcome.requireSuccess();
+  }
+
+  private void startInTurn(RestoreEntry.Job job, RestoreSource source) {
+    var name = source.plans().getFirst().collection();
+    while (true) {
+      var before = node.catalog().state().resolve(name).map(CollectionEntry::restore);
+      try {
+        node.commit(startCommand(job, source, null));
+        return;
+      } catch (CompletionException e) {
+        var other =
+            node.catalog()
+                .state()
+                .resolve(name)
+                .map(CollectionEntry::restore)
+                .filter(last -> !last.job().id().equals(job.id()));
+        boolean lostTurn =
+            other.filter(last -> last.stage().isRunning() || !other.equals(before)).isPresent();
+        if (!queues(source)
+            || !lostTurn
+            || !(e.getCause() instanceof RejectedException error)
+            || error.rejection().isTransient()) {
+          throw e;
+        }
+      }
+      node.catalog()
+          .await(
+              state -> state.resolve(name).flatMap(CollectionEntry::runningRestore).isEmpty(),
+              WAIT_TIMEOUT)
+          .toCompletableFuture()
+          .join();
+    }
+  }
+
+  private CatalogCommand.StartRestore startCommand(
+      RestoreEntry.Job job,
+      RestoreSource source,
+      CatalogCommand.@Nullable AdvanceRestore previous) {
+    var plan = source.plans().get(job.position());
+    var step =
+        job.position() == 0 && source.shardsToValidate() > 0
+            ? new RestoreEntry.Step(
+                node.self(), RestoreStage.VALIDATING, 0, source.shardsToValidate())
+            : new RestoreEntry.Step(node.self(), RestoreStage.PREPARING, 0, plan.shards().size());
+    var existing = node.catalog().state().resolve(plan.collection());
+    // A restore to a moment never takes over a collection: its creation then fails.
+    if (existing.isPresent() && !(job.source() instanceof RestoreEntry.Source.Archive)) {
+      return new CatalogCommand.StartRestore(existing.get().uuid(), null, job, step, previous);
+    }
+    var creation = node.points().creation(plan.collection(), plan.content().config());
+    return new CatalogCommand.StartRestore(creation.uuid(), creation, job, step, previous);
+  }
+
+  /** Runs the same steps without committing them, because some peer could not apply that. */
+  private void runWithoutCatalog(RestoreEntry.Job first, RestoreSource source) {
+    int validated = 0;
+    while (validated < source.shardsToValidate()) {
+      validated = source.validate(validated);
+    }
+    for (var job = first; job != null; job = job.next().orElse(null)) {
+      var start = startCommand(job, source, null);
+      if (start.creation() != null) {
+        node.commit(start.creation());
+      }
+      long index = node.catalog().state().index();
+      var step =
+          new RestoreEntry.Step(
+              node.self(),
+              RestoreStage.PREPARING,
+              0,
+              source.plans().get(job.position()).shards().size());
+      while (step.stage().isRunning()) {
+        var restore = new RestoreEntry(job, step, index, index, false, true, null);
+        step =
+            new RestoreStepRunner(
+                    node,
+                    new RestoreRun(node.catalog(), start.collection(), restore, source, false))
+                .next();
+      }
+    }
+  }
+
+  /**
+   * Runs the step that began at catalog index {@code since} and commits the next, unless it is
+   * over.
+   */
+  public CompletionStage<Void> runStep(UUID collection, long since) {
+    var peers = client;
+    if (peers == null || !node.opensShards()) {
+      return CompletableFuture.failedStage(
+          new RejectedException(
+              new Rejection.ShardUnavailable(
+                  "peer " + node.self() + " has not opened its shards")));
+    }
+    return node.catalog()
+        .await(since, COMMIT_TIMEOUT)
+        .thenCompose(
+            _ ->
+                current(collection, since)
+                    .map(
+                        restore ->
+                            inTurn(
+                                restore.job().id(),
+                                () ->
+                                    current(collection, since)
+                                        .ifPresent(now -> run(collection, now, peers))))
+                    .orElseGet(() -> CompletableFuture.completedStage(null)));
+  }
+
+  private Optional<RestoreEntry> current(UUID collection, long since) {
+    return node.catalog()
+        .state()
+        .collection(collection)
+        .flatMap(CollectionEntry::runningRestore)
+        .filter(restore -> restore.since() == since);
+  }
+
+  private void run(UUID collection, RestoreEntry restore, RestoreClient peers) {
+    if (restore.fork().isEmpty()) {
+      runFromSource(collection, restore);
+    } else {
+      node.catalog()
+          .state()
+          .collection(collection)
+          .ifPresent(
+              entry ->
+                  node.commit(new ForkStepRunner(node.catalog(), peers, entry, restore).next()));
+    }
+  }
+
+  private void runFromSource(UUID collection, RestoreEntry restore) {
+    var job = restore.job();
+    var source = sources.get(job.id());
+    if (source == null) {
+      source = reopen.apply(job);
+      sources.put(job.id(), source);
+    }
+    var run = new RestoreRun(node.catalog(), collection, restore, source, true);
+    var next = new RestoreStepRunner(node, run).next();
+    var advance = new CatalogCommand.AdvanceRestore(collection, restore.since(), next, null);
+    boolean isFinished = next.stage() == RestoreStage.FINISHED;
+    var following = job.next().filter(_ -> isFinished);
+    if (node.commit(
+            following.isPresent() ? startCommand(following.get(), source, advance) : advance)
+        && isFinished) {
+      LOG.info("Restored collection {}", run.plan().collection());
+    }
+  }
+
+  /** Releases the sources of the restores that have ended without a caller, as after a restart. */
+  private void sweep() {
+    var unused = new HashSet<>(sources.keySet());
+    unused.addAll(snapshots.leftovers());
+    unused.removeAll(awaited);
+    if (!unused.isEmpty() && node.members().isUpToDate()) {
+      unused.removeAll(runningJobs());
+      unused.forEach(this::release);
+    }
+  }
+
+  private Set<UUID> runningJobs() {
+    return node.catalog().state().busyCollections().stream()
+        .flatMap(entry -> entry.runningRestore().stream())
+        .map(restore -> restore.job().id())
+        .collect(Collectors.toSet());
+  }
+
+  private CompletionStage<Void> release(UUID job) {
+    return inTurn(
+        job,
+        () -> {
+          Optional.ofNullable(sources.remove(job)).ifPresent(RestoreSource::close);
+          snapshots.delete(job);
+        });
+  }
+
+  private CompletionStage<Void> inTurn(UUID job, Runnable work) {
+    return turns.take(job, () -> CompletableFuture.runAsync(work, node.steps()));
+  }
+}

@@ -1,0 +1,79 @@
+package io.sampo.cluster.backup.restore;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.data.collection.RestoredPointWriter;
+import io.sampo.cluster.data.incarnation.ShardIncarnations;
+import io.sampo.shard.port.EngineFactory;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.ShardEngine;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+
+/**
+ * The collection into which one step of a restore writes points. Methods block.
+ *
+ * @param kept the shards that keep their points
+ * @param engines opens a shard of the source for reading
+ */
+public record RestoreTarget(
+    CollectionEntry entry,
+    Set<ShardId> kept,
+    RestoredPointWriter writer,
+    ShardIncarnations incarnations,
+    EngineFactory engines) {
+
+  boolean keeps(ShardId shard) {
+    return kept.contains(shard);
+  }
+
+  /** Starts the incarnation in which the shard's points are replaced. */
+  void begin(ShardId shard) {
+    incarnations.beginRestore(entry.replica(shard));
+    writer.forgetKeys(entry.replica(shard));
+  }
+
+  /**
+   * Writes the points of a shard's files. If its shard key has other shard ids in the collection,
+   * the key's first shard distributes the points of all, and the others have nothing left to do.
+   *
+   * @param folders returns the local folder of a shard of the source
+   */
+  public void writeFrom(RestorePlan plan, int shard, IntFunction<Path> folders) {
+    var key = plan.renumberedKey(entry, shard);
+    var from =
+        key.map(found -> found.shards().stream().filter(plan.shards()::contains).toList())
+            .orElse(List.of(shard));
+    var to =
+        key.flatMap(found -> entry.key(found.key()))
+            .map(ShardKeyEntry::shardIds)
+            .orElseGet(() -> List.of(RestorePlan.target(entry, plan.content(), shard)));
+    if (from.getFirst() != shard || to.stream().anyMatch(this::keeps)) {
+      return;
+    }
+    var opened = new ArrayList<ShardEngine>();
+    try {
+      var points = new ArrayList<RestoredPointWriter.Source>();
+      for (int source : from) {
+        opened.add(engines.open(folders.apply(source), plan.content().config()));
+        engines.watchRepairs(entry.uuid(), opened.getLast());
+        points.add(
+            new RestoredPointWriter.Source(
+                opened.getLast().view(), plan.content().ownedBy(source)));
+      }
+      to.forEach(this::begin);
+      writer.fill(entry, to, points, from.size() == to.size());
+      if (plan.keepsKeys()) {
+        opened.forEach(
+            source ->
+                to.forEach(
+                    target -> writer.restoreKeys(entry.replica(target), source.replicaState())));
+      }
+    } finally {
+      opened.forEach(ShardEngine::close);
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package io.sampo.cluster.backup.restore;
+
+import io.sampo.cluster.api.backup.RestoreOptions;
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
+import io.sampo.cluster.backup.snapshot.SnapshotHeader;
+import io.sampo.cluster.backup.store.TemporaryFiles;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshots that this peer has received for restores, one folder each. Unlike other temporary
+ * files, they outlast a restart. Thread-safe; methods block.
+ */
+public final class StagedSnapshots {
+  private static final Disk DISK = LocalDisk.INSTANCE;
+  private static final String PLAN = "restore.json";
+
+  /**
+   * What a peer needs to take up the restore of a snapshot after a restart.
+   *
+   * @param qdrantArchive the path of a snapshot of Qdrant, or {@code null} if shards are extracted
+   */
+  record Contents(
+      List<RestorePlan> plans,
+      Map<String, String> aliases,
+      RestoreSource.Retention retention,
+      @Nullable String qdrantArchive) {}
+
+  private final TemporaryFiles files;
+  private final Catalog catalog;
+  private final SoleReplicaFiles replicaFiles;
+  private final MemoryBudget memory;
+  private final Set<UUID> leftovers = ConcurrentHashMap.newKeySet();
+
+  public StagedSnapshots(
+      TemporaryFiles files, Catalog catalog, SoleReplicaFiles replicaFiles, MemoryBudget memory) {
+    this.files = files;
+    this.catalog = catalog;
+    this.replicaFiles = replicaFiles;
+    this.memory = memory;
+    var prefix = files.self() + "_";
+    for (var name : DISK.exists(files.root()) ? DISK.list(files.root()) : List.<String>of()) {
+      if (name.matches(prefix + "[-0-9a-f]{36}")) {
+        leftovers.add(UUID.fromString(name.substring(prefix.length())));
+      }
+    }
+  }
+
+  /**
+   * Extracts and validates a snapshot of Sampo. Changes no collection.
+   *
+   * @param own pins the local replica's files, to complete a partial snapshot
+   */
+  public RestoreSource extract(
+      SnapshotScope scope,
+      InputStream archive,
+      RestoreOptions options,
+      Supplier<PinnedReplicaFiles> own) {
+    return stage(
+        (id, folder) -> {
+          try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
+            var header =
+                new SnapshotExtractor(catalog)
+                    .extract(scope, archive, folder, options, own, reserved);
+            var contents = store(id, scope, header, options, null);
+            return new SampoSnapshotSource(id, contents, folder, replicaFiles, memory, true);
+          }
+        });
+  }
+
+  /**
+   * Validates a snapshot of Qdrant, which is read in place. Changes no collection.
+   *
+   * @param isTemporary true if the caller will delete the file
+   */
+  public RestoreSource readQdrant(
+      SnapshotScope scope, Path file, boolean isTemporary, RestoreOptions options) {
+    return stage(
+        (id, folder) -> {
+          DISK.createFolder(folder);
+          var archive = isTemporary ? folder.resolve("archive") : file.toAbsolutePath();
+          if (isTemporary) {
+            ImmutableFileOperations.link(file, archive);
+          }
+          var reader = QdrantSnapshot.open(archive, options.checksum(), folder, memory);
+          try {
+            var header = reader.header(scope, catalog.state());
+            reader.validate(
+                RestorePlan.check(scope, header, catalog.state(), options.overwrites()));
+            return new QdrantSnapshotSource(
+                id, store(id, scope, header, options, archive.toString()), reader);
+          } catch (BadSnapshotException | RuntimeException e) {
+            reader.close();
+            throw e;
+          }
+        });
+  }
+
+  private interface Staging {
+    RestoreSource run(UUID id, Path folder) throws BadSnapshotException;
+  }
+
+  private RestoreSource stage(Staging staging) {
+    var id = files.ids().get();
+    try {
+      return staging.run(id, files.of(id));
+    } catch (BadSnapshotException e) {
+      delete(id);
+      throw SnapshotExtractor.broken(e);
+    } catch (RuntimeException e) {
+      delete(id);
+      throw e;
+    }
+  }
+
+  private Contents store(
+      UUID id,
+      SnapshotScope scope,
+      SnapshotHeader header,
+      RestoreOptions options,
+      @Nullable String qdrantArchive)
+      throws BadSnapshotException {
+    var state = catalog.state();
+    var plans = RestorePlan.check(scope, header, state, options.overwrites());
+    var existing =
+        scope
+            .named()
+            .flatMap(state::resolve)
+            .filter(_ -> options.priority() == RestoreOptions.Priority.REPLICA);
+    var indexes =
+        existing.isPresent()
+            ? RestoreSource.Retention.Indexes.ALL
+            : RestoreSource.Retention.Indexes.ADDITIONAL;
+    var retention =
+        new RestoreSource.Retention(
+            header.kind() == SnapshotHeader.Kind.PARTIAL
+                ? RestoreSource.Retention.Indexes.NONE
+                : indexes,
+            existing.map(this::activeElsewhere).orElse(Set.of()));
+    var contents = new Contents(plans, header.aliases(), retention, qdrantArchive);
+    DISK.replace(files.of(id).resolve(PLAN), CatalogCodec.write(contents, Contents.class));
+    return contents;
+  }
+
+  private Set<ShardId> activeElsewhere(CollectionEntry entry) {
+    return entry.shards().entrySet().stream()
+        .filter(
+            shard ->
+                shard.getValue().entrySet().stream()
+                    .anyMatch(
+                        replica ->
+                            replica.getValue().isActive()
+                                && replica.getKey() != files.self().value()))
+        .map(shard -> new ShardId(shard.getKey()))
+        .collect(Collectors.toSet());
+  }
+
+  /** Opens a snapshot that was staged before a restart. */
+  public RestoreSource reopen(UUID id) {
+    var folder = files.of(id);
+    if (!DISK.exists(folder.resolve(PLAN))) {
+      throw new RejectedException(
+          new Rejection.NotFound("The snapshot to restore is no longer on peer " + files.self()));
+    }
+    var contents = CatalogCodec.read(DISK.read(folder.resolve(PLAN)), Contents.class);
+    var archive = contents.qdrantArchive();
+    try {
+      return archive == null
+          ? new SampoSnapshotSource(id, contents, folder, replicaFiles, memory, false)
+          : new QdrantSnapshotSource(
+              id, contents, QdrantSnapshot.open(Path.of(archive), null, folder, memory));
+    } catch (BadSnapshotException e) {
+      throw SnapshotExtractor.broken(e);
+    }
+  }
+
+  /** Returns the jobs whose snapshots were here at startup, and still are. */
+  Set<UUID> leftovers() {
+    return Set.copyOf(leftovers);
+  }
+
+  void delete(UUID id) {
+    if (DISK.exists(files.root())) {
+      DISK.delete(files.of(id));
+    }
+    leftovers.remove(id);
+  }
+}

@@ -1,0 +1,94 @@
+package io.sampo.cluster.backup.schedule;
+
+import io.sampo.cluster.api.backup.BackupSchedule;
+import io.sampo.cluster.api.backup.ScheduleStatus;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Lists and changes the backup schedules. Invalid changes throw a {@link RejectedException}.
+ * Thread-safe.
+ *
+ * @param propose commits a change of the cluster metadata
+ * @param olderPeer describes a peer of an earlier release, which would not run schedules
+ */
+public record BackupSchedules(
+    Catalog catalog,
+    Function<CatalogCommand, CompletionStage<Boolean>> propose,
+    Supplier<Optional<String>> olderPeer,
+    InstantSource clock,
+    Supplier<UUID> ids) {
+  /** The coordinator checks all schedules several times per second. */
+  static final int MAX_SCHEDULES = 100;
+
+  /** Returns all schedules, sorted by name. */
+  public List<ScheduleStatus> list() {
+    var state = catalog.state();
+    var now = clock.instant();
+    return StoredBackupSchedule.all(state).stream()
+        .map(stored -> stored.status(state, now))
+        .toList();
+  }
+
+  /** Creates or replaces a schedule. A replaced one keeps its backups and its last run. */
+  public CompletionStage<Boolean> put(String name, BackupSchedule schedule) {
+    var state = catalog.state();
+    var rejection = rejection(state, name, schedule);
+    if (rejection.isPresent()) {
+      throw new RejectedException(rejection.get());
+    }
+    var definition =
+        StoredBackupSchedule.find(state, name)
+            .map(StoredBackupSchedule::definition)
+            .map(
+                old -> new StoredBackupSchedule.Definition(old.id(), old.createdMillis(), schedule))
+            .orElseGet(
+                () -> new StoredBackupSchedule.Definition(ids.get(), clock.millis(), schedule));
+    return propose.apply(StoredBackupSchedule.setDefinition(name, definition));
+  }
+
+  private Optional<Rejection> rejection(CatalogState state, String name, BackupSchedule schedule) {
+    if (!StoredBackupSchedule.isValidName(name)) {
+      return Optional.of(
+          new Rejection.BadInput("A schedule name has 1 to 64 ASCII letters, digits, `-` or `_`"));
+    }
+    for (var collection : schedule.collections()) {
+      if (state.resolve(collection).isEmpty()) {
+        return Optional.of(Rejection.NotFound.collection(collection));
+      }
+    }
+    if (StoredBackupSchedule.find(state, name).isEmpty()
+        && StoredBackupSchedule.all(state).size() >= MAX_SCHEDULES) {
+      return Optional.of(
+          new Rejection.BadRequest("There can be at most " + MAX_SCHEDULES + " backup schedules"));
+    }
+    return olderPeer
+        .get()
+        .map(
+            peer ->
+                new Rejection.BadRequest(
+                    ("Backup schedules are not supported by peer %s, which runs an earlier version or has"
+                            + " not been reached yet. Upgrade or start that peer, and try again")
+                        .formatted(peer)));
+  }
+
+  /** Deletes a schedule. Its backups remain, and no longer expire. */
+  public CompletionStage<Boolean> delete(String name) {
+    if (StoredBackupSchedule.find(catalog.state(), name).isEmpty()) {
+      throw new RejectedException(new Rejection.NotFound("Backup schedule " + name + " not found"));
+    }
+    return propose
+        .apply(StoredBackupSchedule.setDefinition(name, null))
+        .thenCompose(_ -> propose.apply(StoredBackupSchedule.setLastRun(name, null)));
+  }
+}

@@ -1,0 +1,139 @@
+package io.sampo.cluster.backup.snapshot;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.files.RemoteFileDownloader;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Makes point-in-time copies of one Active replica per shard. Replicas have different files, so
+ * every peer prefers the same one, which keeps backups incremental.
+ *
+ * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
+ */
+public record ReplicaFilePinner(
+    PeerId self,
+    ReplicaRegistry replicas,
+    Optional<RemoteFileDownloader> others,
+    Predicate<PeerId> isAlive,
+    Path frozen,
+    Supplier<UUID> ids) {
+
+  /** A shard and a point-in-time copy of its files. */
+  public record PinnedShard(CollectionEntry entry, ShardId shard, PinnedReplicaFiles files)
+      implements AutoCloseable {
+    @Override
+    public void close() {
+      files.close();
+    }
+  }
+
+  /**
+   * Takes a point-in-time copy of every shard of the collections. The copies are taken
+   * concurrently, so that they are close together in time. Blocks.
+   */
+  public List<PinnedShard> hold(Collection<CollectionEntry> entries) {
+    var holding = new ArrayList<CompletableFuture<PinnedShard>>();
+    for (var entry : entries) {
+      for (var shard : ReadableShards.of(entry)) {
+        holding.add(
+            hold(entry, shard)
+                .thenApply(files -> new PinnedShard(entry, shard, files))
+                .toCompletableFuture());
+      }
+    }
+    try {
+      CompletableFuture.allOf(holding.toArray(CompletableFuture[]::new)).join();
+      return holding.stream().map(CompletableFuture::join).toList();
+    } catch (CompletionException e) {
+      holding.forEach(one -> one.thenAccept(PinnedShard::close));
+      throw e;
+    }
+  }
+
+  /** Makes a point-in-time copy of a replica that has all writes acknowledged so far. */
+  private CompletionStage<PinnedReplicaFiles> hold(CollectionEntry entry, ShardId shard) {
+    var peers =
+        entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
+            .filter(replica -> replica.getValue().isActive())
+            .map(replica -> new PeerId(replica.getKey()))
+            .collect(Collectors.toCollection(ArrayList::new));
+    Collections.rotate(peers, shard.value());
+    var byLiveness = peers.stream().collect(Collectors.partitioningBy(isAlive));
+    var candidates = new ArrayDeque<>(byLiveness.getOrDefault(true, List.of()));
+    candidates.addAll(byLiveness.getOrDefault(false, List.of()));
+    var none =
+        new RejectedException(
+            new Rejection.ShardUnavailable(
+                "shard %s of %s has no complete replica".formatted(shard, entry.name())));
+    return hold(entry.replica(shard), candidates, none);
+  }
+
+  /** Makes a point-in-time copy of this peer's replica, which must be Active. Blocks. */
+  public PinnedReplicaFiles own(CollectionEntry entry, ShardId shard) {
+    return hold(here(entry, shard)
+            .orElseThrow(
+                () ->
+                    new RejectedException(
+                        new Rejection.BadInput(
+                            "Shard " + shard + " is not a local or queue proxy shard"))))
+        .toCompletableFuture()
+        .join();
+  }
+
+  private Optional<ReplicaHandle> here(CollectionEntry entry, ShardId shard) {
+    return replicas.find(entry.replica(shard)).filter(found -> found.state().isActive());
+  }
+
+  private CompletionStage<PinnedReplicaFiles> hold(ReplicaHandle here) {
+    return here.freeze(frozen.resolve(ids.get().toString()))
+        .thenApply(PinnedReplicaFiles.Local::new);
+  }
+
+  /** Tries the peers in order until one makes a point-in-time copy of its replica. */
+  private CompletionStage<PinnedReplicaFiles> hold(
+      ReplicaId replica, Deque<PeerId> peers, Throwable failure) {
+    var peer = peers.poll();
+    if (peer == null) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    if (peer.equals(self)) {
+      return replicas
+          .find(replica)
+          .filter(ReplicaFileSnapshotStore::isCurrent)
+          .map(this::hold)
+          .orElseGet(() -> CompletableFuture.failedFuture(failure))
+          .exceptionallyCompose(why -> hold(replica, peers, why));
+    }
+    var files = others.orElseThrow();
+    long hold =
+        ReplicaFileSnapshotStore.FIRST_NON_TRANSFER_ID | (ids.get().getMostSignificantBits() >>> 2);
+    return files
+        .freeze(peer, replica, hold)
+        .<PinnedReplicaFiles>thenApply(
+            manifest -> new PinnedReplicaFiles.Remote(files, peer, replica, hold, manifest))
+        .exceptionallyCompose(why -> hold(replica, peers, why));
+  }
+}

@@ -1,0 +1,47 @@
+package io.sampo.cluster.backup.snapshot;
+
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+
+/** Looks up a snapshot request's collection and shard, and fails if they do not exist. */
+public final class SnapshotCollectionResolver {
+  private SnapshotCollectionResolver() {}
+
+  public static CollectionEntry entry(CatalogState state, String nameOrAlias) {
+    return state
+        .resolve(nameOrAlias)
+        .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
+  }
+
+  /** Rejects the request if the collection is being resharded. */
+  public static void requireNotResharding(CollectionEntry entry) {
+    if (entry.resharding() != null) {
+      throw new RejectedException(RestoreRules.resharding(entry));
+    }
+  }
+
+  public static void require(CollectionEntry entry, ShardId shard) {
+    if (!entry.shards().containsKey(shard.value())) {
+      throw new RejectedException(new Rejection.NotFound("shard " + shard + " not found"));
+    }
+  }
+
+  /** Returns the scope with any alias resolved to the collection name. */
+  public static SnapshotScope known(CatalogState state, SnapshotScope scope) {
+    return switch (scope) {
+      case SnapshotScope.OfCollection(var name) ->
+          new SnapshotScope.OfCollection(entry(state, name).name());
+      case SnapshotScope.OfShard(var name, var shard) -> {
+        var entry = entry(state, name);
+        require(entry, shard);
+        yield new SnapshotScope.OfShard(entry.name(), shard);
+      }
+      case SnapshotScope.OfNode all -> all;
+    };
+  }
+}

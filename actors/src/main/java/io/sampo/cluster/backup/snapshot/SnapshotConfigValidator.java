@@ -1,0 +1,221 @@
+package io.sampo.cluster.backup.snapshot;
+
+import io.sampo.cluster.api.validation.RequestValidationLimits;
+import io.sampo.cluster.api.validation.ValidationErrors;
+import io.sampo.cluster.api.validation.ValidationRule;
+import io.sampo.storage.index.field.NestedFieldPathResolver;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.SparseVectorParams;
+import io.sampo.storage.schema.StrictModeConfig;
+import io.sampo.storage.schema.TextIndexLanguages;
+import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.schema.WalConfig;
+import java.math.BigInteger;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates collection and payload index settings read from a snapshot or backup, with the same
+ * rules as the create requests. The input is untrusted, so any field may be null regardless of its
+ * annotations.
+ */
+record SnapshotConfigValidator(ValidationErrors violations) {
+  /** Maximum JSON nesting depth, the same as for requests. */
+  private static final int MAX_DEPTH = 128;
+
+  /** Returns true if the value is present, and records a violation otherwise. */
+  boolean present(String path, @Nullable Object value) {
+    check(value != null, path, "is missing");
+    return value != null;
+  }
+
+  void check(boolean valid, String path, String violation) {
+    if (!valid) {
+      violations.add(path, violation);
+    }
+  }
+
+  private <T> void check(String path, @Nullable T value, ValidationRule<T> rule) {
+    if (value != null) {
+      rule.check(violations, path, value);
+    }
+  }
+
+  void config(CollectionConfig config) {
+    if (present("params", config.params())) {
+      params(config.params());
+    }
+    var hnsw = config.hnsw();
+    if (present("hnsw_config", hnsw)) {
+      check(hnsw.equals(hnsw.over(HnswConfig.DEFAULTS)), "hnsw_config", "is incomplete");
+      hnsw("hnsw_config", hnsw);
+    }
+    if (present("optimizers_config", config.optimizers())) {
+      optimizers(config.optimizers());
+    }
+    var wal = config.wal();
+    if (present("wal_config", wal)) {
+      check(wal.equals(wal.over(WalConfig.DEFAULTS)), "wal_config", "is incomplete");
+      violations.atLeast("wal_config.wal_capacity_mb", wal.walCapacityMb(), 1);
+      violations.atLeast("wal_config.wal_retain_closed", wal.walRetainClosed(), 1);
+    }
+    quantization("quantization_config", config.quantization());
+    strictMode(Objects.requireNonNullElse(config.strictMode(), StrictModeConfig.UNSET));
+    check(isJson(config.metadata(), 0), "metadata", "is nested too deeply or out of range");
+  }
+
+  private void params(CollectionParams params) {
+    violations.atLeast("shard_number", params.shardNumber(), 1);
+    violations.atLeast("replication_factor", params.replicationFactor(), 1);
+    violations.atLeast("write_consistency_factor", params.writeConsistencyFactor(), 1);
+    check(params.payloadMemory() != Memory.PINNED, "payload.memory", "cannot be `pinned`");
+    if (present("vectors", params.vectors())) {
+      var dense = params.vectors().byName();
+      check(
+          !params.vectors().single() || dense.keySet().equals(Set.of(VectorsConfig.UNNAMED)),
+          "vectors",
+          "must be one unnamed vector");
+      dense.forEach(this::dense);
+      params.sparseVectors().forEach(this::sparse);
+      check(
+          params.sparseVectors().keySet().stream().noneMatch(dense::containsKey),
+          "sparse_vectors",
+          "a name is also that of a dense vector");
+    }
+  }
+
+  private void dense(String name, VectorParams vector) {
+    var path = name.isEmpty() ? "vectors" : "vectors." + name;
+    violations.vectorName(path, name);
+    if (present(path, vector)) {
+      RequestValidationLimits.VECTOR_SIZE.check(violations, path + ".size", (long) vector.size());
+      present(path + ".distance", vector.distance());
+      hnsw(
+          path + ".hnsw_config", Objects.requireNonNullElse(vector.hnswConfig(), HnswConfig.UNSET));
+      quantization(path + ".quantization_config", vector.quantizationConfig());
+      check(vector.memory() != Memory.PINNED, path + ".memory", "cannot be `pinned`");
+    }
+  }
+
+  private void sparse(String name, SparseVectorParams vector) {
+    var path = "sparse_vectors." + name;
+    violations.vectorName(path, name);
+    check(!name.isEmpty(), path, "the name cannot be empty");
+    if (present(path, vector) && vector.index() != null) {
+      var datatype = vector.index().datatype();
+      check(
+          datatype == null || !datatype.name().startsWith("TURBO"),
+          path + ".index.datatype",
+          "is not supported for sparse vectors");
+    }
+  }
+
+  private void hnsw(String path, HnswConfig hnsw) {
+    check(path + ".ef_construct", hnsw.efConstruct(), RequestValidationLimits.EF_CONSTRUCT);
+    check(
+        path + ".full_scan_threshold",
+        hnsw.fullScanThreshold(),
+        RequestValidationLimits.FULL_SCAN_THRESHOLD_KB);
+  }
+
+  private void optimizers(OptimizersConfig config) {
+    var path = "optimizers_config";
+    check(config.equals(config.over(OptimizersConfig.DEFAULTS)), path, "is incomplete");
+    check(path + ".deleted_threshold", config.deletedThreshold(), RequestValidationLimits.FRACTION);
+    check(
+        path + ".vacuum_min_vector_number",
+        config.vacuumMinVectorNumber(),
+        RequestValidationLimits.VACUUM_MIN_VECTORS);
+    violations.atLeast(path + ".max_segment_size", config.maxSegmentSize(), 1);
+  }
+
+  private void quantization(String path, @Nullable QuantizationConfig config) {
+    if (config instanceof QuantizationConfig.Scalar(var quantile, _, _) && quantile != null) {
+      check(path + ".quantile", quantile.doubleValue(), RequestValidationLimits.QUANTILE);
+    } else if (config instanceof QuantizationConfig.Product product) {
+      present(path + ".compression", product.compression());
+    }
+  }
+
+  private void strictMode(StrictModeConfig strict) {
+    var path = "strict_mode_config.";
+    violations.atLeast(path + "max_query_limit", strict.maxQueryLimit(), 1);
+    violations.atLeast(path + "max_timeout", strict.maxTimeout(), 1);
+    violations.atLeast(path + "max_points_count", strict.maxPointsCount(), 1);
+    violations.atLeast(path + "read_rate_limit", strict.readRateLimit(), 1);
+    violations.atLeast(path + "write_rate_limit", strict.writeRateLimit(), 1);
+    check(
+        path + "max_resident_memory_percent",
+        strict.maxResidentMemoryPercent(),
+        RequestValidationLimits.PERCENT);
+    limits(path + "multivector_config", strict.multivectorMaxVectors());
+    limits(path + "sparse_config", strict.sparseMaxLength());
+  }
+
+  private void limits(String path, @Nullable Map<String, Long> byVector) {
+    if (byVector != null) {
+      for (var limit : byVector.values()) {
+        present(path, limit);
+        violations.atLeast(path, limit, 1);
+      }
+    }
+  }
+
+  private static boolean isJson(@Nullable Object value, int depth) {
+    return switch (value) {
+      case Map<?, ?> map -> isJson(map.values(), depth);
+      case Collection<?> all ->
+          depth < MAX_DEPTH && all.stream().allMatch(each -> isJson(each, depth + 1));
+      case BigInteger number -> number.bitLength() <= Long.SIZE;
+      case Double number -> Double.isFinite(number);
+      case null, default -> true;
+    };
+  }
+
+  void index(String field, FieldSchema schema) {
+    var path = "payload_schema." + field;
+    if (!present(path, schema)
+        || !present(path + ".type", schema.type())
+        || !present(path + ".params", schema.params())) {
+      return;
+    }
+    try {
+      NestedFieldPathResolver.check(JsonPath.of(field), schema);
+    } catch (RejectedException | IllegalArgumentException e) {
+      violations.add(path, String.valueOf(e.getMessage()));
+    }
+    var params = schema.params();
+    check(
+        !Objects.equals(params.lookup(), false) || !Objects.equals(params.range(), false),
+        path,
+        RequestValidationLimits.NO_LOOKUP_OR_RANGE);
+    var stopwords = schema.text().stopwords();
+    check(
+        stopwords == null
+            || (TextIndexLanguages.STOPWORDS.values().containsAll(stopwords.languages())
+                && (!stopwords.shortForm() || stopwords.languages().size() == 1)),
+        path + ".stopwords",
+        "unknown language");
+    var stemmer = schema.text().stemmer();
+    check(
+        stemmer == null
+            || "none".equals(stemmer.type())
+            || ("snowball".equals(stemmer.type())
+                && stemmer.language() != null
+                && TextIndexLanguages.SNOWBALL.containsValue(stemmer.language())),
+        path + ".stemmer",
+        "unknown stemmer or language");
+  }
+}

@@ -1,0 +1,97 @@
+package io.sampo.cluster.backup.store;
+
+import io.sampo.runtime.http.HttpConnector;
+import io.sampo.runtime.http.LenientUrlParser;
+import java.net.URI;
+import java.time.Duration;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkServiceClientConfiguration;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** Configures the S3 client: credentials, endpoint, timeouts and retries. */
+final class S3ClientFactory {
+  static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
+
+  /** Attempts per S3 request. With backoff and jitter they span 1.5 to 3 minutes. */
+  static final int MAX_ATTEMPTS = 13;
+
+  private static final int MAX_BACKOFF_FACTOR = 120;
+  private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
+
+  private S3ClientFactory() {}
+
+  /** Builds an S3 client that connects lazily. */
+  static S3Client of(S3BucketSettings settings, HttpConnector connector, Duration firstBackoff) {
+    var region = Region.of(settings.region());
+    var client =
+        S3Client.builder()
+            .region(region)
+            .credentialsProvider(
+                S3CredentialsProviders.of(settings.credentials(), region, connector))
+            .defaultsMode(DefaultsMode.STANDARD)
+            // Not every S3-compatible service supports the optional checksums.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .overrideConfiguration(config -> config.retryStrategy(retries(firstBackoff)))
+            .httpClient(AwsHttpClients.create(connector, READ_TIMEOUT));
+    settings.endpoint().ifPresent(endpoint -> sendTo(endpoint, client));
+    return client.build();
+  }
+
+  /** An SDK plugin that limits a request to one attempt. */
+  static void disableRetries(SdkServiceClientConfiguration.Builder request) {
+    request.overrideConfiguration(
+        request.overrideConfiguration().toBuilder()
+            .retryStrategy(AwsRetryStrategy.doNotRetry())
+            .build());
+  }
+
+  private static RetryStrategy retries(Duration firstBackoff) {
+    var backoff =
+        BackoffStrategy.exponentialDelayHalfJitter(
+            firstBackoff, firstBackoff.multipliedBy(MAX_BACKOFF_FACTOR));
+    return AwsRetryStrategy.standardRetryStrategy().toBuilder()
+        .maxAttempts(MAX_ATTEMPTS)
+        .backoffStrategy(backoff)
+        .throttlingBackoffStrategy(backoff)
+        .circuitBreakerEnabled(false)
+        .build();
+  }
+
+  private static void sendTo(URI endpoint, S3ClientBuilder client) {
+    client.forcePathStyle(true);
+    if (endpoint.getHost() != null) {
+      client.endpointOverride(endpoint);
+      return;
+    }
+    // The SDK cannot parse an endpoint whose host name has an underscore. Configure a placeholder
+    // endpoint, and set the real host on each request.
+    int port = LenientUrlParser.port(endpoint);
+    var placeholder = "://localhost" + (port < 0 ? "" : ":" + port) + endpoint.getRawPath();
+    var host = new HostOverride(LenientUrlParser.host(endpoint));
+    client
+        .endpointOverride(URI.create(endpoint.getScheme() + placeholder))
+        .overrideConfiguration(
+            client.overrideConfiguration().toBuilder().addExecutionInterceptor(host).build());
+  }
+
+  /** Replaces the request's host name before the request is signed. */
+  private record HostOverride(String host) implements ExecutionInterceptor {
+    @Override
+    public SdkHttpRequest modifyHttpRequest(
+        Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
+      return context.httpRequest().copy(request -> request.host(host));
+    }
+  }
+}

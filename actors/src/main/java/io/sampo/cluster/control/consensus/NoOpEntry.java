@@ -1,6 +1,0 @@
-package io.sampo.cluster.control.consensus;
-
-/** The no-op entry that a new leader appends to commit the entries of earlier terms. */
-enum NoOpEntry {
-  ENTRY
-}

@@ -1,5 +1,0 @@
-/** Raft consensus on MicroRaft. Operations are opaque bytes and members are numeric ids. */
-@NullMarked
-package io.sampo.cluster.control.consensus;
-
-import org.jspecify.annotations.NullMarked;

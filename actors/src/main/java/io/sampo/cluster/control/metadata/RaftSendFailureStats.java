@@ -1,6 +1,0 @@
-package io.sampo.cluster.control.metadata;
-
-import java.time.Instant;
-
-/** The consecutive failed Raft messages to one peer. */
-public record RaftSendFailureStats(long count, String latestError, Instant latest) {}

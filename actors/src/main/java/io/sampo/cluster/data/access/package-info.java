@@ -1,8 +1,0 @@
-/**
- * Authentication and authorization shared by REST and gRPC: API keys, JWTs and per-request
- * permissions. Independent of both protocols.
- */
-@NullMarked
-package io.sampo.cluster.data.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,206 @@
+package io.sampo.cluster.data.admission;
+
+import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
+import io.sampo.cluster.api.points.InferenceApi;
+import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.collection.CatalogBackedCollectionsApi;
+import io.sampo.cluster.data.collection.CollectionDefaults;
+import io.sampo.cluster.data.collection.CollectionInfoCollector;
+import io.sampo.cluster.data.collection.ReshardingAdmission;
+import io.sampo.cluster.data.collection.ReshardingRequestHandler;
+import io.sampo.cluster.data.collection.RestoredPointWriter;
+import io.sampo.cluster.data.collection.SchemaWaiter;
+import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.cluster.data.routing.ReshardingWriteFence;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.routing.ShardRouter;
+import io.sampo.cluster.data.strict.RateLimits;
+import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
+import io.sampo.cluster.data.write.InternalWriteService;
+import io.sampo.cluster.data.write.RepetitionFinder;
+import io.sampo.cluster.data.write.StampedWriter;
+import io.sampo.cluster.data.write.UpdateSemaphore;
+import io.sampo.cluster.data.write.WriteVisibilityWaiter;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.points.ReplicaPointStreamer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * This peer's implementations of the collections and points APIs, sharing one routing table.
+ *
+ * @param internalPoints for the node's own reads, which bypass strict mode and quotas
+ */
+public record CollectionAndPointApis(
+    RoutingTable routes,
+    CatalogBackedCollectionsApi collections,
+    PointsApi points,
+    PointsApi internalPoints,
+    InternalWriteService updates,
+    RestoredPointWriter restoration,
+    StampedWriter stamped,
+    RateLimits rates,
+    Supplier<List<PeerReadLatencyReport>> readLatencies) {
+
+  /**
+   * The collaborators and settings of the client APIs.
+   *
+   * @param reads the executor for local shard reads
+   * @param management the executor that collects shard statistics
+   * @param begins the executor that starts updates after they waited for a permit
+   * @param maxConcurrentUpdates the limit on concurrent client updates; empty means unlimited
+   * @param isResharding true if resharding is enabled
+   */
+  public record Dependencies(
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      MetadataCommandClient gateway,
+      ClusterMembershipView peers,
+      Predicate<PeerId> inOwnZone,
+      RemoteShardClient others,
+      ReplicationComponents replication,
+      ActorRef<LocalReplicaManager.Command> host,
+      CollectionDefaults defaults,
+      ShardTransferSettings transfers,
+      PeerId self,
+      Supplier<UUID> uuids,
+      Executor reads,
+      Executor management,
+      Executor begins,
+      Duration searchTimeout,
+      OptionalInt maxConcurrentUpdates,
+      boolean isResharding,
+      LongSupplier nanoTime,
+      QuotaAndIssueServices upkeep,
+      InferenceApi inference,
+      ShardCreationMemoryCheck capacity,
+      InstantSource clock) {}
+
+  public static CollectionAndPointApis of(Dependencies dependencies) {
+    var routes =
+        new RoutingTable(
+            dependencies.catalog(),
+            new ShardRouter.Dependencies(
+                dependencies.replicas()::find,
+                dependencies.others(),
+                dependencies.replication().sets(),
+                dependencies.peers(),
+                dependencies.inOwnZone(),
+                dependencies.replication().writeLeader(),
+                dependencies.replication().verifier(),
+                dependencies.replication().deactivation(),
+                new ReshardingWriteFence(dependencies.catalog()),
+                SystemScheduler.INSTANCE));
+    dependencies.replicas().onClosed(routes::evictIdle);
+    var infos =
+        new CollectionInfoCollector(
+            dependencies.self(),
+            dependencies.replicas(),
+            dependencies.others(),
+            dependencies.peers(),
+            dependencies.management());
+    var updates = new InternalWriteService(routes, dependencies.replicas());
+    var mover =
+        new ReshardingPointMigrator(
+            dependencies.catalog(),
+            new ReplicaPointStreamer(
+                dependencies.replicas(), dependencies.nanoTime(), dependencies.reads()),
+            updates,
+            dependencies.nanoTime());
+    var collections =
+        new CatalogBackedCollectionsApi(
+            new CatalogBackedCollectionsApi.Dependencies(
+                dependencies.catalog(),
+                routes,
+                dependencies.gateway(),
+                dependencies.peers(),
+                infos,
+                new SchemaWaiter(
+                    dependencies.catalog(),
+                    dependencies.self(),
+                    dependencies.replicas(),
+                    dependencies.others(),
+                    dependencies.peers(),
+                    SystemScheduler.INSTANCE,
+                    dependencies.management()),
+                dependencies.host(),
+                dependencies.defaults(),
+                dependencies.transfers(),
+                dependencies.self(),
+                dependencies.uuids(),
+                dependencies.others()::encodeFilter,
+                dependencies.upkeep().quotas(),
+                dependencies.capacity(),
+                new ReshardingRequestHandler(
+                    dependencies.catalog(),
+                    dependencies.gateway(),
+                    dependencies.peers(),
+                    dependencies.self(),
+                    mover,
+                    new ReshardingAdmission(
+                        dependencies.catalog(),
+                        dependencies.peers(),
+                        dependencies.capacity(),
+                        dependencies.uuids(),
+                        dependencies.isResharding())),
+                dependencies.clock()));
+    var repetitions =
+        new RepetitionFinder(
+            routes, dependencies.self(), dependencies.replicas(), dependencies.others());
+    var points =
+        new RoutingPointsApi(
+            routes,
+            repetitions,
+            dependencies.replicas().backlog(),
+            dependencies.peers(),
+            () -> dependencies.gateway().allPeersSupport(PeerProtocolVersions.RELEASE_0_3),
+            () -> dependencies.uuids().get().getLeastSignificantBits(),
+            dependencies.reads(),
+            dependencies.searchTimeout());
+    var permits =
+        dependencies.maxConcurrentUpdates().stream()
+            .mapToObj(limit -> new UpdateSemaphore(limit, dependencies.begins()))
+            .findFirst();
+    var rates = new RateLimits(dependencies.nanoTime());
+    return new CollectionAndPointApis(
+        routes,
+        collections,
+        new StrictModePointsApi(
+            points,
+            new StrictModePointsApi.Dependencies(
+                dependencies.catalog(),
+                rates,
+                new CollectionSizeCache(infos::sizes),
+                new WriteVisibilityWaiter(routes, SystemScheduler.INSTANCE),
+                repetitions,
+                dependencies.upkeep(),
+                dependencies.inference(),
+                permits,
+                dependencies.nanoTime())),
+        points,
+        updates,
+        new RestoredPointWriter(collections, routes),
+        new StampedWriter(dependencies.catalog(), routes),
+        rates,
+        routes::readLatencies);
+  }
+}

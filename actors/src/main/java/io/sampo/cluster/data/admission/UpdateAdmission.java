@@ -1,0 +1,70 @@
+package io.sampo.cluster.data.admission;
+
+import io.sampo.runtime.Futures;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the checks of one update against limits, quotas and the schema. They do not apply to the
+ * repetition of an update that was admitted before, because its client would take their error to
+ * mean that nothing was stored. The checks of an instance run one after another.
+ */
+final class UpdateAdmission {
+  /** The wait that is reported for a request which no refill of its rate limit would admit. */
+  private static final Duration BEYOND_RATE_LIMIT = Duration.ofMinutes(1);
+
+  private final @Nullable String key;
+  private final Function<String, CompletionStage<Boolean>> isRepeated;
+  private volatile boolean isExempt;
+
+  /**
+   * Creates the admission of an update.
+   *
+   * @param key its idempotency key, if any
+   * @param isRepeated looks for its receipts; called only after a check has failed
+   */
+  UpdateAdmission(@Nullable String key, Function<String, CompletionStage<Boolean>> isRepeated) {
+    this.key = key;
+    this.isRepeated = isRepeated;
+  }
+
+  /** Runs a check, which may throw its error or complete with it. */
+  CompletionStage<?> check(Supplier<CompletionStage<?>> check) {
+    if (isExempt) {
+      return CompletableFuture.completedStage(null);
+    }
+    CompletionStage<?> checked;
+    try {
+      checked = check.get();
+    } catch (RejectedException e) {
+      checked = CompletableFuture.failedStage(e);
+    }
+    var given = key;
+    return given == null
+        ? checked
+        : checked.<Void>thenApply(_ -> null).exceptionallyCompose(error -> exempt(given, error));
+  }
+
+  private CompletionStage<Void> exempt(String given, Throwable error) {
+    if (!(Futures.cause(error) instanceof RejectedException rejected)
+        || (rejected.rejection() instanceof Rejection.RateLimited(_, var wait)
+            && wait.compareTo(BEYOND_RATE_LIMIT) < 0)) {
+      return CompletableFuture.failedStage(error);
+    }
+    return isRepeated
+        .apply(given)
+        .thenAccept(
+            found -> {
+              if (!found) {
+                throw rejected;
+              }
+              isExempt = true;
+            });
+  }
+}

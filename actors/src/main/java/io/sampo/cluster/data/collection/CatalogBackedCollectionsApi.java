@@ -1,0 +1,481 @@
+package io.sampo.cluster.data.collection;
+
+import io.sampo.cluster.api.collections.Alias;
+import io.sampo.cluster.api.collections.AliasAction;
+import io.sampo.cluster.api.collections.CollectionOptimizerReport;
+import io.sampo.cluster.api.collections.CollectionsApi;
+import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.api.collections.ReplicaChangeRequest;
+import io.sampo.cluster.api.collections.ReshardingControlRequest;
+import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.ring.ReplicaPlacement;
+import io.sampo.cluster.data.read.ScatterGather;
+import io.sampo.cluster.data.routing.ReadRetryPolicy;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.strict.StrictMode;
+import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.index.field.NestedFieldPathResolver;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.ShardKeySelector;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.NewCollection;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The collections API: reads use the local catalog, and changes go through the coordinator. */
+public final class CatalogBackedCollectionsApi implements CollectionsApi {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogBackedCollectionsApi.class);
+
+  /** The maximum number of shards per collection; each costs files, CPU and memory. */
+  private static final int MAX_SHARDS = 1024;
+
+  private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
+
+  /** How long collection info, which has no timeout parameter, waits for a silent peer. */
+  private static final Duration SILENT_PEER_TIMEOUT = Duration.ofSeconds(5);
+
+  public record Dependencies(
+      Catalog catalog,
+      RoutingTable routes,
+      MetadataCommandClient gateway,
+      ClusterMembershipView peers,
+      CollectionInfoCollector infos,
+      SchemaWaiter schemas,
+      ActorRef<LocalReplicaManager.Command> host,
+      CollectionDefaults defaults,
+      ShardTransferSettings transfers,
+      PeerId self,
+      Supplier<UUID> ids,
+      Function<Filter, String> filters,
+      NodeQuotaEnforcer quotas,
+      ShardCreationMemoryCheck capacity,
+      ReshardingRequestHandler reshardings,
+      InstantSource clock) {}
+
+  private final Dependencies dependencies;
+  private final ShardReadinessWaiter shards;
+  private final ShardKeyManager keys;
+  private final CatalogPropagation propagation;
+  private final LegacySchemaWriter legacy;
+
+  public CatalogBackedCollectionsApi(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.shards =
+        new ShardReadinessWaiter(
+            dependencies.catalog(), dependencies.peers(), dependencies.host(), dependencies.self());
+    this.propagation = new CatalogPropagation(dependencies.catalog(), dependencies.peers());
+    this.legacy = new LegacySchemaWriter(dependencies.routes(), dependencies.gateway());
+    this.keys =
+        new ShardKeyManager(
+            dependencies.catalog(),
+            legacy,
+            dependencies.gateway(),
+            dependencies.peers(),
+            shards,
+            dependencies.capacity(),
+            dependencies.ids());
+  }
+
+  @Override
+  public List<String> list() {
+    return List.copyOf(dependencies.catalog().state().collections().keySet());
+  }
+
+  @Override
+  public boolean exists(String collection) {
+    return dependencies.catalog().state().resolve(collection).isPresent();
+  }
+
+  @Override
+  public CompletionStage<CollectionInfo> info(String collection) {
+    return awaitingSilentPeers(
+        collection,
+        entry ->
+            info(entry, entry.shardIds(), null)
+                .thenCombine(
+                    findOutdated(entry),
+                    (info, isOutdated) -> isOutdated ? info.outdated() : info));
+  }
+
+  /** The info comes from one replica per shard, so the others are asked separately. */
+  private CompletionStage<Boolean> findOutdated(CollectionEntry entry) {
+    int replicas = entry.replicasByPeer().values().stream().mapToInt(Integer::intValue).sum();
+    return replicas > entry.shards().size()
+        ? dependencies.schemas().findOutdated(entry)
+        : CompletableFuture.completedFuture(false);
+  }
+
+  @Override
+  public CompletionStage<CollectionInfo> info(String collection, Set<ShardKey> keys) {
+    return awaitingSilentPeers(
+        collection,
+        entry ->
+            info(
+                entry,
+                existing(entry, keys).flatMap(key -> key.shardIds().stream()).toList(),
+                new ShardKeySelector(active(entry, keys), null)));
+  }
+
+  @Override
+  public List<ShardKey> activeShardKeys(String collection, Set<ShardKey> among) {
+    var entry = dependencies.catalog().state().resolve(collection);
+    return entry.map(found -> active(found, among)).orElse(List.of());
+  }
+
+  private static List<ShardKey> active(CollectionEntry entry, Set<ShardKey> keys) {
+    return existing(entry, keys)
+        .filter(key -> key.shardIds().stream().anyMatch(entry::hasActive))
+        .map(ShardKeyEntry::key)
+        .toList();
+  }
+
+  private static Stream<ShardKeyEntry> existing(CollectionEntry entry, Set<ShardKey> keys) {
+    return keys.stream().flatMap(key -> entry.key(key).stream());
+  }
+
+  private CompletionStage<CollectionInfo> awaitingSilentPeers(
+      String collection, Function<CollectionEntry, CompletionStage<CollectionInfo>> info) {
+    var scheduler = SystemScheduler.INSTANCE;
+    return ReadRetryPolicy.begin(scheduler)
+        .awaitSilentPeersUntil(scheduler.nanoTime() + SILENT_PEER_TIMEOUT.toNanos())
+        .of(() -> about(collection, info));
+  }
+
+  private CompletionStage<CollectionInfo> info(
+      CollectionEntry entry, List<ShardId> shardIds, @Nullable ShardKeySelector selector) {
+    var info = dependencies.infos().gather(entry, shardIds);
+    return entry.resharding() == null
+        ? info
+        : info.thenCombine(count(entry, selector), CollectionInfo::withPoints);
+  }
+
+  /** Counts points exactly. Summing shard sizes could count a point twice during resharding. */
+  private CompletionStage<Long> count(CollectionEntry entry, @Nullable ShardKeySelector selector) {
+    return ScatterGather.over(
+            dependencies.routes().of(entry.name()).readers(selector), ReadOptions.DEFAULT)
+        .ask(
+            _ -> new ShardReadRequest.Count(Filter.ALL, true),
+            (_, count) -> count,
+            Deadline.in("Info", COUNT_TIMEOUT))
+        .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
+  }
+
+  @Override
+  public CompletionStage<CollectionOptimizerReport> optimizations(String collection) {
+    return about(collection, dependencies.infos()::optimizations);
+  }
+
+  private <T> CompletionStage<T> about(
+      String collection, Function<CollectionEntry, CompletionStage<T>> request) {
+    return dependencies
+        .catalog()
+        .state()
+        .resolve(collection)
+        .map(request)
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    new RejectedException(Rejection.NotFound.collection(collection))));
+  }
+
+  @Override
+  public CompletionStage<Boolean> create(
+      String collection, NewCollection settings, @Nullable Duration timeout) {
+    if (CollectionForker.isFork(settings)) {
+      return new CollectionForker(dependencies).fork(collection, settings, timeout);
+    }
+    return create(
+        collection,
+        dependencies
+            .defaults()
+            .apply(settings, dependencies.peers().known().size(), dependencies.clock().instant()),
+        timeout);
+  }
+
+  private CompletionStage<Boolean> create(
+      String collection, CollectionConfig config, @Nullable Duration timeout) {
+    CatalogCommand.CreateCollection command;
+    try {
+      command = creation(collection, config);
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+    var allowed = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
+    return dependencies
+        .gateway()
+        .execute(command, timeout)
+        .thenCompose(
+            created -> usable(collection, command.uuid(), allowed).thenApply(_ -> created));
+  }
+
+  /**
+   * Returns the command that creates a collection from a complete configuration.
+   *
+   * @throws RejectedException if it would have too many shards
+   */
+  public CatalogCommand.CreateCollection creation(String collection, CollectionConfig config) {
+    int wanted = CollectionDefaults.initialShards(config);
+    if (wanted > MAX_SHARDS) {
+      throw new RejectedException(
+          new Rejection.BadRequest("A collection cannot have more than " + MAX_SHARDS + " shards"));
+    }
+    var known = dependencies.peers().known();
+    var uuid = dependencies.ids().get();
+    int replicas = config.params().replicationFactor();
+    var placement =
+        ReplicaPlacement.assign(
+            wanted,
+            replicas,
+            ReplicaPlacement.pool(replicas, known, dependencies.peers().placementCandidates()),
+            BalancerState.zones(dependencies.catalog().state()),
+            uuid.getLeastSignificantBits());
+    dependencies.capacity().check(config.params(), placement.values());
+    var initial = known.size() == 1 ? ReplicaState.ACTIVE : ReplicaState.INITIALIZING;
+    return new CatalogCommand.CreateCollection(collection, uuid, config, placement, initial);
+  }
+
+  /**
+   * Waits until all replicas of a new collection are Active in the catalog of every live peer. A
+   * timeout is not an error, because the collection exists anyway.
+   */
+  public CompletionStage<Void> usable(String collection, UUID uuid, Duration limit) {
+    var group = ShardReadinessWaiter.Group.all(uuid);
+    var opened = shards.awaitInitialized(group, limit).thenCompose(_ -> shards.opened(group));
+    return shards
+        .propagatedAfter(opened, () -> limit)
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(
+            failure -> {
+              LOG.info(
+                  "Collection {} was created but is not ready on all peers yet: {}",
+                  collection,
+                  failure.toString());
+              return null;
+            });
+  }
+
+  /** Completes when a replica that is assigned to this peer has opened. */
+  public CompletionStage<Void> opened(ReplicaId id) {
+    return shards.opened(new ShardReadinessWaiter.Group(id.collection(), _ -> List.of(id.shard())));
+  }
+
+  @Override
+  public CompletionStage<Boolean> update(
+      String collection, CollectionDiff diff, @Nullable Duration timeout) {
+    return executeEverywhere(new CatalogCommand.UpdateCollection(collection, diff), timeout);
+  }
+
+  @Override
+  public CompletionStage<Boolean> delete(String collection, @Nullable Duration timeout) {
+    return executeEverywhere(new CatalogCommand.DeleteCollection(collection), timeout);
+  }
+
+  @Override
+  public CompletionStage<Boolean> changeAliases(
+      List<AliasAction> actions, @Nullable Duration timeout) {
+    return executeEverywhere(new CatalogCommand.ChangeAliases(actions), timeout);
+  }
+
+  private CompletionStage<Boolean> executeEverywhere(
+      CatalogCommand command, @Nullable Duration timeout) {
+    return propagation.after(dependencies.gateway().execute(command, timeout), timeout);
+  }
+
+  @Override
+  public List<Alias> aliases() {
+    return dependencies.catalog().state().aliases().entrySet().stream()
+        .map(entry -> new Alias(entry.getKey(), entry.getValue()))
+        .toList();
+  }
+
+  @Override
+  public List<Alias> aliases(String collection) {
+    return aliases().stream().filter(alias -> alias.collection().equals(collection)).toList();
+  }
+
+  @Override
+  public Optional<List<ShardKey>> shardKeys(String collection) {
+    var entry =
+        dependencies
+            .catalog()
+            .state()
+            .resolve(collection)
+            .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(collection)));
+    return entry.isKeyed()
+        ? Optional.of(entry.keys().stream().map(ShardKeyEntry::key).toList())
+        : Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<Boolean> createShardKey(
+      String collection, NewShardKey key, @Nullable Duration timeout) {
+    return createShardKey(collection, key, timeout, UnaryOperator.identity());
+  }
+
+  /** Creates a shard key by a command that {@code wrap} makes of the usual one. */
+  public CompletionStage<Boolean> createShardKey(
+      String collection,
+      NewShardKey key,
+      @Nullable Duration timeout,
+      UnaryOperator<CatalogCommand> wrap) {
+    return keys.create(collection, key, timeout, wrap);
+  }
+
+  @Override
+  public CompletionStage<Boolean> deleteShardKey(
+      String collection, ShardKey key, @Nullable Duration timeout) {
+    return propagation.after(keys.delete(collection, key, timeout), timeout);
+  }
+
+  @Override
+  public CompletionStage<Boolean> changeShards(
+      String collection, ReplicaChangeRequest change, @Nullable Duration timeout) {
+    return about(
+        collection,
+        entry ->
+            dependencies
+                .gateway()
+                .execute(
+                    ReplicaChangeCommandFactory.command(
+                        entry,
+                        change.withDefaultMethod(dependencies.transfers().method()),
+                        dependencies.peers().known(),
+                        dependencies.filters()),
+                    timeout));
+  }
+
+  @Override
+  public CompletionStage<Boolean> reshard(
+      String collection, ReshardingControlRequest change, @Nullable Duration timeout) {
+    return about(collection, entry -> dependencies.reshardings().apply(entry, change, timeout));
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> cleanShard(
+      String collection, ShardId shard, boolean wait, @Nullable Duration timeout) {
+    return about(
+        collection, entry -> dependencies.reshardings().clean(entry, shard, wait, timeout));
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> createFieldIndex(
+      String collection, JsonPath field, FieldSchema schema, WriteOptions options) {
+    NestedFieldPathResolver.check(field, schema);
+    dependencies
+        .catalog()
+        .state()
+        .resolve(collection)
+        .ifPresent(
+            entry ->
+                StrictMode.of(entry.config(), entry.indexes())
+                    .ifPresent(mode -> mode.checkNewIndex(entry.indexes().size())));
+    return putFieldIndex(collection, field, schema, options);
+  }
+
+  /** Creates a payload index from a validated definition, bypassing strict mode. */
+  public CompletionStage<UpdateResult> putFieldIndex(
+      String collection, JsonPath field, FieldSchema schema, WriteOptions options) {
+    dependencies.quotas().check(Optional.empty());
+    return changeSchema(
+        collection,
+        new CatalogCommand.CreateIndex(collection, field, schema),
+        new UpdateOperation.CreateFieldIndex(field, schema),
+        options);
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> deleteFieldIndex(
+      String collection, JsonPath field, WriteOptions options) {
+    return changeSchema(
+        collection,
+        new CatalogCommand.DropIndex(collection, field),
+        new UpdateOperation.DeleteFieldIndex(field),
+        options);
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> createVectorName(
+      String collection, String name, NewVector vector, WriteOptions options) {
+    dependencies.quotas().check(Optional.empty());
+    return changeSchema(
+        collection,
+        new CatalogCommand.CreateVector(collection, name, vector),
+        new UpdateOperation.CreateVectorName(name, vector),
+        options);
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> deleteVectorName(
+      String collection, String name, WriteOptions options) {
+    return changeSchema(
+        collection,
+        new CatalogCommand.DropVector(collection, name),
+        new UpdateOperation.DeleteVectorName(name),
+        options);
+  }
+
+  /**
+   * Commits a change of the vectors or payload indexes, which the replicas then find themselves.
+   *
+   * @param operation the same change for a peer of 0.3.0
+   */
+  private CompletionStage<UpdateResult> changeSchema(
+      String collection, CatalogCommand command, UpdateOperation operation, WriteOptions options) {
+    return propagation
+        .after(dependencies.gateway().execute(command, null), options.timeout())
+        .thenCompose(
+            _ ->
+                about(
+                    collection,
+                    entry ->
+                        legacy
+                            .write(entry, entry.shardIds(), List.of(operation), options)
+                            .thenCompose(_ -> dependencies.schemas().await(entry, options))));
+  }
+}

@@ -1,0 +1,165 @@
+package io.sampo.cluster.data.collection;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreOutcome;
+import io.sampo.cluster.data.write.WriteVisibilityWaiter;
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.schema.CollectionSetting;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.NewCollection;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.WalConfig;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates a collection as a fork of another, and waits until the supervisor has filled it.
+ * Thread-safe.
+ */
+record CollectionForker(CatalogBackedCollectionsApi.Dependencies node) {
+  private static final String KEY = CollectionSetting.FORK_OF;
+
+  /** How long a request without a timeout waits, which is as long as a step waits for a peer. */
+  private static final Duration MAX_WAIT = Duration.ofHours(1);
+
+  static boolean isFork(NewCollection request) {
+    return request.metadata() != null && request.metadata().containsKey(KEY);
+  }
+
+  CompletionStage<Boolean> fork(String name, NewCollection request, @Nullable Duration timeout) {
+    CatalogCommand.StartFork start;
+    try {
+      start = command(name, request);
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+    var catalog = node.catalog();
+    var limit = Objects.requireNonNullElse(timeout, MAX_WAIT);
+    var started = node.peers().now();
+    var outcome = new RestoreOutcome(start.job(), List.of(name));
+    // Listen first: a fork that fails is deleted together with its error.
+    var _ = catalog.await(outcome, limit);
+    var forked =
+        node.gateway()
+            .execute(start, timeout)
+            .whenComplete(
+                (_, failure) -> {
+                  if (failure != null) {
+                    outcome.cancel();
+                  }
+                })
+            .thenCompose(
+                _ -> {
+                  outcome.startedBy(catalog.state().index());
+                  return catalog
+                      .await(outcome, limit)
+                      .exceptionallyCompose(
+                          _ ->
+                              CompletableFuture.failedStage(
+                                  new RejectedException(new Rejection.Timeout("fork", limit))));
+                })
+            .thenCompose(
+                _ -> {
+                  outcome.requireSuccess();
+                  return awaitVisible(
+                      start.uuid(), limit.minus(Duration.between(started, node.peers().now())));
+                })
+            .thenApply(_ -> true);
+    return new CatalogPropagation(catalog, node.peers()).after(forked, timeout);
+  }
+
+  /** With {@code prevent_unoptimized}, the copied points that have no index yet are hidden. */
+  private CompletionStage<Boolean> awaitVisible(UUID fork, Duration limit) {
+    var waiter = new WriteVisibilityWaiter(node.routes(), SystemScheduler.INSTANCE);
+    return node.catalog()
+        .state()
+        .collection(fork)
+        .map(entry -> waiter.awaitShards(entry, entry.shardIds(), limit))
+        .orElseGet(() -> CompletableFuture.completedStage(false));
+  }
+
+  private CatalogCommand.StartFork command(String name, NewCollection request) {
+    var metadata =
+        new LinkedHashMap<String, @Nullable Object>(Objects.requireNonNull(request.metadata()));
+    if (!(metadata.remove(KEY) instanceof String sourceName)) {
+      throw new RejectedException(
+          new Rejection.BadInput("`" + KEY + "` must be the name of a collection"));
+    }
+    if (!hasOnlyMetadata(request)) {
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "A fork takes its settings from its source. Send only `metadata` with `"
+                  + KEY
+                  + "`, and update the fork afterwards"));
+    }
+    var source =
+        node.catalog()
+            .state()
+            .resolve(sourceName)
+            .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(sourceName)));
+    requireLiveReplicas(source);
+    node.capacity()
+        .check(
+            source.config().params(),
+            source.shards().values().stream()
+                .map(replicas -> replicas.keySet().stream().map(PeerId::new).toList())
+                .toList());
+    return new CatalogCommand.StartFork(
+        name,
+        node.ids().get(),
+        source.uuid(),
+        metadata.isEmpty() ? null : metadata,
+        ChronoUnit.MICROS.between(Instant.EPOCH, node.clock().instant()),
+        node.ids().get(),
+        node.self());
+  }
+
+  private static boolean hasOnlyMetadata(NewCollection request) {
+    return request.vectors().byName().isEmpty()
+        && request.equals(
+            new NewCollection(
+                request.vectors(),
+                Map.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                HnswConfig.UNSET,
+                OptimizersConfig.UNSET,
+                WalConfig.UNSET,
+                null,
+                null,
+                request.metadata()));
+  }
+
+  /** Rejects a fork that could only wait for a peer. */
+  private void requireLiveReplicas(CollectionEntry source) {
+    var alive = node.peers().alive();
+    for (var shard : source.shardIds()) {
+      if (source.hasActive(shard)
+          && alive.stream()
+              .flatMap(peer -> source.stateAt(peer, shard).stream())
+              .noneMatch(ReplicaState::isActive)) {
+        throw new RejectedException(
+            new Rejection.ShardUnavailable(
+                "the active replicas of shard %s of %s are down".formatted(shard, source.name())));
+      }
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.sampo.cluster.data.collection;
+
+import io.sampo.cluster.api.collections.ReshardingControlRequest;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * Checks a client's or the balancer's request to start resharding against this peer's settings,
+ * heap and view of the cluster.
+ *
+ * @param isAllowed true if resharding is enabled
+ */
+public record ReshardingAdmission(
+    Catalog catalog,
+    ClusterMembershipView peers,
+    ShardCreationMemoryCheck capacity,
+    Supplier<UUID> ids,
+    boolean isAllowed) {
+  /** Returns the command for the coordinator, or throws a {@link RejectedException}. */
+  public CatalogCommand command(CollectionEntry entry, ReshardingControlRequest.Start start) {
+    if (!isAllowed) {
+      throw new RejectedException(
+          new Rejection.BadRequest("resharding is switched off by cluster.resharding_enabled"));
+    }
+    var balancing = BalancerState.of(catalog.state().keys());
+    var avoided = new HashSet<>(peers.alive());
+    peers.placementCandidates().stream()
+        .filter(peer -> !balancing.traits(peer).listener())
+        .forEach(avoided::remove);
+    var command =
+        ReshardingPlanner.command(
+            entry,
+            start,
+            peers.known(),
+            peers.alive(),
+            avoided,
+            BalancerState.zones(catalog.state()),
+            Objects.requireNonNullElseGet(start.uuid(), ids));
+    if (command.up()) {
+      capacity.check(entry.config().params(), command.placement());
+    }
+    return command;
+  }
+}

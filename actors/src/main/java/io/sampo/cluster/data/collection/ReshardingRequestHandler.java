@@ -1,0 +1,266 @@
+package io.sampo.cluster.data.collection;
+
+import io.sampo.cluster.api.cluster.ReshardingStage;
+import io.sampo.cluster.api.collections.ReshardingControlRequest;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.runtime.Futures;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.UpdateResult.Status;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts and aborts resharding for clients. Resharding advances automatically, so a request for a
+ * later stage only waits for that stage.
+ */
+public record ReshardingRequestHandler(
+    Catalog catalog,
+    MetadataCommandClient gateway,
+    ClusterMembershipView peers,
+    PeerId self,
+    ReshardingPointMigrator mover,
+    ReshardingAdmission admission) {
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration MAX_ROLLBACK_WAIT = Duration.ofSeconds(3);
+
+  CompletionStage<Boolean> apply(
+      CollectionEntry entry, ReshardingControlRequest change, @Nullable Duration timeout) {
+    var limit = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
+    return switch (change) {
+      case ReshardingControlRequest.Start start -> start(entry, start, limit);
+      case ReshardingControlRequest.Abort() -> abort(entry, limit);
+      case ReshardingControlRequest.MigratePoints(var shard, var to) -> given(entry, shard, to);
+      case ReshardingControlRequest.Await(var step, var shard) ->
+          reached(entry, step, shard, timeout);
+    };
+  }
+
+  /** Starts a resharding. The rollback of an aborted one may use half of the timeout. */
+  private CompletionStage<Boolean> start(
+      CollectionEntry entry, ReshardingControlRequest.Start start, Duration timeout) {
+    if (!rollsBack(entry)) {
+      return gateway.execute(admission.command(entry, start), timeout);
+    }
+    var half = timeout.dividedBy(2);
+    return awaitRollback(entry, half)
+        .thenCompose(
+            _ -> {
+              var current =
+                  entry(catalog.state(), entry.uuid())
+                      .orElseThrow(
+                          () -> new RejectedException(Rejection.NotFound.collection(entry.name())));
+              if (rollsBack(current)) {
+                throw new RejectedException(
+                    new Rejection.ShardUnavailable(
+                        "an aborted resharding of collection %s is still being rolled back, which needs all replicas; try again later"
+                            .formatted(entry.name())));
+              }
+              return gateway.execute(admission.command(current, start), half);
+            });
+  }
+
+  /**
+   * Aborts the resharding. Waits briefly for the rollback, so that a client usually finds the
+   * shards as they were.
+   */
+  private CompletionStage<Boolean> abort(CollectionEntry entry, Duration timeout) {
+    if (rollsBack(entry)) {
+      return CompletableFuture.failedStage(
+          new RejectedException(ReshardingRules.notInProgress(entry)));
+    }
+    var wait = Collections.min(List.of(timeout.dividedBy(2), MAX_ROLLBACK_WAIT));
+    return gateway
+        .execute(new CatalogCommand.AbortResharding(entry.uuid(), 0, "user request"), timeout)
+        .thenCompose(result -> awaitRollback(entry, wait).thenCompose(_ -> whenKnown(result)));
+  }
+
+  /** Completes when the collection has no rollback or the time is up. Never fails. */
+  private CompletionStage<Void> awaitRollback(CollectionEntry entry, Duration limit) {
+    return catalog
+        .await(
+            state ->
+                entry(state, entry.uuid()).filter(ReshardingRequestHandler::rollsBack).isEmpty(),
+            limit)
+        .exceptionally(_ -> null);
+  }
+
+  private static boolean rollsBack(CollectionEntry entry) {
+    return entry.resharding() != null && entry.resharding().rollsBack();
+  }
+
+  private static CompletionStage<Boolean> given(CollectionEntry entry, ShardId shard, ShardId to) {
+    if (entry.resharding() == null || rollsBack(entry)) {
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "can't start resharding transfer, because resharding is not in progress"));
+    }
+    for (var one : new ShardId[] {shard, to}) {
+      if (!entry.shards().containsKey(one.value())) {
+        throw rejected("Shard %s of %s does not exist".formatted(one, entry.name()));
+      }
+    }
+    return CompletableFuture.completedFuture(true);
+  }
+
+  private CompletionStage<Boolean> reached(
+      CollectionEntry entry,
+      ReshardingControlRequest.Step step,
+      @Nullable ShardId shard,
+      @Nullable Duration timeout) {
+    var running = entry.resharding();
+    if (running == null) {
+      if (entry.ring() == 0) {
+        throw new RejectedException(ReshardingRules.notInProgress(entry));
+      }
+      // resharding finished before the request arrived
+      return CompletableFuture.completedFuture(true);
+    }
+    if (step == ReshardingControlRequest.Step.POINTS_MIGRATED && !running.up() && shard == null) {
+      throw rejected("shard ID must be specified when resharding down");
+    }
+    return catalog
+        .await(
+            state ->
+                running(state, entry.uuid(), running.number())
+                    .map(now -> hasReached(now.stage(), step))
+                    .orElse(true),
+            Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT))
+        .exceptionallyCompose(_ -> reject(stageNotReachedMessage(entry, running, step)))
+        .thenApply(
+            _ -> {
+              if (isAborted(entry.uuid(), running.number())) {
+                throw new RejectedException(ReshardingRules.notInProgress(entry));
+              }
+              return true;
+            })
+        .thenCompose(this::whenKnown);
+  }
+
+  /**
+   * Delays {@code response} until the other peers have caught up with this peer's catalog, for at
+   * most two seconds. Otherwise the client could see an older resharding stage on another peer.
+   */
+  private <T> CompletionStage<T> whenKnown(T response) {
+    return peers
+        .awaitCatalog(catalog.state().index(), PROPAGATION_TIMEOUT)
+        .handle((_, _) -> response); // a lagging peer is harmless
+  }
+
+  private static Optional<ReshardingEntry> running(
+      CatalogState state, UUID collection, long number) {
+    return entry(state, collection)
+        .map(CollectionEntry::resharding)
+        .filter(now -> now.number() == number);
+  }
+
+  private static Optional<CollectionEntry> entry(CatalogState state, UUID collection) {
+    return state.collection(collection);
+  }
+
+  private boolean isAborted(UUID collection, long number) {
+    var state = catalog.state();
+    return running(state, collection, number)
+        .map(ReshardingEntry::rollsBack)
+        .orElseGet(() -> entry(state, collection).filter(now -> now.ring() >= number).isEmpty());
+  }
+
+  private static boolean hasReached(ReshardingStage stage, ReshardingControlRequest.Step step) {
+    if (stage == ReshardingStage.ABORTING) {
+      return true;
+    }
+    return switch (step) {
+      case POINTS_MIGRATED, READ_RING_COMMITTED -> stage.readsUseNewRing();
+      case WRITE_RING_COMMITTED -> stage == ReshardingStage.WRITE_HASH_RING_COMMITTED;
+      case FINISHED -> false;
+    };
+  }
+
+  private String stageNotReachedMessage(
+      CollectionEntry entry, ReshardingEntry running, ReshardingControlRequest.Step step) {
+    var stage =
+        running(catalog.state(), entry.uuid(), running.number())
+            .map(now -> now.stage().label())
+            .orElse("its end");
+    return switch (step) {
+      case POINTS_MIGRATED -> "points are still being migrated, resharding is at stage " + stage;
+      case READ_RING_COMMITTED, WRITE_RING_COMMITTED ->
+          "resharding goes on by itself and is at stage " + stage;
+      case FINISHED -> "resharding is not finished yet, it is at stage " + stage;
+    };
+  }
+
+  /**
+   * Deletes the points of a local shard that belong to other shards. If a resharding is running,
+   * waits for it instead, because resharding ends with the same cleanup.
+   *
+   * @param wait true to respond only after the cleanup has finished
+   */
+  CompletionStage<UpdateResult> clean(
+      CollectionEntry entry, ShardId shard, boolean wait, @Nullable Duration timeout) {
+    if (entry.stateAt(self, shard).isEmpty()) {
+      throw new RejectedException(
+          new Rejection.NotFound(
+              entry.shards().containsKey(shard.value())
+                  ? "Shard " + shard + " is not a local shard not found"
+                  : "Shard " + shard + " not found not found"));
+    }
+    var running = entry.resharding();
+    var limit = Objects.requireNonNullElse(timeout, CLEANUP_TIMEOUT);
+    var cleaned =
+        running == null
+            ? clean(entry.replica(shard))
+            : catalog.await(
+                state -> running(state, entry.uuid(), running.number()).isEmpty(), limit);
+    if (!wait) {
+      return CompletableFuture.completedFuture(new UpdateResult(null, Status.ACKNOWLEDGED));
+    }
+    return cleaned
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(_ -> whenKnown(new UpdateResult(null, Status.COMPLETED)))
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    Futures.cause(failure) instanceof TimeoutException
+                        ? new RejectedException(new Rejection.Timeout("Shard cleanup", limit))
+                        : failure));
+  }
+
+  private CompletionStage<Void> clean(ReplicaId shard) {
+    return mover
+        .clean(shard)
+        .thenCompose(all -> all ? CompletableFuture.<Void>completedFuture(null) : clean(shard));
+  }
+
+  private static RejectedException rejected(String why) {
+    return new RejectedException(new Rejection.BadRequest(why));
+  }
+
+  private static <T> CompletionStage<T> reject(String why) {
+    return CompletableFuture.failedFuture(rejected(why));
+  }
+}

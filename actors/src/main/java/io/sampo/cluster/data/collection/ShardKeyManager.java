@@ -1,0 +1,149 @@
+package io.sampo.cluster.data.collection;
+
+import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.WriteOptions;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates and deletes shard keys. If the replicas do not become Active in time, the caller gets a
+ * timeout but the key still exists. Thread-safe.
+ */
+record ShardKeyManager(
+    Catalog catalog,
+    LegacySchemaWriter legacy,
+    MetadataCommandClient gateway,
+    ClusterMembershipView peers,
+    ShardReadinessWaiter shards,
+    ShardCreationMemoryCheck capacity,
+    Supplier<UUID> ids) {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardKeyManager.class);
+
+  CompletionStage<Boolean> create(
+      String collection,
+      NewShardKey wanted,
+      @Nullable Duration timeout,
+      UnaryOperator<CatalogCommand> wrap) {
+    var allowed = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
+    var end = peers.now().plus(allowed);
+    Supplier<Duration> left = () -> atLeastOneMilli(Duration.between(peers.now(), end));
+    CollectionEntry entry;
+    CatalogCommand.CreateShardKey command;
+    try {
+      entry =
+          catalog
+              .state()
+              .resolve(collection)
+              .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(collection)));
+      command =
+          CreateShardKeyCommandFactory.command(
+              entry,
+              wanted,
+              peers.known(),
+              peers.placementCandidates(),
+              BalancerState.zones(catalog.state()),
+              ids.get().getLeastSignificantBits());
+      capacity.check(entry.config().params(), command.placement());
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+    var group = ShardReadinessWaiter.Group.of(entry.uuid(), wanted.key());
+    boolean waits = wanted.initial() == null;
+    return gateway
+        .execute(wrap.apply(command), timeout)
+        .thenCompose(
+            created ->
+                (waits
+                        ? awaitInitialized(group, left.get())
+                        : CompletableFuture.<Void>completedStage(null))
+                    .thenCompose(_ -> finished(entry, wanted, group, left))
+                    .thenApply(_ -> created));
+  }
+
+  private static Duration atLeastOneMilli(Duration left) {
+    return left.compareTo(Duration.ofMillis(1)) < 0 ? Duration.ofMillis(1) : left;
+  }
+
+  private CompletionStage<Void> awaitInitialized(ShardReadinessWaiter.Group group, Duration limit) {
+    return shards
+        .awaitInitialized(group, limit)
+        .exceptionallyCompose(
+            _ ->
+                CompletableFuture.failedStage(
+                    new RejectedException(
+                        new Rejection.Timeout("wait for replica set state", limit))));
+  }
+
+  /**
+   * Waits until the new shard key's replicas are open, have their payload indexes, and are known to
+   * all peers. A timeout is only logged, because these steps finish in the background.
+   */
+  private CompletionStage<Void> finished(
+      CollectionEntry collection,
+      NewShardKey wanted,
+      ShardReadinessWaiter.Group group,
+      Supplier<Duration> left) {
+    var indexed =
+        shards.opened(group).thenCompose(_ -> index(collection.uuid(), wanted.key(), left.get()));
+    return shards
+        .propagatedAfter(indexed, left)
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(left.get().toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(
+            failure -> {
+              LOG.info(
+                  "Shard key {} of collection {} was created but is not ready on all peers yet: {}",
+                  wanted.key().shown(),
+                  collection.name(),
+                  failure.toString());
+              return null;
+            });
+  }
+
+  /** Gives replicas of 0.3.0 the collection's payload indexes, if they already accept writes. */
+  private CompletionStage<?> index(UUID collection, ShardKey key, Duration limit) {
+    var entry = catalog.state().collection(collection).orElse(null);
+    if (entry == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return legacy.write(
+        entry,
+        entry.key(key).stream()
+            .flatMap(made -> made.shardIds().stream())
+            .filter(entry::hasActive)
+            .toList(),
+        entry.indexes().entrySet().stream()
+            .<UpdateOperation>map(
+                index ->
+                    new UpdateOperation.CreateFieldIndex(
+                        JsonPath.of(index.getKey()), index.getValue()))
+            .toList(),
+        new WriteOptions(true, WriteOptions.Ordering.WEAK, limit));
+  }
+
+  CompletionStage<Boolean> delete(String collection, ShardKey key, @Nullable Duration timeout) {
+    return gateway.execute(new CatalogCommand.DropShardKey(collection, key), timeout);
+  }
+}

@@ -1,5 +1,0 @@
-/** The collection and point APIs that the REST and gRPC layers call. */
-@NullMarked
-package io.sampo.cluster.data.collection.api;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Routes a request to a shard and selects the replicas that serve it. */
-@NullMarked
-package io.sampo.cluster.data.collection.routing;
-
-import org.jspecify.annotations.NullMarked;

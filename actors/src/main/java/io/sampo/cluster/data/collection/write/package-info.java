@@ -1,5 +1,0 @@
-/** The distributed write path: splits an update by shard and collects the results. */
-@NullMarked
-package io.sampo.cluster.data.collection.write;
-
-import org.jspecify.annotations.NullMarked;

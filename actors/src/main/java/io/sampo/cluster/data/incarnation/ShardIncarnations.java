@@ -1,0 +1,233 @@
+package io.sampo.cluster.data.incarnation;
+
+import io.sampo.cluster.api.cluster.ReplicaContent;
+import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard;
+import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard.Renewal;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.IncarnationRules;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts new incarnations of shards, for restores and promotions. Thread-safe. */
+public record ShardIncarnations(
+    PeerId self,
+    Catalog catalog,
+    MetadataCommandClient commands,
+    RoutingTable routes,
+    ClusterMembershipView peers,
+    ReplicaLagTracker positions)
+    implements ReplicaPromotionApi {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardIncarnations.class);
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * Starts an incarnation before a restore changes the shard, so that no replica that misses the
+   * restore can undo it. Blocks.
+   *
+   * @return the incarnation, or 0 if none is needed or some peer does not support them
+   */
+  public long beginRestore(ReplicaId id) {
+    // The readers of a change stream learn of the restore by its incarnation.
+    boolean isUnobserved =
+        peers.known().size() == 1 && entry(id).config().settings().changeRetention().isEmpty();
+    if (isUnobserved || !commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
+      return 0;
+    }
+    requireUsableReplica(entry(id), id.shard());
+    join(
+        new RestoreIncarnation(self, catalog, commands, routes)
+            .begin(id)
+            .thenCompose(_ -> propagate()));
+    return entry(id).epochsOf(id.shard()).incarnation();
+  }
+
+  /**
+   * A restore that is bound to fail must not outdate stale replicas, which may be the last copies.
+   */
+  private void requireUsableReplica(CollectionEntry entry, ShardId shard) {
+    var carriedOver = IncarnationRules.carriedOver(entry, shard);
+    if (join(replicas(entry, shard)).stream()
+        .filter(replica -> carriedOver.contains(replica.peer()))
+        .allMatch(Replica::isLost)) {
+      throw new RejectedException(
+          new Rejection.ShardUnavailable(
+              "shard %s is not restored: its in-sync replicas are down or set aside"
+                  .formatted(shard)));
+    }
+  }
+
+  /**
+   * Returns the other peers that have set aside their in-sync replica of a shard, which a
+   * re-creation may give up. Empty if some peer does not support incarnations. Blocks.
+   */
+  public List<PeerId> setAsideElsewhere(CollectionEntry entry, ShardId shard) {
+    if (!entry.hasInSyncReplicaElsewhere(self, shard)
+        || !commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
+      return List.of();
+    }
+    return join(replicas(entry, shard)).stream()
+        .filter(replica -> replica.isInSync() && replica.content() != null && replica.isLost())
+        .map(Replica::peer)
+        .filter(peer -> !peer.equals(self))
+        .toList();
+  }
+
+  /** Outdates the files that this peer has replaced since {@link #beginRestore}. Blocks. */
+  public void filesReplaced(ReplicaId id, long incarnation) {
+    if (incarnation != 0) {
+      join(
+          renew(id, self, new Renewal.Restore(incarnation), COMMIT_TIMEOUT)
+              .thenCompose(_ -> propagate()));
+    }
+  }
+
+  @Override
+  public CompletionStage<List<Replica>> replicas(String collection, ShardId shard) {
+    return entry(collection, shard).thenCompose(entry -> replicas(entry, shard));
+  }
+
+  private CompletionStage<List<Replica>> replicas(CollectionEntry entry, ShardId shard) {
+    return positions
+        .inspect(entry.replica(shard))
+        .thenApply(
+            contents -> {
+              long known =
+                  contents.values().stream()
+                      .map(ReplicaContent::versionVector)
+                      .reduce(VersionVector.NONE, VersionVector::with)
+                      .size();
+              var replicas = new ArrayList<Replica>();
+              entry
+                  .shards()
+                  .getOrDefault(shard.value(), Map.of())
+                  .forEach(
+                      (id, state) -> {
+                        var peer = new PeerId(id);
+                        var content = contents.get(peer);
+                        long behind = content == null ? 0 : known - content.versionVector().size();
+                        replicas.add(
+                            new Replica(peer, state, peers.isAlive(peer), content, behind));
+                      });
+              return replicas;
+            });
+  }
+
+  @Override
+  public CompletionStage<Boolean> promote(
+      String collection, ShardId shard, PeerId peer, @Nullable Duration timeout) {
+    return entry(collection, shard)
+        .thenCompose(
+            entry ->
+                replicas(entry, shard)
+                    .thenCompose(
+                        replicas ->
+                            renew(
+                                entry.replica(shard),
+                                peer,
+                                promotion(replicas, shard, peer),
+                                timeout))
+                    .thenCompose(
+                        _ -> {
+                          LOG.warn(
+                              "Promoted the stale replica of shard {} of collection {} on peer {}. Writes that it lacks are lost",
+                              shard,
+                              entry.name(),
+                              peer);
+                          return propagate();
+                        }));
+  }
+
+  /** Returns the promotion of the replica on {@code peer}, or throws if it must not happen. */
+  private Renewal promotion(List<Replica> replicas, ShardId shard, PeerId peer) {
+    var inSync = replicas.stream().filter(Replica::isInSync).toList();
+    for (var replica : inSync) {
+      if (!replica.isLost()) {
+        throw rejected(
+            "Shard %s has a healthy in-sync replica on peer %s".formatted(shard, replica.peer()));
+      }
+    }
+    var chosen =
+        replicas.stream()
+            .filter(replica -> replica.peer().equals(peer))
+            .findAny()
+            .orElseThrow(
+                () -> rejected("Peer %s has no replica of shard %s".formatted(peer, shard)));
+    if (!chosen.isOpen()) {
+      throw rejected(
+          "The replica of shard %s on peer %s is down or set aside".formatted(shard, peer));
+    }
+    if (!commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
+      throw rejected(
+          "A peer runs an earlier version or has not been reached yet. Upgrade or remove it first");
+    }
+    if (!peers.isUpToDate()) {
+      // A peer that has just started, or is cut off, takes healthy peers for lost.
+      throw new RejectedException(
+          new Rejection.ShardUnavailable("this peer lacks current metadata; try again"));
+    }
+    return new Renewal.Promote(inSync.stream().map(Replica::peer).toList());
+  }
+
+  private CompletionStage<Boolean> renew(
+      ReplicaId id, PeerId peer, Renewal renewal, @Nullable Duration timeout) {
+    return commands.execute(new ReviveShard(id.collection(), id.shard(), peer, renewal), timeout);
+  }
+
+  /** Lets the live peers learn of the incarnation. A slow one fails nothing. */
+  private CompletionStage<Boolean> propagate() {
+    return peers
+        .awaitCatalog(catalog.state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
+        .handle((_, _) -> true);
+  }
+
+  private CompletionStage<CollectionEntry> entry(String collection, ShardId shard) {
+    var entry = catalog.state().resolve(collection).orElse(null);
+    if (entry == null) {
+      return CompletableFuture.failedStage(
+          new RejectedException(Rejection.NotFound.collection(collection)));
+    }
+    return entry.shards().containsKey(shard.value())
+        ? CompletableFuture.completedStage(entry)
+        : CompletableFuture.failedStage(
+            new RejectedException(
+                new Rejection.NotFound(
+                    "Shard %s of %s does not exist".formatted(shard, entry.name()))));
+  }
+
+  private CollectionEntry entry(ReplicaId id) {
+    return catalog
+        .state()
+        .collection(id.collection())
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.NotFound("A collection was deleted during its restore")));
+  }
+
+  private static RejectedException rejected(String why) {
+    return new RejectedException(new Rejection.BadRequest(why));
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+}

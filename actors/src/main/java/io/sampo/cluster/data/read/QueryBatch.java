@@ -1,0 +1,192 @@
+package io.sampo.cluster.data.read;
+
+import io.sampo.cluster.api.points.GroupOrBatchResultPage;
+import io.sampo.cluster.api.points.QueryBatchRequest;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.QueryResult;
+import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ResultPage;
+import io.sampo.cluster.data.query.QueryPlan;
+import io.sampo.cluster.data.query.QueryStage;
+import io.sampo.cluster.data.routing.CollectionRouting;
+import io.sampo.storage.memory.ChildMemoryReservation;
+import io.sampo.storage.model.ShardKeySelector;
+import io.sampo.storage.shard.Deadline;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a batch of queries a few at a time, so that memory use does not depend on the batch size.
+ * All queries are validated before the first one runs. If too many hits are waiting to be sent to
+ * the client, the remaining queries are delayed. Never blocks.
+ */
+final class QueryBatch {
+  /**
+   * Limits the concurrency within a batch: the sum of the result limits of the queries that run at
+   * the same time.
+   */
+  private static final long MAX_WAVE_HITS = 50_000;
+
+  /** No more queries of a batch start while this many hits wait for their payloads and vectors. */
+  private static final long MAX_WAITING_HITS = 100_000;
+
+  private final QueryExecutor queries;
+  private final CollectionRouting target;
+  private final QueryBatchErrorCollector errors;
+  private final StreamingReadResourceTracker read;
+  private final Executor reads;
+
+  /**
+   * Caches one source of payloads and vectors for each combination of shards and selector. Queries
+   * with the same source have their hits' payloads and vectors loaded together.
+   */
+  private final IdentityHashMap<
+          PerQueryShardReaders, Map<PayloadAndVectorSelector, RankedHits.Source>>
+      sources = new IdentityHashMap<>();
+
+  /** The plan of each query in the batch; empty for a query that has already failed. */
+  private final List<Optional<Planned>> planned = new ArrayList<>();
+
+  /** The index of the first query that has not started. */
+  private int next;
+
+  private record Planned(QueryStage stage, int offset, RankedHits.Source source) {
+    long maxHits() {
+      return stage.totalLimit() * Math.max(1, source.shards().all().sources().size());
+    }
+  }
+
+  private QueryBatch(
+      QueryExecutor queries,
+      CollectionRouting target,
+      QueryBatchErrorCollector errors,
+      StreamingReadResourceTracker read,
+      Executor reads) {
+    this.queries = queries;
+    this.target = target;
+    this.errors = errors;
+    this.read = read;
+    this.reads = reads;
+  }
+
+  /** Starts the batch and returns its first page. Queries that must wait run on {@code reads}. */
+  static CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> run(
+      QueryExecutor queries,
+      CollectionRouting target,
+      QueryBatchRequest batch,
+      ReadOptions options,
+      StreamingReadResourceTracker read,
+      Executor reads) {
+    var errors = new QueryBatchErrorCollector(batch.onError(), read.deadline().memory());
+    var run = new QueryBatch(queries, target, errors, read, reads);
+    return run.plan(batch.queries(), options).thenCompose(_ -> run.pages());
+  }
+
+  private CompletionStage<Void> plan(List<QueryRequest> requests, ReadOptions options) {
+    var deadline = read.deadline();
+    var shards = new HashMap<@Nullable ShardKeySelector, PerQueryShardReaders>();
+    var plans = new ArrayList<CompletionStage<Optional<Planned>>>();
+    for (var request : requests) {
+      deadline.check();
+      Supplier<PerQueryShardReaders> queried =
+          () ->
+              shards.computeIfAbsent(
+                  request.shardKey(),
+                  key ->
+                      new PerQueryShardReaders(
+                          target, ScatterGather.over(target.readers(key), options), deadline));
+      plans.add(
+          errors.attempt(
+              plans.size(), () -> queries.prepare(target, request, queried).thenApply(this::plan)));
+    }
+    return QueryExecutor.all(plans).thenAccept(planned::addAll);
+  }
+
+  private Planned plan(QueryExecutor.Prepared query) {
+    read.deadline().check();
+    return new Planned(queries.plan(query), QueryPlan.offset(query.request()), source(query));
+  }
+
+  private synchronized RankedHits.Source source(QueryExecutor.Prepared query) {
+    return sources
+        .computeIfAbsent(query.shards(), _ -> new HashMap<>())
+        .computeIfAbsent(
+            query.selection(), selection -> new RankedHits.Source(query.shards(), selection));
+  }
+
+  private CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> pages() {
+    int start = next;
+    var memory = ChildMemoryReservation.within(read.deadline().memory());
+    Supplier<Deadline> deadlines = () -> read.deadline().reserving(memory);
+    return CompletableFuture.completedFuture(deadlines.get())
+        .thenCompose(deadline -> rank(new ArrayList<>(), 0, deadline))
+        .thenCompose(rankings -> HitPayloadAndVectorLoader.pages(rankings, deadlines))
+        .thenApply(
+            first -> {
+              var page =
+                  first.map(slices -> errors.results(start + slices.first(), slices.lists()));
+              return next == planned.size()
+                  ? page
+                  : page.followedBy(
+                      () -> {
+                        memory.close();
+                        return pages();
+                      });
+            });
+  }
+
+  /**
+   * Runs the next queries of the batch, and appends their results to {@code rankings}. {@code hits}
+   * is the number of hits already in that list.
+   */
+  private CompletionStage<List<RankedHits>> rank(
+      List<RankedHits> rankings, long hits, Deadline deadline) {
+    var share =
+        deadline.loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES / Math.max(1, planned.size()));
+    var wave = new ArrayList<CompletionStage<RankedHits>>();
+    for (long size = 0; next < planned.size(); next++) {
+
+      size += Math.min(planned.get(next).map(Planned::maxHits).orElse(0L), MAX_WAVE_HITS);
+      if (size > MAX_WAVE_HITS) {
+        break;
+      }
+      wave.add(rank(next, share));
+    }
+    return QueryExecutor.all(wave)
+        .thenCompose(
+            ranked -> {
+              rankings.addAll(ranked);
+              long total = hits + ranked.stream().mapToLong(one -> one.hits().size()).sum();
+              var done = CompletableFuture.completedFuture(rankings);
+              return next == planned.size() || total >= MAX_WAITING_HITS
+                  ? done
+                  : done.thenComposeAsync(_ -> rank(rankings, total, deadline), reads);
+            });
+  }
+
+  private CompletionStage<RankedHits> rank(int index, Deadline deadline) {
+    return planned
+        .get(index)
+        .map(
+            query ->
+                errors.attempt(
+                    index,
+                    () -> queries.rank(query.stage(), query.offset(), query.source(), deadline)))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
+        .thenApply(hits -> hits.orElseGet(() -> noHits(deadline)));
+  }
+
+  private RankedHits noHits(Deadline deadline) {
+    var shards = new PerQueryShardReaders(target, new ScatterGather(List.of()), deadline);
+    return new RankedHits(List.of(), new RankedHits.Source(shards, PayloadAndVectorSelector.NONE));
+  }
+}

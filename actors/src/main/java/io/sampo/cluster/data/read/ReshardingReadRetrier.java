@@ -1,0 +1,134 @@
+package io.sampo.cluster.data.read;
+
+import io.sampo.cluster.api.points.ResultPage;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.runtime.Scheduler;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Retries a read if resharding changed the hash ring while it ran, because the shards that it
+ * queried may have lost or gained points.
+ */
+public record ReshardingReadRetrier(
+    RoutingTable routes, ClusterMembershipView peers, Scheduler scheduler) {
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /**
+   * The maximum number of polls (3 s in total) while a read waits for this peer's catalog to catch
+   * up. After that, the read uses the local catalog as it is.
+   */
+  private static final int MAX_POLLS = 150;
+
+  /** Bounds retries, so that consecutive reshardings cannot keep a slow read running forever. */
+  private static final int MAX_ATTEMPTS = 4;
+
+  /**
+   * Runs a read and retries it if the hash ring changed meanwhile.
+   *
+   * @param read resolves its shards on each call; may throw a rejection
+   */
+  public <T> CompletionStage<T> read(String collection, Supplier<CompletionStage<T>> read) {
+    return read(collection, read, MAX_ATTEMPTS);
+  }
+
+  /**
+   * Runs a paged read. If resharding changes the hash ring during the first page, the read is
+   * retried. If it does so during a later page, the read fails.
+   */
+  public <T> CompletionStage<ResultPage<T>> pages(
+      String collection, Supplier<CompletionStage<ResultPage<T>>> read) {
+    return read(
+        collection,
+        () -> {
+          // Later pages are of the same collection, even if an alias moves.
+          var name = routes.of(collection).entry().name();
+          long version = routes.readVersion(name);
+          return read.get()
+              .thenApply(
+                  first ->
+                      first.intercept(
+                          load ->
+                              load.get()
+                                  .thenApply(
+                                      page -> {
+                                        if (routes.readVersion(name) != version) {
+                                          throw resharded(collection);
+                                        }
+                                        return page;
+                                      })));
+        });
+  }
+
+  private static RejectedException resharded(String collection) {
+    return new RejectedException(
+        new Rejection.ShardUnavailable(
+            "the number of shards of " + collection + " has changed during the read"));
+  }
+
+  private <T> CompletionStage<T> read(
+      String collection, Supplier<CompletionStage<T>> read, int attempts) {
+    if (attempts == 0) {
+      return CompletableFuture.failedFuture(resharded(collection));
+    }
+    long version = routes.readVersion(collection);
+    var before = routes.find(collection);
+    CompletionStage<T> response;
+    try {
+      response = read.get();
+    } catch (RejectedException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return response
+        .handle((_, _) -> peers.mayHaveMissedMetadata())
+        .thenCompose(
+            wasInDoubt ->
+                awaitCurrentCatalog(MAX_POLLS)
+                    .thenCompose(
+                        _ ->
+                            routes.readVersion(collection) == version
+                                    && !(wasInDoubt && hasOtherKeys(collection, before))
+                                ? response
+                                : read(collection, read, attempts - 1)));
+  }
+
+  /** A peer that has just caught up may have read a fallback key that its tenant has left. */
+  private boolean hasOtherKeys(String collection, Optional<CollectionEntry> before) {
+    var now = routes.find(collection);
+    return !now.equals(before)
+        && !now.map(ReshardingReadRetrier::readableKeys)
+            .equals(before.map(ReshardingReadRetrier::readableKeys));
+  }
+
+  private static List<ShardKeyEntry> readableKeys(CollectionEntry entry) {
+    return entry.keys().stream()
+        .filter(key -> key.shards().stream().allMatch(shard -> servesReads(entry, shard)))
+        .toList();
+  }
+
+  private static boolean servesReads(CollectionEntry entry, int shard) {
+    return entry.shards().getOrDefault(shard, Map.of()).values().stream()
+        .anyMatch(ReplicaState::servesReads);
+  }
+
+  /**
+   * Waits until this peer has confirmed that its catalog is current, checking at most {@code polls}
+   * times. A peer that was paused or down may have missed a resharding.
+   */
+  private CompletionStage<Void> awaitCurrentCatalog(int polls) {
+    return polls > 0 && peers.mayHaveMissedMetadata()
+        ? scheduler.pause(POLL).thenCompose(_ -> awaitCurrentCatalog(polls - 1))
+        : CompletableFuture.completedFuture(null);
+  }
+}

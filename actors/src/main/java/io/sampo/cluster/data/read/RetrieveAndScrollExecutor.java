@@ -1,0 +1,243 @@
+package io.sampo.cluster.data.read;
+
+import io.sampo.cluster.api.points.PointRead;
+import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ResultPage;
+import io.sampo.cluster.api.points.ScrollPage;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.query.ShardResultMerger;
+import io.sampo.cluster.data.routing.CollectionRouting;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.routing.ShardReadTarget;
+import io.sampo.storage.memory.ChildMemoryReservation;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
+import io.sampo.storage.shard.ShardReadRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs retrieve and scroll requests across shards. Never blocks. */
+public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divided) {
+  public CompletionStage<ResultPage<List<PointRecord>>> retrieve(
+      String collection,
+      PointRead.Retrieve request,
+      ReadOptions options,
+      StreamingReadResourceTracker read) {
+    return divided.pages(
+        collection,
+        () ->
+            find(routes.of(collection), request, options.forReadById(), read.deadline())
+                .thenCompose(found -> pages(found, read::deadline)));
+  }
+
+  /** Retrieves the {@code with_lookup} points of a grouped query from {@code collection}. */
+  CompletionStage<RankedHits> lookUp(
+      String collection, PointRead.Retrieve request, ReadOptions options, Deadline deadline) {
+    return divided.read(
+        collection,
+        () -> {
+          // Disallow partial results: the response cannot list missing shards of this collection.
+          return find(
+              InputVectorResolver.lookedUp(routes, collection),
+              request,
+              options.partial(null),
+              deadline);
+        });
+  }
+
+  private static CompletionStage<RankedHits> find(
+      CollectionRouting target,
+      PointRead.Retrieve request,
+      ReadOptions options,
+      Deadline deadline) {
+    RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
+    deadline.memory().grow(request.ids().size() * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
+    var ids = new LinkedHashSet<>(request.ids());
+    var local = options.local();
+    var holders =
+        local == null
+            ? target.holders(request.shardKey(), ids)
+            : Map.of(target.localReader(local), List.copyOf(ids));
+    var shards =
+        new PerQueryShardReaders(target, ScatterGather.over(holders.keySet(), options), deadline);
+    var source =
+        new RankedHits.Source(
+            shards, new PayloadAndVectorSelector(request.payload(), request.vectors()));
+    return shards
+        .all()
+        .ask(
+            holder ->
+                new ShardReadRequest.Retrieve(
+                    holders.getOrDefault(holder.shard(), List.of()),
+                    request.payload(),
+                    request.vectors()),
+            ShardReadTarget::keyed,
+            deadline.loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES))
+        .thenApply(lists -> RankedHits.ofRecords(inOrder(ids, lists, deadline), source));
+  }
+
+  /** Orders points like their ids, and those with the same id like their shard keys. */
+  private static List<PointRecord> inOrder(
+      Set<PointId> ids, List<List<PointRecord>> shards, Deadline deadline) {
+    var found = new HashMap<PointId, List<PointRecord>>();
+    int count = 0;
+    for (var points : shards) {
+      count += points.size();
+      points.forEach(
+          point -> found.computeIfAbsent(point.id(), _ -> new ArrayList<>(1)).add(point));
+    }
+    deadline
+        .memory()
+        .grow(Math.max(0, count - ids.size()) * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
+    var ordered = new ArrayList<PointRecord>(count);
+    for (var id : ids) {
+      found.getOrDefault(id, List.of()).forEach(ordered::add);
+    }
+    return ordered;
+  }
+
+  /**
+   * Returns the first page of a scroll.
+   *
+   * @param step points fetched per step of a scroll in id order; each step resolves the shards
+   *     again
+   */
+  public CompletionStage<ResultPage<ScrollPage>> scroll(
+      String collection,
+      PointRead.Scroll request,
+      ReadOptions options,
+      StreamingReadResourceTracker read,
+      int step) {
+    return scroll(collection, null, request, options, read, step);
+  }
+
+  /**
+   * A page of one step of a scroll.
+   *
+   * @param listed the number of points in all pages of the step
+   */
+  private record Step(ScrollPage page, int listed, CollectionEntry collection) {}
+
+  /**
+   * Runs a scroll from one of its steps on.
+   *
+   * @param uuid the collection of the earlier steps, so that no response mixes two of them
+   */
+  private CompletionStage<ResultPage<ScrollPage>> scroll(
+      String collection,
+      @Nullable UUID uuid,
+      PointRead.Scroll request,
+      ReadOptions options,
+      StreamingReadResourceTracker read,
+      int step) {
+    boolean hasSteps = request.orderBy() == null && request.limit() > step;
+    var first = hasSteps ? request.from(request.offset(), step) : request;
+    var memory = ChildMemoryReservation.within(read.deadline().memory());
+    return divided
+        .pages(
+            collection,
+            () -> {
+              var target = routes.of(collection);
+              if (uuid != null && !uuid.equals(target.entry().uuid())) {
+                throw new RejectedException(Rejection.NotFound.collection(collection));
+              }
+              return step(target, first, options, () -> read.deadline().reserving(memory));
+            })
+        .thenApply(
+            done -> {
+              var page = done.map(Step::page);
+              var next = page.content().next();
+              int left = request.limit() - done.content().listed();
+              var entry = done.content().collection();
+              return !hasSteps || left <= 0 || next == null
+                  ? page
+                  : page.followedBy(
+                      () -> {
+                        memory.close();
+                        return scroll(
+                            entry.name(),
+                            entry.uuid(),
+                            request.from(next, left),
+                            options,
+                            read,
+                            step);
+                      });
+            });
+  }
+
+  private static CompletionStage<ResultPage<Step>> step(
+      CollectionRouting target,
+      PointRead.Scroll request,
+      ReadOptions options,
+      Supplier<Deadline> deadlines) {
+    RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
+    int limit = Math.min(request.limit(), Integer.MAX_VALUE - 1);
+    var order = request.orderBy();
+    if (order != null && request.offset() != null) {
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "Cannot use an `offset` when using `order_by`. The alternative for paging is to"
+                  + " use `order_by.start_from` and a filter to exclude the IDs that you've"
+                  + " already seen for the `order_by.start_from` value"));
+    }
+    var filter = Objects.requireNonNullElse(request.filter(), Filter.ALL);
+    var read =
+        order == null
+            ? new ShardReadRequest.Scroll(
+                request.offset(), limit + 1, filter, request.payload(), request.vectors())
+            : new ShardReadRequest.OrderedScrollRead(
+                order, limit, filter, request.payload(), request.vectors());
+    var deadline = deadlines.get();
+    var shards =
+        new PerQueryShardReaders(
+            target,
+            ScatterGather.over(target.readers(request.shardKey(), options), options),
+            deadline);
+    var source =
+        new RankedHits.Source(
+            shards, new PayloadAndVectorSelector(request.payload(), request.vectors()));
+    return shards
+        .all()
+        .ask(
+            _ -> read,
+            ShardReadTarget::keyed,
+            deadline.loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES))
+        .thenCompose(
+            lists -> {
+              var found =
+                  order == null
+                      ? ShardResultMerger.page(lists, limit)
+                      : new ScrollPage(
+                          ShardResultMerger.ordered(lists, order.direction(), limit), null);
+              var next = found.next();
+              int listed = found.points().size();
+              return pages(RankedHits.ofRecords(found.points(), source), deadlines)
+                  .thenApply(
+                      page ->
+                          page.map(
+                              points ->
+                                  new Step(new ScrollPage(points, next), listed, target.entry())));
+            });
+  }
+
+  private static CompletionStage<ResultPage<List<PointRecord>>> pages(
+      RankedHits found, Supplier<Deadline> deadlines) {
+    return HitPayloadAndVectorLoader.pages(found, deadlines)
+        .thenApply(page -> page.map(hits -> hits.stream().map(ScoredPoint::toRecord).toList()));
+  }
+}

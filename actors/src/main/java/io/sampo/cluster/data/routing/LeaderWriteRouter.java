@@ -1,0 +1,519 @@
+package io.sampo.cluster.data.routing;
+
+import io.sampo.cluster.data.routing.WriteRetryRules.Action;
+import io.sampo.cluster.data.routing.WriteRetryRules.Failure;
+import io.sampo.cluster.data.routing.WriteRetryRules.LeaderState;
+import io.sampo.runtime.Futures;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.replication.LeaderWrite;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.model.WriteOptions.Ordering;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes one write to a leader replica, which applies and replicates it. If a candidate is down or
+ * not ready, the next is tried; {@link WriteRetryRules} decides what follows a failure. Attempts
+ * never overlap, and none starts after this class has reported a failure: each forwarded attempt
+ * has a deadline, which is waited out if its leader does not respond.
+ */
+final class LeaderWriteRouter {
+
+  /** How long to wait for the response to a write that was forwarded to another peer. */
+  private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(60);
+
+  /**
+   * How long a peer has to start a forwarded write before the sender may try another leader. This
+   * exceeds typical process pauses. It is kept short, because clients wait this long when a peer is
+   * down.
+   */
+  private static final Duration START_TIMEOUT = Duration.ofMillis(300);
+
+  /** A busy leader gets this many times as long to start the next attempt. */
+  private static final int START_TIMEOUT_GROWTH = 4;
+
+  /**
+   * How long a write waits for a leader replica to become available, for example while restarted
+   * replicas are catching up. The last candidate has as long to start it.
+   */
+  private static final Duration LEADER_WAIT_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The time within which healthy peers learn of a committed catalog change. */
+  private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(1);
+
+  /** A deadline that has not passed this long after its timeout is on a clock that was set back. */
+  private static final Duration MAX_CLOCK_DRIFT = Duration.ofSeconds(5);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
+
+  private final ReplicaId id;
+  private final ShardRouter.Dependencies dependencies;
+  private final ShardWriteRequest write;
+  private final WriteOptions options;
+  private final LocalWrite localWrite;
+  private final int hops;
+  private final Optional<Handover> handover;
+  private final long startNanos;
+
+  // Attempts run one after another, but on different threads.
+
+  /** The error that a remote leader candidate returned in the current round, if any. */
+  private volatile Optional<Rejection> failedElsewhere = Optional.empty();
+
+  /** The shard's epoch when the current candidates were chosen. */
+  private volatile long seenEpoch;
+
+  /** The start deadline of the latest forwarded attempt, on the monotonic clock. */
+  private volatile long deadlineNanos;
+
+  /** The leader of an earlier attempt that may have started. */
+  private volatile @Nullable PeerId previous;
+
+  /** True after an attempt whose error does not rule out that it has run. */
+  private volatile boolean mayHaveRun;
+
+  /** The start timeout for a candidate that has missed the usual one. */
+  private volatile Optional<Duration> extendedTimeout = Optional.empty();
+
+  /**
+   * Prepares a write without starting it.
+   *
+   * @param hops how many more times the write may be forwarded
+   * @param handover the terms of the peer that forwarded it; empty for this peer's own write
+   */
+  LeaderWriteRouter(
+      ReplicaId id,
+      ShardRouter.Dependencies dependencies,
+      ShardWriteRequest write,
+      WriteOptions options,
+      int hops,
+      Optional<Handover> handover) {
+    this.id = id;
+    this.dependencies = dependencies;
+    this.write = write;
+    this.options = options;
+    this.localWrite = new LocalWrite(id, dependencies, write, options);
+    this.hops = hops;
+    this.handover = handover;
+    this.startNanos = dependencies.scheduler().nanoTime();
+  }
+
+  /** Routes the write to its leader replica and returns the result for the client. */
+  CompletionStage<UpdateResult> run() {
+    if (write instanceof ShardWriteRequest.Receipts
+        && !dependencies.lead().supportsFencing(dependencies.sets().of(id))) {
+      // A peer of 0.2.0 could not read them, and no receipt is looked up beside one.
+      return CompletableFuture.completedFuture(new UpdateResult(0L, UpdateResult.Status.COMPLETED));
+    }
+    return attempt()
+        .exceptionallyCompose(
+            failure ->
+                // That error promises that the write has no effect.
+                mayHaveRun && isTooFewInSync(Futures.cause(failure))
+                    ? reject(
+                        ReplicaRoutingAndConsistencyRules.tooFewLogged(
+                            id, dependencies.sets().of(id)))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** Like {@link #run}, for a write of which an earlier attempt may have run. */
+  CompletionStage<UpdateResult> retry() {
+    mayHaveRun = true;
+    return run();
+  }
+
+  private boolean isTooFewInSync(Throwable error) {
+    return error instanceof RejectedException rejected
+        && rejected
+            .rejection()
+            .equals(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, dependencies.sets().of(id)));
+  }
+
+  private CompletionStage<UpdateResult> attempt() {
+    if (dependencies.peers().isRemoved()) {
+      return reject(ShardRouter.REMOVED);
+    }
+    if (!dependencies.gate().admits(id, write)) {
+      return CompletableFuture.failedFuture(new PointsMovedException());
+    }
+    var chosen = handover.orElse(null);
+    if (chosen != null && chosen.epoch() != null) {
+      seenEpoch = chosen.epoch();
+      previous = chosen.previous();
+      return localLeader()
+          .map(this::lead)
+          .orElseGet(
+              () ->
+                  isDamaged() && !dependencies.sets().hasOthers(id)
+                      ? failDamaged()
+                      : reject(notLeading()));
+    }
+    var set = dependencies.sets().of(id);
+    var order =
+        ReplicaRoutingAndConsistencyRules.leaders(
+            set, ordering(set), dependencies.peers()::isAlive);
+    if (order.isEmpty()) {
+      return retryLater(
+          new Rejection.Internal(
+              "The replica set for shard %s has no active replica".formatted(id.shard())));
+    }
+    // A write that is sent to a peer that is down could not be reported as having no effect.
+    if (write instanceof ShardWriteRequest.Points
+        && !ReplicaRoutingAndConsistencyRules.hasMinInSync(set, dependencies.peers()::isAlive)) {
+      return retryLater(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
+    }
+    seenEpoch = set.leader().epoch();
+    failedElsewhere = Optional.empty();
+    var leaders = WriteLeaderCandidateQueue.of(order);
+    var highest = set.states().lastKey();
+    return ordering(set) == Ordering.STRONG
+            && !order.contains(highest)
+            && !highest.equals(set.self())
+        ? requireRunning(highest).thenCompose(_ -> tryLeader(leaders))
+        : tryLeader(leaders);
+  }
+
+  /**
+   * Fails a strongly ordered write if the highest peer does not respond. Its heartbeats can be
+   * recent although it has crashed and its replica is Dead.
+   */
+  private CompletionStage<?> requireRunning(PeerId highest) {
+    return dependencies
+        .others()
+        .visibility(highest, id)
+        .handle(
+            (_, failure) -> {
+              if (failure != null && Futures.cause(failure) instanceof NoResponseException lost) {
+                throw new RejectedException(strongFailure(highest, lost.rejection().text()));
+              }
+              return null;
+            });
+  }
+
+  private static Rejection strongFailure(PeerId leader, String cause) {
+    return new Rejection.Internal(
+        "Failed to apply update with Strong ordering via leader peer %s: %s"
+            .formatted(leader, cause));
+  }
+
+  /** Returns the ordering by which the leader is chosen. */
+  private Ordering ordering(ReplicaSet set) {
+    if (options.ordering() == Ordering.STRONG && !set.settings().isLinearizable()) {
+      return Ordering.STRONG;
+    }
+    return localWrite.order(set) == LeaderWrite.Order.NONE ? Ordering.WEAK : Ordering.MEDIUM;
+  }
+
+  private CompletionStage<UpdateResult> tryLeader(WriteLeaderCandidateQueue leaders) {
+    if (handover.filter(this::hasExpired).isPresent()) {
+      return reject(new Rejection.ShardUnavailable("the write came too late"));
+    }
+    if (leaders.first().equals(dependencies.sets().self())) {
+      return leadLocally(leaders);
+    }
+    if (hops == 0 && hasMovedAway()) {
+      return reject(
+          new Rejection.ShardUnavailable("the replica of shard " + id.shard() + " has moved away"));
+    }
+    if (hops == 0) {
+      // Peers disagree only until both have applied the latest catalog change.
+      return retryLater(
+          new Rejection.Internal("the peers do not agree on who leads shard " + id.shard()));
+    }
+    return forward(leaders);
+  }
+
+  private CompletionStage<UpdateResult> forward(WriteLeaderCandidateQueue leaders) {
+    var set = dependencies.sets().of(id);
+    var leader = leaders.first();
+    // With no other candidate, waiting for a paused leader is the write's only chance.
+    boolean patient = !leaders.hasNext() && ordering(set) != Ordering.STRONG;
+    var usual = patient ? leaderWaitTimeout() : START_TIMEOUT;
+    var startTimeout = extendedTimeout.orElse(usual);
+    deadlineNanos = dependencies.scheduler().nanoTime() + startTimeout.toNanos();
+    var terms = handover.orElseGet(() -> newHandover(set, startTimeout));
+    // A 0.2.0 peer would send a strongly ordered write back to the highest peer.
+    var sent =
+        options.ordering() == Ordering.STRONG
+                && terms.epoch() == null
+                && !leader.equals(set.states().lastKey())
+            ? new WriteOptions(options.await(), Ordering.MEDIUM, options.timeout())
+            : options;
+    return dependencies
+        .others()
+        .write(
+            leader,
+            id,
+            terms.epoch() == null ? localWrite.withoutIdentity() : write,
+            sent,
+            hops - 1,
+            Optional.of(terms),
+            FORWARD_TIMEOUT,
+            patient ? leaderWaitTimeout() : Duration.ZERO)
+        .exceptionallyCompose(
+            failure -> onRemoteError(leaders, terms, startTimeout, Futures.cause(failure)));
+  }
+
+  private Handover newHandover(ReplicaSet set, Duration startTimeout) {
+    var self = dependencies.sets().self();
+    long endMillis = dependencies.peers().now().plus(startTimeout).toEpochMilli();
+    return dependencies.lead().supportsFencing(set)
+        ? new Handover(self, endMillis, seenEpoch, previous)
+        : new Handover(self, endMillis);
+  }
+
+  /**
+   * Returns the local replica if it can lead. The catalog is checked too: a replica that was just
+   * marked Dead may not know it yet, and would evaluate conditional updates on stale points.
+   */
+  private Optional<ReplicaHandle> localLeader() {
+    return dependencies
+        .here()
+        .apply(id)
+        .filter(
+            local -> local.leads() && stateOf(dependencies.sets().self()) == LeaderState.ACTIVE);
+  }
+
+  private CompletionStage<UpdateResult> lead(ReplicaHandle local) {
+    var condition = new StartCondition();
+    return localWrite
+        .run(local, condition, seenEpoch, previous)
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null && condition.started) {
+                rememberAttempt(dependencies.sets().self());
+                mayHaveRun = true;
+              }
+            });
+  }
+
+  /**
+   * Records an attempt that may have started. The next leader asks all in-sync replicas for it, but
+   * a removed replica only if it is named.
+   */
+  private void rememberAttempt(PeerId leader) {
+    if (previous == null || stateOf(leader) == LeaderState.REMOVED) {
+      previous = leader;
+    }
+  }
+
+  private Rejection notLeading() {
+    return dependencies
+        .here()
+        .apply(id)
+        .flatMap(ReplicaHandle::damage)
+        .<Rejection>map(why -> new Rejection.Internal("Failed to Update Points,  " + why))
+        .orElseGet(
+            () -> new Rejection.ShardUnavailable("the replica of shard " + id.shard() + " starts"));
+  }
+
+  /** Tries to execute the write with the local replica as its leader. */
+  private CompletionStage<UpdateResult> leadLocally(WriteLeaderCandidateQueue leaders) {
+    var local = localLeader();
+    if (local.isPresent()) {
+      return lead(local.get())
+          .exceptionallyCompose(
+              failure -> {
+                var error = Futures.cause(failure);
+                return perform(decide(Failure.ofLocal(error), leaders), leaders, error);
+              });
+    }
+    var action = decide(isDamaged() ? Failure.LOCAL_DAMAGED : Failure.LOCAL_NOT_READY, leaders);
+    return action == Action.FAIL
+        ? failDamaged()
+        : perform(action, leaders, new RejectedException(notLeading()));
+  }
+
+  /** Ends a write whose last candidate is damaged. That must not block a change of the schema. */
+  private CompletionStage<UpdateResult> failDamaged() {
+    return write instanceof ShardWriteRequest.Schema
+        ? CompletableFuture.completedFuture(new UpdateResult(0L, UpdateResult.Status.COMPLETED))
+        : reject(notLeading());
+  }
+
+  private boolean isDamaged() {
+    return dependencies.here().apply(id).flatMap(ReplicaHandle::damage).isPresent();
+  }
+
+  /** Retries or fails a forwarded write after the remote peer returned an error or timed out. */
+  private CompletionStage<UpdateResult> onRemoteError(
+      WriteLeaderCandidateQueue leaders, Handover terms, Duration startTimeout, Throwable error) {
+    var failure = Failure.ofRemote(error);
+    if (failure == Failure.REMOTE_NOT_SERVING
+        && handover.isEmpty()
+        && hasExpired(terms)
+        && mayExtend(startTimeout)) {
+      failure = Failure.REMOTE_LATE;
+    }
+    var action = decide(failure, leaders);
+    extendedTimeout =
+        action == Action.REPEAT
+            ? Optional.of(shorter(startTimeout.multipliedBy(START_TIMEOUT_GROWTH), FORWARD_TIMEOUT))
+            : Optional.empty();
+    if (action == Action.SKIP && error instanceof RejectedException rejected) {
+      failedElsewhere = Optional.of(rejected.rejection());
+    }
+    var lost = error instanceof NoResponseException e ? e : null;
+    if (lost == null || lost.mayHaveArrived()) {
+      rememberAttempt(leaders.first());
+      mayHaveRun = mayHaveRun || !isTooFewInSync(error);
+    }
+    // A peer that routes the write itself may have passed it on to one that does not respond.
+    boolean mayStart =
+        lost == null
+            ? terms.epoch() == null && leaders.hasNext() && failure != Failure.PERMANENT
+            : lost.mayHaveArrived();
+    return mayStart
+        ? awaitExpiry(terms).thenCompose(_ -> perform(action, leaders, error))
+        : perform(action, leaders, error);
+  }
+
+  private boolean mayExtend(Duration startTimeout) {
+    return startTimeout.compareTo(FORWARD_TIMEOUT) < 0
+        && !hasWaited(Objects.requireNonNullElse(options.timeout(), FORWARD_TIMEOUT));
+  }
+
+  private Action decide(Failure failure, WriteLeaderCandidateQueue leaders) {
+    return WriteRetryRules.decide(
+        failure,
+        leaders.hasNext(),
+        ordering(dependencies.sets().of(id)),
+        stateOf(leaders.first()),
+        failedElsewhere.isPresent());
+  }
+
+  private CompletionStage<UpdateResult> perform(
+      Action action, WriteLeaderCandidateQueue leaders, Throwable error) {
+    return switch (action) {
+      case DEFER -> tryLeader(leaders.defer());
+      case SKIP -> tryLeader(leaders.skip());
+      case REPEAT -> tryLeader(leaders);
+      case AWAIT_LOCAL ->
+          retryLater(failedElsewhere.orElseThrow(), restartTimeout(), () -> tryLeader(leaders));
+      case RESTART ->
+          retryLater(((RejectedException) error).rejection(), restartTimeout(), this::attempt);
+      case FAIL_STRONG -> {
+        var cause =
+            error instanceof RejectedException e
+                ? e.rejection().text()
+                : String.valueOf(error.getMessage());
+        if (error instanceof NoResponseException || !(error instanceof RejectedException)) {
+          dependencies
+              .deactivation()
+              .deactivate(id, leaders.first(), "it failed to lead a write: " + cause);
+        }
+        yield reject(strongFailure(leaders.first(), cause));
+      }
+      case FAIL -> CompletableFuture.failedFuture(error);
+    };
+  }
+
+  private LeaderState stateOf(PeerId peer) {
+    var state = dependencies.sets().of(id).states().get(peer);
+    if (state == null) {
+      return LeaderState.REMOVED;
+    }
+    return state.mayLeadWrites() ? LeaderState.ACTIVE : LeaderState.INACTIVE;
+  }
+
+  /**
+   * Returns true if this peer's replica has been removed, so that the forwarding peer must send the
+   * write elsewhere. With medium or strong ordering, returns true only after that peer has had time
+   * to learn of the removal.
+   */
+  private boolean hasMovedAway() {
+    return stateOf(dependencies.sets().self()) == LeaderState.REMOVED
+        && (options.ordering() == Ordering.WEAK || hasWaited(PROPAGATION_TIMEOUT));
+  }
+
+  private boolean hasWaited(Duration time) {
+    return dependencies.scheduler().nanoTime() - startNanos > time.toNanos();
+  }
+
+  /**
+   * Decides whether the next step of a write may start. Every step is checked for a conflict with
+   * resharding. Only the first is checked against the deadline of a forwarded write, because it
+   * fixes the write's timestamp.
+   */
+  private final class StartCondition implements BooleanSupplier {
+    private volatile boolean started;
+
+    @Override
+    public boolean getAsBoolean() {
+      if (!started && handover.filter(LeaderWriteRouter.this::hasExpired).isEmpty()) {
+        started = true;
+      }
+      return started && dependencies.gate().admits(id, write);
+    }
+  }
+
+  /** A deadline on a clock that this peer does not know yet may have passed long ago. */
+  private boolean hasExpired(Handover terms) {
+    return !dependencies.peers().knowsClockOf(terms.giver())
+        || dependencies.peers().hasPassed(Instant.ofEpochMilli(terms.endMillis()), terms.giver());
+  }
+
+  /** Waits until the peer that does not respond can no longer start the write. */
+  private CompletionStage<Void> awaitExpiry(Handover terms) {
+    long lateNanos = dependencies.scheduler().nanoTime() - deadlineNanos;
+    // This peer's clock may be set while it waits, so its own deadline is also checked by the
+    // timer.
+    boolean expired =
+        lateNanos > MAX_CLOCK_DRIFT.toNanos()
+            || (hasExpired(terms) && (lateNanos >= 0 || handover.isPresent()));
+    return expired
+        ? CompletableFuture.completedFuture(null)
+        : dependencies.scheduler().pause(RETRY_DELAY).thenCompose(_ -> awaitExpiry(terms));
+  }
+
+  private Duration leaderWaitTimeout() {
+    return shorter(
+        LEADER_WAIT_TIMEOUT, Objects.requireNonNullElse(options.timeout(), LEADER_WAIT_TIMEOUT));
+  }
+
+  /** With a majority, a leader is on its way, so a client that allows it waits longer for one. */
+  private Duration restartTimeout() {
+    var timeout = options.timeout();
+    return timeout != null && dependencies.peers().hasQuorum()
+        ? shorter(timeout, FORWARD_TIMEOUT)
+        : leaderWaitTimeout();
+  }
+
+  private CompletionStage<UpdateResult> retryLater(Rejection orElse) {
+    return retryLater(orElse, leaderWaitTimeout(), this::attempt);
+  }
+
+  /**
+   * Retries the write by running {@code attempt} after a pause. Fails with {@code orElse} if the
+   * write has waited for {@code limit}.
+   */
+  private CompletionStage<UpdateResult> retryLater(
+      Rejection orElse, Duration limit, Supplier<CompletionStage<UpdateResult>> attempt) {
+    if (hasWaited(limit)) {
+      return reject(orElse);
+    }
+    return dependencies.scheduler().pause(RETRY_DELAY).thenCompose(_ -> attempt.get());
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
+  }
+
+  private static CompletionStage<UpdateResult> reject(Rejection why) {
+    return CompletableFuture.failedFuture(new RejectedException(why));
+  }
+}

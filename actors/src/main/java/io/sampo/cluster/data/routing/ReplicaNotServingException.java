@@ -1,0 +1,32 @@
+package io.sampo.cluster.data.routing;
+
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+
+/** A retryable failure: the replicas that received the request are not serving at the moment. */
+public final class ReplicaNotServingException extends RejectedException {
+  private static final long serialVersionUID = 1;
+
+  ReplicaNotServingException(Rejection rejection) {
+    super(rejection);
+  }
+
+  /** Returns the failure for a replica that cannot serve reads. */
+  public static ReplicaNotServingException of(ReplicaHandle replica) {
+    var state = replica.state();
+    return new ReplicaNotServingException(
+        new Rejection.ShardUnavailable(
+            state.servesReads()
+                ? "the replica does not know yet whether it has all writes"
+                : "the replica is " + state.label()));
+  }
+
+  /** Returns true if the failure only means a replica is not serving, so a retry may succeed. */
+  static boolean matches(Throwable why) {
+    return why instanceof ReplicaNotServingException
+        || (why instanceof RejectedException rejected
+            && (rejected.rejection() instanceof Rejection.ShardUnavailable
+                || rejected.rejection() instanceof Rejection.Precondition));
+  }
+}

@@ -1,0 +1,342 @@
+package io.sampo.cluster.data.routing;
+
+import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
+import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.runtime.Scheduler;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.CommitVerifier;
+import io.sampo.shard.replication.ReplicaDeactivator;
+import io.sampo.shard.replication.ReplicaSetTracker;
+import io.sampo.shard.replication.WriteLeader;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ShardReader;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Routes reads and writes for one shard to its local or remote replicas. */
+public final class ShardRouter {
+  /**
+   * The maximum number of times that a write is forwarded between peers. It prevents loops while
+   * peers disagree about replica states.
+   */
+  private static final int MAX_HOPS = 3;
+
+  /**
+   * The collaborators shared by all routers of a peer.
+   *
+   * @param here looks up a local replica, including damaged ones
+   * @param inOwnZone tells whether a peer has the same zone as this one
+   */
+  public record Dependencies(
+      Function<ReplicaId, Optional<ReplicaHandle>> here,
+      RemoteShardClient others,
+      ReplicaSetTracker sets,
+      ClusterMembershipView peers,
+      Predicate<PeerId> inOwnZone,
+      WriteLeader lead,
+      CommitVerifier verifier,
+      ReplicaDeactivator deactivation,
+      ReshardingWriteFence gate,
+      Scheduler scheduler) {}
+
+  /** The error for any request on a peer that was removed from the cluster. */
+  static final Rejection REMOVED = new Rejection.Internal("this peer was removed from its cluster");
+
+  private final ReplicaId id;
+  private final Dependencies dependencies;
+  private final ReplicaSelector selector;
+
+  public ShardRouter(ReplicaId id, Dependencies dependencies) {
+    this.id = id;
+    this.dependencies = dependencies;
+    selector =
+        new ReplicaSelector(
+            peer -> dependencies.others().view(peer, id), dependencies.scheduler()::nanoTime);
+  }
+
+  /** Returns a view for reading the shard from any one replica. Fails if none serves reads. */
+  public ShardReader view() {
+    return view(ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Returns a reader of the shard with the requested read consistency. Fails if too few replicas
+   * are available.
+   */
+  public ShardReader view(ReadOptions options) {
+    if (dependencies.peers().isRemoved()) {
+      throw new RejectedException(REMOVED);
+    }
+    var consistency = options.consistency();
+    var affinity = options.affinity();
+    var spread = dependencies.sets().spread(id);
+    var set = dependencies.sets().of(id);
+    var own = dependencies.here().apply(id).filter(_ -> mayServe(set));
+    var local = own.flatMap(ReplicaHandle::view);
+    if (consistency == null && affinity == null && spread.more() == 0 && local.isPresent()) {
+      return local.get();
+    }
+    var need = ReadQuorum.of(consistency, set.states().size());
+    var views = new ArrayList<ShardReader>();
+    for (var peer :
+        ReplicaRoutingAndConsistencyRules.readers(
+            set, order(set, affinity), dependencies.peers()::isAlive, affinity == null)) {
+      if (peer.equals(set.self())) {
+        local
+            .<ShardReader>map(view -> view)
+            .or(
+                () ->
+                    own.filter(replica -> replica.damage().isEmpty())
+                        .map(InitializingReplicaReader::new))
+            .ifPresent(views::add);
+      } else {
+        views.add(selector.view(peer));
+      }
+    }
+    if (views.isEmpty()) {
+      var damaged = dependencies.here().apply(id).filter(replica -> replica.damage().isPresent());
+      if (damaged.isPresent()) {
+        return damaged.get().data();
+      }
+    }
+    long coming = set.states().values().stream().filter(ReplicaState.INITIALIZING::equals).count();
+    boolean mayResponse =
+        coming > 0 || set.states().values().stream().anyMatch(ReplicaState::servesReads);
+    if (views.isEmpty() && mayResponse && need.responses() <= Math.max(1, coming)) {
+      throw new RejectedException(
+          new Rejection.ShardUnavailable(
+              "shard " + id.shard() + " cannot answer: no peer that holds it can be asked"));
+    }
+    if (views.size() + coming < need.responses()) {
+      throw new RejectedException(
+          new Rejection.Internal(
+              "The replica set for shard %s on peer %s does not have enough active replicas"
+                  .formatted(id.shard(), set.self())));
+    }
+    return new QuorumShardReader(
+        views, new ReadQuorum(Math.min(need.responses(), views.size()), need.majority()), spread);
+  }
+
+  /**
+   * Returns a view for a client's read, which retries briefly during failover. If the options allow
+   * partial results, an unavailable shard appears empty.
+   */
+  public ShardReader retryingView(ReadOptions options) {
+    if (options.local() != null) {
+      return localView();
+    }
+    if (options.byId()
+        && dependencies.sets().of(id).settings().isLinearizable()
+        && !dependencies.peers().isRemoved()) {
+      return new LinearizableReader(id, this, dependencies);
+    }
+    var missing = options.missing();
+    if (missing == null || dependencies.peers().isRemoved()) {
+      return requiredView(options);
+    }
+    return readers().isEmpty()
+        ? BestEffortShardReader.skip(id.shard(), missing)
+        : BestEffortShardReader.open(
+            id.shard(), () -> requiredView(options), missing, dependencies.scheduler());
+  }
+
+  private ShardReader requiredView(ReadOptions options) {
+    var serving =
+        dependencies.sets().of(id).states().values().stream().anyMatch(ReplicaState::servesReads);
+    if (!serving) {
+      return view(options);
+    }
+    try {
+      var now = view(options);
+      return now instanceof LocalShardReader ? now : retrying(() -> now, options);
+    } catch (RejectedException e) {
+      if (e.rejection() instanceof Rejection.ShardUnavailable) {
+        return retrying(() -> view(options), options);
+      }
+      throw e;
+    }
+  }
+
+  /** Returns the local replica's data, even if its state forbids ordinary reads. */
+  private ShardReader localView() {
+    if (dependencies.peers().isRemoved()) {
+      throw new RejectedException(REMOVED);
+    }
+    var set = dependencies.sets().of(id);
+    if (!set.states().containsKey(set.self())) {
+      throw new RejectedException(
+          new Rejection.Internal(
+              "peer %s has no replica of shard %s".formatted(set.self(), id.shard())));
+    }
+    return dependencies
+        .here()
+        .apply(id)
+        .filter(replica -> replica.isOpen() || replica.damage().isPresent())
+        .map(replica -> replica.hideExpired(replica.data()))
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.ShardUnavailable(
+                        "the local replica of shard " + id.shard() + " is not open yet")));
+  }
+
+  private ShardReader retrying(Supplier<ShardReader> first, ReadOptions options) {
+    return new FailoverShardReader(
+        first, () -> view(options), options.missing() == null, dependencies.scheduler());
+  }
+
+  /**
+   * Returns true if the catalog lets the local replica serve reads. The replica's own state can be
+   * stale, for example if a full disk prevents it from persisting a change.
+   */
+  private static boolean mayServe(ReplicaSet set) {
+    var own = set.states().get(set.self());
+    return own != null && own.servesReads();
+  }
+
+  /**
+   * Orders replicas by latency and zone. Reads with the same affinity key always get the same
+   * order.
+   */
+  private List<PeerId> order(ReplicaSet set, @Nullable String affinity) {
+    var peers = new ArrayList<>(set.states().keySet());
+    if (affinity != null) {
+      peers.sort(Comparator.comparingInt(peer -> (peer + "/" + affinity).hashCode()));
+    } else {
+      var remote = readers(set).stream().filter(peer -> !peer.equals(set.self())).toList();
+      peers.removeAll(remote);
+      peers.addAll(0, selector.order(remote, this::tier));
+    }
+    return peers;
+  }
+
+  private ReplicaSelector.Tier tier(PeerId peer) {
+    if (dependencies.peers().isCold(peer)) {
+      return ReplicaSelector.Tier.WARMING_UP;
+    }
+    if (dependencies.sets().recovering(id).contains(peer)) {
+      return ReplicaSelector.Tier.RECOVERING;
+    }
+    return dependencies.inOwnZone().test(peer)
+        ? ReplicaSelector.Tier.OWN_ZONE
+        : ReplicaSelector.Tier.OTHER_ZONE;
+  }
+
+  /** Returns the peers that can serve a read, best first. */
+  List<PeerId> rankedReaders() {
+    var set = dependencies.sets().of(id);
+    return ReplicaRoutingAndConsistencyRules.readers(
+        set, order(set, null), dependencies.peers()::isAlive, true);
+  }
+
+  /** Returns the reader of one peer's replica. Fails if that is local and does not serve. */
+  public ShardReader viewOn(PeerId peer) {
+    if (!peer.equals(dependencies.sets().self())) {
+      return selector.view(peer);
+    }
+    return dependencies
+        .here()
+        .apply(id)
+        .flatMap(ReplicaHandle::view)
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.ShardUnavailable(
+                        "the local replica of shard " + id.shard() + " does not serve")));
+  }
+
+  List<PeerReadLatencyReport> latencies() {
+    return selector.latencies();
+  }
+
+  /** Returns the live peers whose replicas serve reads. */
+  public List<PeerId> readers() {
+    return readers(dependencies.sets().of(id));
+  }
+
+  private List<PeerId> readers(ReplicaSet set) {
+    return set.states().entrySet().stream()
+        .filter(replica -> replica.getValue().servesReads())
+        .map(Map.Entry::getKey)
+        .filter(set::isEnabled)
+        .filter(peer -> peer.equals(set.self()) || dependencies.peers().isAlive(peer))
+        .toList();
+  }
+
+  /**
+   * Fetches the sequence number up to which writes are visible to reads on the replica of {@code
+   * peer}.
+   */
+  public CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer) {
+    if (!peer.equals(dependencies.sets().self())) {
+      return dependencies.others().visibility(peer, id);
+    }
+    return CompletableFuture.completedStage(
+        dependencies
+            .here()
+            .apply(id)
+            .map(own -> own.data().visibility())
+            .orElse(WriteVisibilityWatermark.ALL));
+  }
+
+  /** Fails if the catalog shows that {@code sampo_min_in_sync} would reject a write. */
+  public void checkMinInSync() {
+    var set = dependencies.sets().of(id);
+    if (!ReplicaRoutingAndConsistencyRules.hasMinInSync(set, _ -> true)) {
+      throw new RejectedException(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
+    }
+  }
+
+  /**
+   * Completes when all operations of the local replica are committed, at once unless the shard is
+   * linearizable. Fails if that cannot be shown now.
+   */
+  public CompletionStage<Void> awaitCommitted() {
+    return dependencies.sets().of(id).settings().isLinearizable()
+        ? new LinearizableReader(id, this, dependencies).verifyLocal()
+        : CompletableFuture.completedFuture(null);
+  }
+
+  /** Routes a write to a leader replica, which replicates it to the others. */
+  public CompletableFuture<UpdateResult> write(ShardWriteRequest write, WriteOptions options) {
+    return write(write, options, MAX_HOPS, Optional.empty());
+  }
+
+  /** Routes a write again, whose earlier attempt may have run on this shard or on another one. */
+  public CompletableFuture<UpdateResult> retry(ShardWriteRequest write, WriteOptions options) {
+    return new LeaderWriteRouter(id, dependencies, write, options, MAX_HOPS, Optional.empty())
+        .retry()
+        .toCompletableFuture();
+  }
+
+  /**
+   * Routes a write to a leader replica. The write may be forwarded at most {@code hops} more times,
+   * and must start before the deadline {@code handover}.
+   */
+  public CompletableFuture<UpdateResult> write(
+      ShardWriteRequest write, WriteOptions options, int hops, Optional<Handover> handover) {
+    return new LeaderWriteRouter(id, dependencies, write, options, hops, handover)
+        .run()
+        .toCompletableFuture();
+  }
+}

@@ -1,0 +1,102 @@
+package io.sampo.cluster.data.write;
+
+import io.sampo.cluster.data.routing.Handover;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.shard.actor.ReceiptCodec;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The entry point for forwarded updates and for points that migrate. */
+public final class InternalWriteService implements ReshardingPointMigrator.Shards {
+  private final RoutingTable routes;
+  private final ReplicaRegistry replicas;
+
+  public InternalWriteService(RoutingTable routes, ReplicaRegistry replicas) {
+    this.routes = routes;
+    this.replicas = replicas;
+  }
+
+  /**
+   * Routes a write to a leader replica. The write may be forwarded at most {@code hops} more times,
+   * and must start before the deadline {@code handover}.
+   */
+  public CompletionStage<UpdateResult> write(
+      ReplicaId id,
+      ShardWriteRequest write,
+      WriteOptions options,
+      int hops,
+      Optional<Handover> handover) {
+    if (!(write instanceof ShardWriteRequest.Points)) {
+      return routes.router(id).write(write, options, hops, handover);
+    }
+    return replicas
+        .backlog()
+        .admit(id.collection(), options.timeout())
+        .thenCompose(_ -> routes.router(id).write(write, options, hops, handover));
+  }
+
+  @Override
+  public CompletionStage<Void> merge(
+      ReplicaId id, long resharding, List<ReplicatedPoint> points, long lastDrop) {
+    return routes
+        .router(id)
+        .write(
+            new ShardWriteRequest.Moved(resharding, points, lastDrop > resharding ? lastDrop : 0),
+            WriteOptions.WAIT)
+        .thenApply(_ -> null);
+  }
+
+  @Override
+  public CompletionStage<Void> copyReceipts(ReplicaId source, List<ReplicaId> targets) {
+    return local(source)
+        .replica()
+        .thenCompose(
+            state -> {
+              var receipts = state.receipts().toList();
+              if (receipts.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+              }
+              var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(receipts));
+              return awaitCommitted(source)
+                  .thenCompose(
+                      _ ->
+                          CompletableFuture.allOf(
+                              targets.stream()
+                                  .map(
+                                      target ->
+                                          routes.router(target).write(write, WriteOptions.WAIT))
+                                  .toArray(CompletableFuture[]::new)));
+            });
+  }
+
+  @Override
+  public CompletionStage<Void> awaitCommitted(ReplicaId id) {
+    return routes.router(id).awaitCommitted();
+  }
+
+  @Override
+  public CompletionStage<?> fence(ReplicaId id, long index) {
+    return routes.router(id).write(new ShardWriteRequest.Barrier(index), WriteOptions.WAIT);
+  }
+
+  private ReplicaHandle local(ReplicaId id) {
+    return replicas
+        .find(id)
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.Precondition("no local replica of shard " + id.shard())));
+  }
+}

@@ -1,0 +1,165 @@
+package io.sampo.cluster.data.write;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.data.routing.CollectionRouting;
+import io.sampo.cluster.data.routing.PointsMovedException;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.runtime.Futures;
+import io.sampo.storage.engine.OperationConverter;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.operation.OperationSizeEstimator;
+import io.sampo.storage.operation.StampedOperation;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes another collection's operations and points to a local collection, with their own stamps.
+ * The result depends neither on their order nor on repetitions. Methods block until every in-sync
+ * replica has applied the points, and throw a {@link RejectedException} if that fails. Thread-safe.
+ */
+public final class StampedWriter {
+  /** The estimated size at which a shard's points are sent. */
+  private static final long CHUNK_BYTES = 1 << 20;
+
+  private static final int MAX_CHUNKS_IN_FLIGHT = 16;
+
+  private final Catalog catalog;
+  private final RoutingTable routes;
+  private final long term;
+
+  public StampedWriter(Catalog catalog, RoutingTable routes) {
+    this(catalog, routes, 0);
+  }
+
+  private StampedWriter(Catalog catalog, RoutingTable routes, long term) {
+    this.catalog = catalog;
+    this.routes = routes;
+    this.term = term;
+  }
+
+  /** Returns the writer for a standby's follower, whose writes end with its term. */
+  public StampedWriter inTerm(long followerTerm) {
+    return new StampedWriter(catalog, routes, followerTerm);
+  }
+
+  /** Applies operations; {@code key} is {@code null} with automatic sharding. */
+  public void apply(UUID collection, @Nullable ShardKey key, List<StampedOperation> operations) {
+    var batch = begin(collection);
+    var converter = new OperationConverter(batch.target.entry().config().params());
+    operations.forEach(one -> batch.add(key, converter.convert(one.stamp(), one.operation())));
+    batch.finish();
+  }
+
+  /** Merges states whose vectors are as they are stored. */
+  public void merge(UUID collection, @Nullable ShardKey key, List<ReplicatedPoint> states) {
+    var batch = begin(collection);
+    batch.add(key, states);
+    batch.finish();
+  }
+
+  /** Writes a change of the vector names or payload indexes to every shard. */
+  public void changeSchema(UUID collection, UpdateOperation change) {
+    var batch = begin(collection);
+    batch.target.entry().shardIds().forEach(shard -> batch.send(shard, change));
+    batch.finish();
+  }
+
+  /** Starts a series of merges, which may be for different shard keys. */
+  public Batch begin(UUID collection) {
+    return new Batch(
+        catalog
+            .state()
+            .collection(collection)
+            .map(entry -> routes.of(entry.name()))
+            .filter(found -> found.entry().uuid().equals(collection))
+            .orElseThrow(
+                () -> new RejectedException(new Rejection.NotFound("The collection was deleted"))));
+  }
+
+  private static final class Chunk {
+    final List<ReplicatedPoint> points = new ArrayList<>();
+    long bytes;
+  }
+
+  /** Collects states by shard. Not thread-safe. */
+  public final class Batch {
+    private final CollectionRouting target;
+    private final Map<ShardId, Chunk> chunks = new LinkedHashMap<>();
+    private final Queue<CompletableFuture<UpdateResult>> writing = new ArrayDeque<>();
+
+    private Batch(CollectionRouting target) {
+      this.target = target;
+    }
+
+    public void add(@Nullable ShardKey key, List<ReplicatedPoint> states) {
+      if (states.isEmpty()) {
+        return;
+      }
+      var ring = target.writer(key);
+      for (var state : states) {
+        var shard = ring.owner(state.id());
+        var chunk = chunks.computeIfAbsent(shard, _ -> new Chunk());
+        chunk.points.add(state);
+        chunk.bytes +=
+            OperationSizeEstimator.estimateBytes(new UpdateOperation.MergePoints(List.of(state)));
+        if (chunk.bytes >= CHUNK_BYTES) {
+          chunks.remove(shard);
+          send(shard, new UpdateOperation.MergePoints(chunk.points));
+        }
+      }
+    }
+
+    /** Sends the remaining states, and waits until all are applied. */
+    public void finish() {
+      chunks.forEach((shard, chunk) -> send(shard, new UpdateOperation.MergePoints(chunk.points)));
+      chunks.clear();
+      awaitAllBut(0);
+    }
+
+    private void send(ShardId shard, UpdateOperation operation) {
+      awaitAllBut(MAX_CHUNKS_IN_FLIGHT - 1);
+      writing.add(
+          target
+              .router(shard)
+              .write(
+                  ShardWriteRequest.Mirrored.of(term, target.entry().ring(), operation),
+                  WriteOptions.WAIT));
+    }
+
+    private void awaitAllBut(int left) {
+      try {
+        while (writing.size() > left) {
+          writing.remove().join();
+        }
+      } catch (CompletionException e) {
+        // A repetition must not overlap with this attempt.
+        writing.forEach(write -> write.exceptionally(_ -> null).join());
+        var cause = Futures.cause(e);
+        throw cause instanceof RejectedException rejected
+            ? rejected
+            : new RejectedException(
+                new Rejection.ShardUnavailable(
+                    cause instanceof PointsMovedException
+                        ? "collection %s is being resharded, or its role has changed"
+                            .formatted(target.entry().name())
+                        : String.valueOf(cause.getMessage())));
+      }
+    }
+  }
+}

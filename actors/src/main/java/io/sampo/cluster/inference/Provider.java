@@ -1,0 +1,92 @@
+package io.sampo.cluster.inference;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.runtime.http.HttpConnector;
+import io.sampo.storage.model.InferenceContext;
+import io.sampo.storage.model.InferenceInput;
+import io.sampo.storage.model.InferenceInput.Use;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.VectorValue;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A model server with its queues. Updates, queries and reranking each have their own, so that a
+ * bulk load delays no query. Subclasses speak a protocol. Thread-safe.
+ */
+abstract class Provider {
+  /** Each queue holds requests with at most about this fraction of the memory budget. */
+  private static final int BUDGET_SHARES = 8;
+
+  final ProviderSettings settings;
+  final InferenceMetrics.ProviderMetrics metrics;
+  final ProviderClient client;
+  final CallQueue reranks;
+  private final CallQueue updates;
+  private final CallQueue queries;
+
+  /** Creates the queues; {@code server} is the server's name in errors. */
+  Provider(
+      ProviderSettings settings,
+      String server,
+      HttpConnector connector,
+      InferenceService.Dependencies node) {
+    this.settings = settings;
+    metrics = node.metrics().register(settings.name());
+    client = new ProviderClient(settings, server, connector, metrics, node);
+    long maxBytes = node.budgetBytes() / BUDGET_SHARES;
+    updates = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.nanoTime());
+    queries = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.nanoTime());
+    reranks = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.nanoTime());
+  }
+
+  /**
+   * Returns the input as it is sent. Inputs with equal results are embedded once.
+   *
+   * @throws RejectedException if this server does not take the input
+   */
+  abstract InferenceInput prepare(InferenceInput input, Use use, InferenceContext context);
+
+  /** Returns a value that is equal for prepared inputs that may share a call. */
+  abstract Object batchKey(InferenceInput prepared);
+
+  /** Embeds prepared inputs in one blocking call. */
+  abstract List<VectorValue> embed(List<InferenceInput> batch, Use use, InferenceContext context);
+
+  /** Returns the vector for an input, given that of its prepared form. */
+  abstract VectorValue finish(InferenceInput input, VectorValue vector);
+
+  final CallQueue queue(Use use) {
+    return use == Use.POINT ? updates : queries;
+  }
+
+  final int batchSize() {
+    return settings.limits().batchSize();
+  }
+
+  /** Records a token count of a response, if it has one. */
+  final void recordTokens(String model, JsonNode count, InferenceContext context) {
+    if (count.isIntegralNumber() && count.longValue() >= 0) {
+      context.addTokens(model, count.longValue());
+      metrics.recordTokens(count.longValue());
+    }
+  }
+
+  static boolean isKeyOption(String name) {
+    return name.toLowerCase(Locale.ROOT).endsWith(InferenceContext.KEY_SUFFIX);
+  }
+
+  /** Returns a client's key if it can be sent in a header. */
+  static String requireKey(String name, @Nullable Object value) {
+    if (value instanceof String key && ProviderSettings.isValidKey(key)) {
+      return key;
+    }
+    throw badInput(name + " must be a string of visible ASCII characters");
+  }
+
+  static RejectedException badInput(String what) {
+    return new RejectedException(new Rejection.BadInput(what));
+  }
+}

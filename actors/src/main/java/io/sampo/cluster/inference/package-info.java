@@ -1,0 +1,8 @@
+/**
+ * Embedding and reranking by external model servers, on the peer that receives a request. It knows
+ * nothing of shards, routing or the client protocols.
+ */
+@NullMarked
+package io.sampo.cluster.inference;
+
+import org.jspecify.annotations.NullMarked;

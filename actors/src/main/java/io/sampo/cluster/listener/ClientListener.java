@@ -1,0 +1,106 @@
+package io.sampo.cluster.listener;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.impl.engine.server.HttpAttributes$;
+import org.apache.pekko.http.impl.engine.server.MasterServerTerminator;
+import org.apache.pekko.http.impl.engine.server.ServerTerminator;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.scaladsl.Http;
+import org.apache.pekko.http.scaladsl.Http$;
+import org.apache.pekko.http.scaladsl.settings.ServerSettings;
+import org.apache.pekko.stream.TLSClosing;
+import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
+import org.apache.pekko.stream.javadsl.BidiFlow;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.TLS;
+import org.apache.pekko.stream.scaladsl.TLSPlacebo;
+import org.apache.pekko.util.ByteString;
+import scala.jdk.javaapi.FutureConverters;
+import scala.runtime.BoxedUnit;
+
+/**
+ * Binds a port and runs a protocol on each connection. Pekko HTTP's own binding has no place for a
+ * guard between TLS and the parser (decision 0040).
+ */
+public final class ClientListener {
+  private final ActorSystem<?> system;
+  private final ServerSettings settings;
+  private final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls;
+  private final MasterServerTerminator terminator;
+
+  /** Creates a listener for one port, which uses TLS if {@code engines} is present. */
+  public ClientListener(
+      ActorSystem<?> system, ServerSettings settings, Optional<Supplier<SSLEngine>> engines) {
+    this.system = system;
+    this.settings = settings;
+    tls =
+        engines.isPresent()
+            ? TLS.create(engines.get(), TLSClosing.eagerClose())
+            : TLSPlacebo.apply().asJava();
+    terminator = new MasterServerTerminator(system.classicSystem().log());
+  }
+
+  /**
+   * Starts accepting connections.
+   *
+   * @param protocol called once for each of them
+   * @param onUnbound runs when the binding has closed the port, while the connections remain
+   */
+  public CompletionStage<ServerBinding> bind(
+      String host,
+      int port,
+      Supplier<Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator>> protocol,
+      Runnable onUnbound) {
+    try {
+      var acceptor =
+          SocketAcceptor.bind(
+              new InetSocketAddress(host, port),
+              settings,
+              (socket, client) -> serve(socket, client, protocol.get()));
+      var _ = system.getWhenTerminated().thenRun(acceptor::unbind);
+      return CompletableFuture.completedFuture(toServerBinding(acceptor, onUnbound));
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private void serve(
+      SocketStage socket,
+      InetSocketAddress client,
+      Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator> protocol) {
+    var running =
+        protocol
+            .join(tls)
+            .watchTermination(Keep.both())
+            .join(socket)
+            .withAttributes(
+                HttpAttributes$.MODULE$
+                    .remoteAddress(client)
+                    .and(
+                        Http$.MODULE$.cancellationStrategyAttributeForDelay(
+                            settings.streamCancellationDelay())))
+            .run(system);
+    terminator.registerConnection(running.first(), system.executionContext());
+    var _ = running.second().whenComplete((_, _) -> terminator.removeConnection(running.first()));
+  }
+
+  private ServerBinding toServerBinding(SocketAcceptor acceptor, Runnable onUnbound) {
+    return new ServerBinding(
+        new Http.ServerBinding(
+            acceptor.address(),
+            () ->
+                FutureConverters.asScala(
+                    acceptor.unbind().thenRun(onUnbound).thenApply(_ -> BoxedUnit.UNIT)),
+            timeout -> terminator.terminate(timeout, system.executionContext())));
+  }
+}

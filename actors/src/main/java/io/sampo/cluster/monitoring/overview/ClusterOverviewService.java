@@ -1,0 +1,222 @@
+package io.sampo.cluster.monitoring.overview;
+
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.cluster.ClusterWideResult;
+import io.sampo.cluster.api.cluster.TransferProgress;
+import io.sampo.cluster.api.monitoring.ClusterEvent;
+import io.sampo.cluster.api.monitoring.ClusterOverview;
+import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
+import io.sampo.cluster.api.monitoring.CollectionOverview;
+import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
+import io.sampo.cluster.api.monitoring.PeerResources;
+import io.sampo.cluster.api.monitoring.RequestIntervalStats;
+import io.sampo.cluster.api.monitoring.TransferOrReshardingProgress;
+import io.sampo.cluster.api.requests.RequestHistory;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.membership.PeerBroadcastClient;
+import io.sampo.cluster.monitoring.diagnostics.SingleFlight;
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Builds the cluster overview and the request history. Each report takes one request per peer, and
+ * concurrent callers share the result.
+ */
+public final class ClusterOverviewService implements ClusterOverviewApi {
+  private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
+  private static final PeerBroadcastClient.Type<ReportRequest, PeerStatsReport> REPORT =
+      new PeerBroadcastClient.Type<>(
+          PeerRpcService.OVERVIEW, ReportRequest.class, PeerStatsReport.class);
+  private static final PeerBroadcastClient.Type<HistoryRequest, HistoryResponse> HISTORY =
+      new PeerBroadcastClient.Type<>(
+          PeerRpcService.REQUEST_HISTORY, HistoryRequest.class, HistoryResponse.class);
+
+  private final Dependencies dependencies;
+  private final LocalReplicaStatsCollector local;
+  private final SingleFlight<ClusterOverview> overview = new SingleFlight<>(this::collectOverview);
+  private final SingleFlight<ClusterWideResult<RequestIntervalStats>> history =
+      new SingleFlight<>(this::collectHistory);
+
+  record ReportRequest() {}
+
+  record HistoryRequest(long end) {}
+
+  record HistoryResponse(List<RequestHistory.Sample> samples) {}
+
+  /**
+   * The services from which the cluster overview is collected. Reports are built on {@code
+   * executor}.
+   */
+  public record Dependencies(
+      PeerId self,
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      ClusterApi cluster,
+      ClusterMembershipView peers,
+      Supplier<Optional<PeerId>> coordinator,
+      PeerBroadcastClient queries,
+      ClusterEventLog events,
+      RequestHistory requests,
+      Supplier<PeerResources> resources,
+      Supplier<List<PeerReadLatencyReport>> readLatencies,
+      LongSupplier nanoTime,
+      Executor executor) {}
+
+  public ClusterOverviewService(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    local =
+        new LocalReplicaStatsCollector(
+            dependencies.catalog(), dependencies.replicas(), dependencies.nanoTime());
+    dependencies.queries().serve(REPORT, _ -> CompletableFuture.completedStage(localReport()));
+    dependencies
+        .queries()
+        .serve(
+            HISTORY,
+            request ->
+                CompletableFuture.completedStage(
+                    new HistoryResponse(dependencies.requests().before(request.end()))));
+  }
+
+  @Override
+  public CompletionStage<ClusterOverview> overview() {
+    return overview.run();
+  }
+
+  @Override
+  public List<ClusterEvent> events() {
+    return dependencies.events().newestFirst();
+  }
+
+  @Override
+  public CompletionStage<ClusterWideResult<RequestIntervalStats>> history() {
+    return history.run();
+  }
+
+  private CompletionStage<ClusterWideResult<RequestIntervalStats>> collectHistory() {
+    long end = dependencies.requests().currentInterval();
+    return dependencies
+        .queries()
+        .askOthers(HISTORY, new HistoryRequest(end), PEER_TIMEOUT)
+        .thenApplyAsync(
+            remote -> {
+              var samples =
+                  Stream.concat(
+                      dependencies.requests().before(end).stream(),
+                      remote.byPeer().values().stream().flatMap(peer -> peer.samples().stream()));
+              return new ClusterWideResult<>(
+                  RequestIntervalStats.sum(samples, end), remote.missing());
+            },
+            dependencies.executor());
+  }
+
+  private PeerStatsReport localReport() {
+    return new PeerStatsReport(
+        dependencies.resources().get(), local.report(), dependencies.readLatencies().get());
+  }
+
+  private CompletionStage<ClusterOverview> collectOverview() {
+    return dependencies
+        .queries()
+        .askOthers(REPORT, new ReportRequest(), PEER_TIMEOUT)
+        .thenCombineAsync(transfers(), this::assemble, dependencies.executor());
+  }
+
+  private CompletionStage<Map<Long, TransferProgress>> transfers() {
+    var progress = new ConcurrentHashMap<Long, TransferProgress>();
+    var pending =
+        dependencies.catalog().state().collections().values().stream()
+            .filter(entry -> !entry.transfers().isEmpty())
+            .map(entry -> dependencies.cluster().collection(entry.name()))
+            .map(info -> info.thenAccept(found -> progress.putAll(found.progress())))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture[]::new);
+    // A collection that was deleted meanwhile must not fail the overview.
+    return CompletableFuture.allOf(pending).handle((_, _) -> progress);
+  }
+
+  private ClusterOverview assemble(
+      PeerBroadcastClient.Responses<PeerStatsReport> remote,
+      Map<Long, TransferProgress> transfers) {
+    var reports = new HashMap<>(remote.byPeer());
+    reports.put(dependencies.self(), localReport());
+    var catalog = dependencies.catalog().state();
+    var status = dependencies.cluster().status();
+    var alive = Set.copyOf(dependencies.peers().alive());
+    var balancer = BalancerState.of(catalog.keys());
+    var reads =
+        PeerReadLatencyReport.combine(
+            reports.values().stream().flatMap(report -> report.reads().stream()));
+    var peers =
+        dependencies.peers().known().stream()
+            .sorted(ReplicaSet.BY_ID)
+            .map(
+                peer ->
+                    new ClusterOverview.Peer(
+                        peer,
+                        status.map(known -> known.peers().get(peer)),
+                        balancer.traits(peer).zone(),
+                        alive.contains(peer),
+                        balancer.draining().contains(peer),
+                        balancer.traits(peer).listener(),
+                        Optional.ofNullable(reports.get(peer)).map(PeerStatsReport::resources),
+                        Optional.ofNullable(reads.get(peer.value()))))
+            .toList();
+    return new ClusterOverview(
+        dependencies.self(),
+        status.isPresent(),
+        status.flatMap(known -> known.raft().leader()),
+        dependencies.coordinator().get().filter(alive::contains),
+        peers,
+        collections(catalog, alive, reports, transfers));
+  }
+
+  private List<CollectionOverview> collections(
+      CatalogState catalog,
+      Set<PeerId> alive,
+      Map<PeerId, PeerStatsReport> reports,
+      Map<Long, TransferProgress> transfers) {
+    var aliases =
+        catalog.aliases().keySet().stream()
+            .collect(Collectors.groupingBy(alias -> catalog.aliases().get(alias)));
+    var collections = new ArrayList<CollectionOverview>();
+    for (var entry : catalog.collections().values()) {
+      var summarizer = new CollectionOverviewBuilder(entry, alive, reports);
+      var resharding =
+          Optional.ofNullable(entry.resharding())
+              .map(
+                  change ->
+                      new TransferOrReshardingProgress(
+                          local.reshardingTime(entry), summarizer.migrated(change)));
+      var shards = summarizer.shards();
+      collections.add(
+          new CollectionOverview(
+              entry,
+              aliases.getOrDefault(entry.name(), List.of()),
+              CollectionOverview.sum(shards.stream()),
+              shards,
+              transfers,
+              resharding));
+    }
+    return collections;
+  }
+}

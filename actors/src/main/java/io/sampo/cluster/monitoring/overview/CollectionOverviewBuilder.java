@@ -1,0 +1,155 @@
+package io.sampo.cluster.monitoring.overview;
+
+import io.sampo.cluster.api.monitoring.CollectionOverview;
+import io.sampo.cluster.api.monitoring.TransferOrReshardingProgress;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.CollectionInfo.Status;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.shard.ShardStatusAndSize;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Builds the overview of one collection from its catalog entry and the replica statistics that the
+ * peers reported. Has no side effects.
+ */
+record CollectionOverviewBuilder(
+    CollectionEntry entry, Set<PeerId> alive, Map<PeerId, PeerStatsReport> reports) {
+  List<CollectionOverview.Shard> shards() {
+    var keys = new HashMap<Integer, ShardKey>();
+    entry.keys().forEach(key -> key.shards().forEach(shard -> keys.put(shard, key.key())));
+    return entry.shards().keySet().stream()
+        .map(
+            shard ->
+                new CollectionOverview.Shard(
+                    shard,
+                    keys.get(shard),
+                    replicas(shard).toList(),
+                    isRead(shard) ? Optional.of(serving(shard)) : Optional.empty()))
+        .toList();
+  }
+
+  /** Compares the moving points that have arrived with those that their sources hold. */
+  Optional<TransferOrReshardingProgress.Amount> migrated(ReshardingEntry change) {
+    var others =
+        ReshardingRules.shards(entry, change.key()).stream()
+            .map(ShardId::value)
+            .filter(shard -> !change.changes(shard))
+            .toList();
+    var changed = change.shards().stream().map(ShardId::value).toList();
+    Function<PeerStatsReport.Replica, Optional<Long>> size =
+        replica -> Optional.of(replica.summary().points());
+    var done = change.up() ? sum(changed, size) : sum(others, CollectionOverviewBuilder::moving);
+    var total = change.up() ? sum(others, CollectionOverviewBuilder::moving) : sum(changed, size);
+    return switch (change.stage()) {
+      case MIGRATING_POINTS -> points(done, total);
+      case HANDING_OVER, READ_HASH_RING_COMMITTED, WRITE_HASH_RING_COMMITTED -> points(done, done);
+      case ABORTING -> Optional.empty();
+    };
+  }
+
+  private static Optional<Long> moving(PeerStatsReport.Replica replica) {
+    return Optional.ofNullable(replica.stayingPoints())
+        .map(staying -> Math.max(0, replica.summary().points() - staying));
+  }
+
+  private static Optional<TransferOrReshardingProgress.Amount> points(
+      Optional<Long> done, Optional<Long> total) {
+    return done.flatMap(
+        some ->
+            total.map(
+                all ->
+                    new TransferOrReshardingProgress.Amount(
+                        TransferOrReshardingProgress.Unit.POINTS, some, all)));
+  }
+
+  /**
+   * Takes the maximum value among each shard's replicas, and sums these over the shards. Returns
+   * empty if any shard has no value.
+   */
+  private Optional<Long> sum(
+      List<Integer> shards, Function<PeerStatsReport.Replica, Optional<Long>> value) {
+    var values =
+        shards.stream()
+            .flatMap(
+                shard ->
+                    replicas(shard)
+                        .flatMap(replica -> report(replica.peer(), shard).flatMap(value).stream())
+                        .max(Long::compare)
+                        .stream())
+            .toList();
+    return values.stream().reduce(Long::sum).filter(_ -> values.size() == shards.size());
+  }
+
+  /**
+   * Returns true if reads are routed to the shard. During resharding, this is false for a new shard
+   * that is still being filled, and for an old shard whose points have moved away.
+   */
+  private boolean isRead(int shard) {
+    var change = entry.resharding();
+    return change == null
+        || !change.changes(shard)
+        || change.up() == change.stage().readsUseNewRing();
+  }
+
+  private ShardStatusAndSize serving(int shard) {
+    var serving =
+        replicas(shard)
+            .filter(replica -> alive.contains(replica.peer()))
+            .filter(
+                replica ->
+                    replica.state().mayLeadWrites() || replica.state() == ReplicaState.INITIALIZING)
+            .toList();
+    return serving.stream()
+        .flatMap(replica -> report(replica.peer(), shard).map(this::owned).stream())
+        .max(
+            Comparator.comparingLong(ShardStatusAndSize::points)
+                .thenComparing(ShardStatusAndSize::status))
+        .orElseGet(
+            () -> new ShardStatusAndSize(serving.isEmpty() ? Status.RED : Status.GREY, 0, 0));
+  }
+
+  /** Leaves out the moving points while another shard serves them. */
+  private ShardStatusAndSize owned(PeerStatsReport.Replica replica) {
+    var change = entry.resharding();
+    var all = replica.summary();
+    var staying = replica.stayingPoints();
+    if (change == null
+        || change.up() != change.stage().readsUseNewRing()
+        || staying == null
+        || staying >= all.points()) {
+      return all;
+    }
+    return new ShardStatusAndSize(
+        all.status(), staying, Math.round((double) all.bytes() / all.points() * staying));
+  }
+
+  private Stream<CollectionOverview.Replica> replicas(int shard) {
+    return entry.shards().getOrDefault(shard, Map.of()).entrySet().stream()
+        .map(
+            replica -> {
+              var peer = new PeerId(replica.getKey());
+              return new CollectionOverview.Replica(
+                  peer,
+                  replica.getValue(),
+                  report(peer, shard).map(PeerStatsReport.Replica::summary),
+                  report(peer, shard).filter(PeerStatsReport.Replica::closed).isPresent());
+            });
+  }
+
+  private Optional<PeerStatsReport.Replica> report(PeerId peer, int shard) {
+    return Optional.ofNullable(reports.get(peer))
+        .flatMap(report -> report.replica(entry.uuid(), shard));
+  }
+}

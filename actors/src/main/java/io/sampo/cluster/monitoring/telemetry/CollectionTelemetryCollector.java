@@ -1,0 +1,116 @@
+package io.sampo.cluster.monitoring.telemetry;
+
+import io.sampo.cluster.api.monitoring.CollectionTelemetry;
+import io.sampo.cluster.api.monitoring.CollectionTelemetry.Local;
+import io.sampo.cluster.api.monitoring.CollectionTelemetry.Remote;
+import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
+import io.sampo.cluster.backup.SnapshotOperationCounters;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVectorSummary;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Collects collection telemetry on this peer, with details for its local replicas. Thread-safe. */
+public final class CollectionTelemetryCollector implements CollectionTelemetryProvider {
+  private final Dependencies dependencies;
+
+  /**
+   * The services from which collection telemetry is collected. Replica statistics are computed on
+   * the {@code management} executor.
+   */
+  public record Dependencies(
+      PeerId self,
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      RemoteCallMetricsRecorder calls,
+      CollectionLoadTimes openings,
+      SnapshotOperationCounters snapshots,
+      Executor management) {}
+
+  public CollectionTelemetryCollector(Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  @Override
+  public int collectionCount() {
+    return dependencies.catalog().state().collections().size();
+  }
+
+  @Override
+  public boolean exists(String nameOrAlias) {
+    return dependencies.catalog().state().resolve(nameOrAlias).isPresent();
+  }
+
+  @Override
+  public CompletionStage<List<CollectionTelemetry>> collections() {
+    return CompletableFuture.supplyAsync(this::read, dependencies.management());
+  }
+
+  private List<CollectionTelemetry> read() {
+    var entries = dependencies.catalog().state().collections().values();
+    var replicas = new HashSet<Object>();
+    entries.forEach(entry -> entry.shardIds().forEach(id -> replicas.add(entry.replica(id))));
+    dependencies.calls().retainOnly(replicas::contains);
+    dependencies.snapshots().retainOnly(dependencies.catalog().state().collections().keySet());
+    return entries.stream()
+        .sorted(Comparator.comparing(CollectionEntry::name))
+        .map(this::collection)
+        .toList();
+  }
+
+  private CollectionTelemetry collection(CollectionEntry entry) {
+    return new CollectionTelemetry(
+        entry.name(),
+        entry.config(),
+        dependencies.openings().of(entry.uuid()),
+        entry.shardIds().stream().map(shard -> shard(entry, shard)).toList(),
+        entry.transfers().stream().sorted(Comparator.comparingInt(TransferEntry::shard)).toList(),
+        dependencies.snapshots().of(entry.name()),
+        entry.resharding());
+  }
+
+  private Shard shard(CollectionEntry entry, ShardId id) {
+    Map<Long, ReplicaState> states = entry.shards().getOrDefault(id.value(), Map.of());
+    var remote = new ArrayList<Remote>();
+    for (var peer : states.keySet().stream().sorted().map(PeerId::new).toList()) {
+      if (!peer.equals(dependencies.self())) {
+        remote.add(new Remote(peer, dependencies.calls().calls(peer, entry.replica(id))));
+      }
+    }
+    var local =
+        states.containsKey(dependencies.self().value())
+            ? dependencies
+                .replicas()
+                .find(entry.replica(id))
+                .filter(replica -> replica.damage().isEmpty())
+                .map(replica -> local(entry, id, replica))
+            : Optional.<Local>empty();
+    return new Shard(
+        id.value(), entry.keyOf(id).orElse(null), local, remote, new TreeMap<>(states));
+  }
+
+  private static Local local(CollectionEntry entry, ShardId id, ReplicaHandle replica) {
+    return new Local(
+        replica.info(),
+        replica.stats(),
+        replica.pendingUpdates(),
+        replica.lastOperation(),
+        VersionVectorSummary.of(entry.uuid(), id, replica.versionVector()));
+  }
+}

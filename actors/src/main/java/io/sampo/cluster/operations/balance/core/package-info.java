@@ -1,8 +1,0 @@
-/**
- * Pure planning of replica additions, moves and drops, so that every shard has its target replica
- * count, evenly spread. Independent of how the cluster is observed and how steps are run.
- */
-@NullMarked
-package io.sampo.cluster.operations.balance.core;
-
-import org.jspecify.annotations.NullMarked;

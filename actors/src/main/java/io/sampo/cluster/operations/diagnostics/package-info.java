@@ -1,8 +1,0 @@
-/**
- * Diagnostics for operators: health, memory reports, logging and audit queries. Independent of
- * REST.
- */
-@NullMarked
-package io.sampo.cluster.operations.diagnostics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Starts new incarnations of shards, for restores and promotions of stale replicas. */
-@NullMarked
-package io.sampo.cluster.operations.incarnation;
-
-import org.jspecify.annotations.NullMarked;

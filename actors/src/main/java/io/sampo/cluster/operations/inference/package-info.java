@@ -1,8 +1,0 @@
-/**
- * Embedding and reranking by external model servers, on the peer that receives a request. It knows
- * nothing of shards, routing or the client protocols.
- */
-@NullMarked
-package io.sampo.cluster.operations.inference;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Decides which Dead replicas to recover, from where and when. Does not run the transfers. */
-@NullMarked
-package io.sampo.cluster.operations.recovery;
-
-import org.jspecify.annotations.NullMarked;

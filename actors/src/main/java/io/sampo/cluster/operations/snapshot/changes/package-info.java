@@ -1,8 +1,0 @@
-/**
- * Archives the operations of collections in the backup store, and restores them to a moment. It
- * reads only through the feed and backups, and knows no WAL and no replica.
- */
-@NullMarked
-package io.sampo.cluster.operations.snapshot.changes;
-
-import org.jspecify.annotations.NullMarked;

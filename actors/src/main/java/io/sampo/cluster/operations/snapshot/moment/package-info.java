@@ -1,5 +1,0 @@
-/** Reads points in time as people type them. Pure: it knows no clock and no collection. */
-@NullMarked
-package io.sampo.cluster.operations.snapshot.moment;
-
-import org.jspecify.annotations.NullMarked;

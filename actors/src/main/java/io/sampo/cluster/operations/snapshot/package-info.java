@@ -1,8 +1,0 @@
-/**
- * Implements the snapshot and backup APIs with the classes of its subpackages. It reaches replicas
- * through their handles and is independent of REST and gRPC.
- */
-@NullMarked
-package io.sampo.cluster.operations.snapshot;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Validates Sampo's and Qdrant's snapshots and restores their shards. */
-@NullMarked
-package io.sampo.cluster.operations.snapshot.restore;
-
-import org.jspecify.annotations.NullMarked;

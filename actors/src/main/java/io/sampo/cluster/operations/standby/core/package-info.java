@@ -1,8 +1,0 @@
-/**
- * The protocol by which a collection follows another, as pure functions. This package knows no
- * network, storage or clock.
- */
-@NullMarked
-package io.sampo.cluster.operations.standby.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Standby clusters: following another cluster, serving one, switchover and promotion. This package
- * knows neither REST nor where the other cluster is.
- */
-@NullMarked
-package io.sampo.cluster.operations.standby;
-
-import org.jspecify.annotations.NullMarked;

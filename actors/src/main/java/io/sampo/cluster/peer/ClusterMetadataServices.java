@@ -1,0 +1,533 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.control.coordinator.Coordinator;
+import io.sampo.cluster.control.coordinator.CoordinatorRequest;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.coordinator.RelayingCoordinatorClient;
+import io.sampo.cluster.control.formation.ControlPlane;
+import io.sampo.cluster.control.formation.Heartbeat;
+import io.sampo.cluster.control.formation.HeartbeatExchange;
+import io.sampo.cluster.control.formation.HeartbeatSender;
+import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.journal.RaftProposalClient;
+import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
+import io.sampo.cluster.control.membership.LocalPeerRemovalDetector;
+import io.sampo.cluster.control.membership.MembershipChangePlanner;
+import io.sampo.cluster.control.membership.MembershipService;
+import io.sampo.cluster.control.membership.PeerBroadcastClient;
+import io.sampo.cluster.control.membership.PeerStatusService;
+import io.sampo.cluster.control.membership.ReadinessCheck;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.PeerRaftTransport;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.PeerRemovedMarkerFile;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.control.metadata.RaftProposalForwarder;
+import io.sampo.cluster.data.feed.FeedPeer;
+import io.sampo.cluster.data.remote.client.PatientFileClient;
+import io.sampo.cluster.data.remote.client.PeerFeedClient;
+import io.sampo.cluster.data.remote.client.PeerFileClient;
+import io.sampo.cluster.data.remote.client.PeerReplicationClient;
+import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
+import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
+import io.sampo.cluster.data.upkeep.IssueRegistry;
+import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
+import io.sampo.cluster.data.write.InternalWriteService;
+import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
+import io.sampo.cluster.placement.operator.DistributedClusterApi;
+import io.sampo.cluster.placement.operator.TransferProgressTracker;
+import io.sampo.cluster.raft.ConsensusException;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.files.LocalReplicaFileStore;
+import io.sampo.transfer.files.RemoteFileDownloader;
+import io.sampo.transfer.files.TransferRateLimiter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * A node's metadata services in distributed mode: networked Raft, heartbeats, membership, and the
+ * Pekko cluster that hosts the coordinator.
+ */
+final class ClusterMetadataServices implements MetadataServices {
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
+
+  private final RaftGroup group;
+  private final ClusterStateHolder metadata;
+  private final MetadataCommandClient gateway;
+  private final PeerLivenessTracker liveness;
+  private final ControlPlane<Coordinator.Command> control;
+  private final RegisteredPeers registered;
+  private final HeartbeatExchange heartbeats;
+  private final HeartbeatSender heartbeatSender;
+  private final MembershipService membership;
+  private final LocalNode.Settings settings;
+  private final PeerId self;
+  private final DistributedModeSettings setup;
+  private final PeerNetwork network;
+  private final PeerRaftTransport transport;
+  private final RaftProposalClient log;
+  private final boolean joined;
+  private final PeerRemovedMarkerFile removal;
+  private final RemoteCallMetricsRecorder calls;
+  private final ClusterProtocolVersionCheck readers;
+  private final TransferRateLimiter throttle;
+  private final ClusterMembershipView peers;
+  private final PeerShardRequestClient remote;
+  private final RecoveryAndBalancerWiring care;
+  private final SupervisedWork supervised = new SupervisedWork();
+  private volatile boolean removed;
+  private volatile boolean cold;
+
+  /**
+   * Starts heartbeats, membership and the coordinator's Pekko cluster on a running Raft group.
+   *
+   * @param joins the executor for join requests, which block for seconds
+   */
+  ClusterMetadataServices(
+      DistributedModeSettings setup,
+      LocalNode.Settings settings,
+      PeerId self,
+      UUID cluster,
+      RaftGroup group,
+      ClusterStateHolder metadata,
+      PeerNetwork network,
+      PeerLivenessTracker liveness,
+      PeerRaftTransport transport,
+      PeerRemovedMarkerFile removal,
+      boolean joined,
+      Executor joins) {
+    this.group = group;
+    this.metadata = metadata;
+    this.settings = settings;
+    this.self = self;
+    this.liveness = liveness;
+    this.network = network;
+    this.transport = transport;
+    this.setup = setup;
+    this.joined = joined;
+    this.readers = new ClusterProtocolVersionCheck(self, metadata, network, settings.storagePath());
+    this.registered = new RegisteredPeers(self, metadata, network);
+    this.heartbeats = new HeartbeatExchange(liveness, registered);
+    this.throttle = new TransferRateLimiter(setup.transferBytesPerSecond(), settings.nanoTime());
+    this.calls = new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime());
+    this.peers =
+        new HeartbeatMembershipView(
+            self, group, metadata, liveness, () -> removed, settings.clock(), settings.nanoTime());
+    this.remote = new PeerShardRequestClient(network, metadata, calls);
+    this.care =
+        new RecoveryAndBalancerWiring(
+            self,
+            settings,
+            metadata,
+            liveness,
+            peers,
+            command -> gateway().execute(command, PROPOSAL_TIMEOUT));
+    network.onMessage(PeerRpcService.RAFT, group::receive);
+    network.onRequest(PeerRpcService.PROPOSE, body -> RaftProposalForwarder.serve(group, body));
+    this.log =
+        new RaftProposalClient(
+            group,
+            (leader, operation, limit) -> propose(network, leader, operation, limit),
+            settings.nanoTime(),
+            settings.metrics().raft());
+    this.control =
+        ControlPlane.start(
+            new ControlPlane.Dependencies<>(
+                setup.controlSystems(),
+                system -> singleton(system),
+                group,
+                new RaftBackedPekkoMembershipStore(group, metadata, log),
+                liveness,
+                this::belongsInControlCluster,
+                settings.nanoTime(),
+                settings.metrics()::controlPlaneRestarted));
+    this.gateway =
+        new MetadataCommandClient(
+            group,
+            RelayingCoordinatorClient.start(
+                network,
+                this::coordinate,
+                control::isIn,
+                () -> control.relayPeer().flatMap(registered::address)),
+            readers,
+            metadata.catalog(),
+            self,
+            settings.clock(),
+            settings.nanoTime(),
+            settings.uuids(),
+            SystemScheduler.INSTANCE);
+    this.heartbeatSender =
+        HeartbeatSender.start(
+            network,
+            heartbeats,
+            transport::recordHeartbeat,
+            this::beat,
+            settings.clock(),
+            settings.nanoTime());
+    // Send a heartbeat early: creating a collection waits until all peers report that they know it.
+    // Relayed heartbeats keep their pace, so that a burst of changes does not multiply them.
+    metadata
+        .catalog()
+        .listenToCollections(
+            _ -> {
+              if (!isRelayed()) {
+                heartbeatSender.soon();
+              }
+            });
+    this.membership =
+        MembershipService.start(
+            new MembershipService.Dependencies(
+                group,
+                log,
+                gateway,
+                metadata,
+                network,
+                cluster,
+                new MembershipChangePlanner(
+                    setup.maxVoters(),
+                    setup.failureTimeout(),
+                    readers::isUpgraded,
+                    settings.nanoTime()),
+                peer -> peers().isAlive(peer),
+                care::replace,
+                readers::store),
+            joins);
+    this.removal = removal;
+    this.removed = removal.isSet();
+  }
+
+  /** Registers this peer in the log, retrying until it is committed. */
+  void announce(PeerRegistry.Peer peer) {
+    log.submit(new RaftLogOperation.Announce(peer), PROPOSAL_TIMEOUT)
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                announce(peer);
+              }
+            });
+  }
+
+  @Override
+  public RemoteShardClient replicas() {
+    return remote;
+  }
+
+  @Override
+  public RemoteCallMetricsRecorder calls() {
+    return calls;
+  }
+
+  @Override
+  public ReplicaClient client(PeerId self, Executor executor) {
+    return new PeerReplicationClient(network, metadata, self, executor, calls);
+  }
+
+  @Override
+  public Optional<RemoteFileDownloader> files() {
+    var files =
+        new PatientFileClient(
+            new PeerFileClient(remote),
+            this::activePeers,
+            peers::isAlive,
+            SystemScheduler.INSTANCE);
+    return Optional.of(new RemoteFileDownloader(files, throttle));
+  }
+
+  @Override
+  public FeedPeer feedOf(PeerId peer) {
+    return new PeerFeedClient(remote, peer);
+  }
+
+  private List<PeerId> activePeers(ReplicaId shard) {
+    return metadata.catalog().state().collection(shard.collection()).stream()
+        .flatMap(
+            entry ->
+                entry.shards().getOrDefault(shard.shard().value(), Map.of()).entrySet().stream())
+        .filter(replica -> replica.getValue().isActive())
+        .map(replica -> new PeerId(replica.getKey()))
+        .toList();
+  }
+
+  @Override
+  public Supplier<CompletionStage<Map<PeerId, PeerQuotaChecker.PeerUsage>>> share(
+      NodeQuotaEnforcer own, Executor executor) {
+    var exchange = new PeerQuotaUsageService(network, metadata, peers);
+    exchange.serve(own, executor);
+    return exchange::askAll;
+  }
+
+  @Override
+  public Optional<PeerId> coordinatorHost() {
+    var host = belongsInControlCluster() ? control.singletonHost() : heartbeats.coordinator();
+    return host.map(MemberId::peer);
+  }
+
+  @Override
+  public void observePeers(Consumer<PeerLivenessSnapshot> observer) {
+    liveness.onBeat(
+        () -> {
+          // Skip this right after startup or a process pause, when all other peers seem down.
+          if (!liveness.hasJustResumed(settings.nanoTime().getAsLong())) {
+            observer.accept(
+                new PeerLivenessSnapshot(
+                    peers.known(), peers.alive(), group.view().leader().map(MemberId::peer)));
+          }
+        });
+  }
+
+  @Override
+  public SupervisedWork supervised() {
+    return supervised;
+  }
+
+  @Override
+  public PeerBroadcastClient queries(PeerId self, Executor executor) {
+    return new NetworkPeerBroadcastClient(network, metadata, peers, self, executor);
+  }
+
+  @Override
+  public void serve(
+      ReplicaRegistry replicas,
+      ReplicationComponents replication,
+      LocalReplicaFileStore files,
+      InternalWriteService updates,
+      FeedPeer feed,
+      IssueRegistry issues,
+      PeerRequestHandlers.Threads executors) {
+    new PeerRequestHandlers(
+            network,
+            metadata.catalog(),
+            gateway,
+            remote,
+            client(self, executors.gathers()),
+            throttle,
+            new ReplicaDivergenceReporter(self, issues, settings.metrics()::foundDifference),
+            settings.nanoTime(),
+            settings.memory())
+        .start(replicas, replication, files, updates, feed, executors);
+    liveness.onStall(replication.caughtUp()::markAllStale);
+    liveness.onBeat(replication.partitionHealing()::check);
+    replicas.readableIf(
+        id ->
+            liveness.isAwake(settings.nanoTime().getAsLong()) || !replication.sets().hasOthers(id));
+    group.listen(
+        view -> {
+          if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
+            replication.caughtUp().markAllStale();
+          }
+        });
+  }
+
+  @Override
+  public Optional<ClusterApi> operations(
+      CollectionClusterInfoProvider report,
+      ReplicaRegistry replicas,
+      CompletionStage<Void> loaded,
+      Executor management) {
+    var status =
+        PeerStatusService.start(
+            new PeerStatusService.Dependencies(
+                group,
+                metadata,
+                replicas,
+                network,
+                self,
+                setup.version(),
+                settings.clock(),
+                settings.nanoTime(),
+                management));
+    var balancing =
+        care.start(setup.balance(), group, () -> status.replicaLoads(PROPOSAL_TIMEOUT), management);
+    LocalPeerRemovalDetector.start(group, metadata, status, settings.nanoTime(), this::leave);
+    var readiness =
+        ReadinessCheck.start(
+            new ReadinessCheck.Dependencies(
+                group, metadata, status, self, replicas, peers::isAlive, joined));
+    return Optional.of(
+        new DistributedClusterApi(
+            new DistributedClusterApi.Dependencies(
+                self,
+                group,
+                metadata,
+                gateway,
+                status,
+                readiness,
+                report,
+                balancing,
+                () -> care.voters(group),
+                new TransferProgressTracker(
+                    metadata.catalog(),
+                    replicas,
+                    replicas(),
+                    new PeerFileClient(remote),
+                    self,
+                    settings.nanoTime()),
+                transport::failures)));
+  }
+
+  /** Stops taking part in the cluster after this peer was removed. */
+  private void leave() {
+    removed = true;
+    removal.set();
+    membership.close();
+    group.stop();
+    CompletableFuture.runAsync(control::close);
+  }
+
+  private boolean isRelayed() {
+    return HeartbeatExchange.isRelayed(registered.count());
+  }
+
+  private boolean belongsInControlCluster() {
+    return !isRelayed() || group.view().votes();
+  }
+
+  private void beat() {
+    long now = settings.nanoTime().getAsLong();
+    liveness.tick(now);
+    boolean isRelayed = isRelayed();
+    network.onHeartbeat(isRelayed);
+    var view = group.view();
+    heartbeats.beat(
+        heartbeat(view), view, isRelayed ? control.singletonHost() : Optional.empty(), now);
+  }
+
+  private Heartbeat heartbeat(RaftMemberStatus view) {
+    return new Heartbeat(
+        view.self(),
+        settings.clock().instant().toEpochMilli(),
+        TimeUnit.NANOSECONDS.toMillis(settings.nanoTime().getAsLong() - view.tickNanos()),
+        view.condition() instanceof RaftMemberStatus.Condition.Working && view.leader().isPresent(),
+        metadata.catalog().state().index(),
+        control.announced(),
+        care.opensNothing(),
+        cold);
+  }
+
+  @Override
+  public void announceWarmingUp(boolean cold) {
+    this.cold = cold;
+  }
+
+  private CompletionStage<RaftGroup.Applied> propose(
+      PeerNetwork network, MemberId leader, byte[] operation, Duration limit) {
+    return registered
+        .address(leader)
+        .map(at -> RaftProposalForwarder.ask(network, at, operation, limit))
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    new ConsensusException(
+                        ConsensusException.Kind.NOT_NOW, "no address of " + leader)));
+  }
+
+  private ActorRef<Coordinator.Command> singleton(ActorSystem<Void> system) {
+    return new ControlPlaneActorLauncher(
+            metadata,
+            log,
+            remote,
+            this::gateway,
+            peers,
+            care.recoveries(),
+            care::balance,
+            supervised,
+            readers,
+            settings)
+        .start(system);
+  }
+
+  @Override
+  public RaftGroup group() {
+    return group;
+  }
+
+  @Override
+  public ClusterStateHolder metadata() {
+    return metadata;
+  }
+
+  @Override
+  public MetadataCommandClient gateway() {
+    return gateway;
+  }
+
+  @Override
+  public ClusterMembershipView peers() {
+    return peers;
+  }
+
+  /**
+   * Completes immediately. A cluster peer serves its stored metadata right away, and receives newer
+   * changes through Raft.
+   */
+  @Override
+  public CompletionStage<Void> recovered() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletionStage<Void> handOver() {
+    var view = group.view();
+    var heir =
+        view.matched().entrySet().stream()
+            .filter(_ -> view.leads())
+            .filter(member -> view.voters().contains(member.getKey()))
+            .filter(member -> view.steady().contains(member.getKey()))
+            .max(Map.Entry.comparingByValue());
+    return heir.map(member -> group.transferLeadership(member.getKey()))
+        .orElseGet(() -> CompletableFuture.completedStage(null))
+        .handleAsync(
+            (_, _) -> { // if the transfer failed, an election replaces this leader
+              control.leave();
+              return null;
+            });
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    membership.close();
+    heartbeatSender.close();
+    return CompletableFuture.runAsync(control::close)
+        .thenCompose(_ -> group.stop())
+        .thenRun(network::close);
+  }
+
+  /**
+   * Sends a request to the coordinator through Pekko's cluster singleton proxy. Fails at once
+   * during a failover, so that the caller does not wait for a lost request.
+   */
+  private CompletionStage<Coordinator.Response> coordinate(
+      CoordinatorRequest request, Duration limit) {
+    return control
+        .hosted()
+        .filter(_ -> !control.isSingletonLost())
+        .map(hosted -> request.ask(hosted.singleton(), hosted.system(), limit))
+        .orElseGet(
+            () -> CompletableFuture.failedFuture(new IllegalStateException("no coordinator")));
+  }
+}

@@ -1,0 +1,105 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.PeerId;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows the protocol versions that the peers announced when they last connected. The versions are
+ * also kept in a file, so that a peer that is down does not count as an old release after this peer
+ * restarts. Thread-safe.
+ */
+final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterProtocolVersionCheck.class);
+
+  /** A line of the file: a Raft member id and its protocol version. Other lines are ignored. */
+  private static final Pattern LINE = Pattern.compile("(?m)^(\\d+) (\\d{1,9})$");
+
+  private final PeerId self;
+  private final ClusterStateHolder metadata;
+  private final PeerNetwork network;
+  private final Path file;
+  private volatile Map<String, Integer> stored = Map.of();
+
+  ClusterProtocolVersionCheck(
+      PeerId self, ClusterStateHolder metadata, PeerNetwork network, Path storage) {
+    this.self = self;
+    this.metadata = metadata;
+    this.network = network;
+    this.file = storage.resolve("peer_protocols");
+    if (LocalDisk.INSTANCE.exists(file)) {
+      stored =
+          LINE.matcher(new String(LocalDisk.INSTANCE.read(file), StandardCharsets.US_ASCII))
+              .results()
+              .collect(
+                  Collectors.toMap(
+                      line -> line.group(1), line -> Integer.valueOf(line.group(2)), Math::min));
+    }
+  }
+
+  @Override
+  public Optional<String> unsupportedBy(int protocol) {
+    return others()
+        .filter(peer -> protocolOf(peer) < protocol)
+        .map(peer -> "%s at %s".formatted(peer.memberId().peer(), peer.uri()))
+        .findFirst();
+  }
+
+  /** Returns true if the member is registered and is known to run 0.2.0 or later. */
+  boolean isUpgraded(MemberId member) {
+    return metadata
+        .state()
+        .peers()
+        .of(member.peer())
+        .filter(peer -> peer.memberId().equals(member))
+        .filter(peer -> protocolOf(peer) >= PeerProtocolVersions.RELEASE_0_2)
+        .isPresent();
+  }
+
+  /** Writes the file if a version has changed. Blocks, and only warns of a failure. */
+  synchronized void store() {
+    var versions =
+        others().collect(Collectors.toMap(peer -> Long.toString(peer.member()), this::protocolOf));
+    if (versions.equals(stored)) {
+      return;
+    }
+    stored = versions;
+    var text = new StringBuilder();
+    versions.forEach(
+        (member, version) -> text.append(member).append(' ').append(version).append('\n'));
+    try {
+      LocalDisk.INSTANCE.replace(file, text.toString().getBytes(StandardCharsets.US_ASCII));
+    } catch (StorageException e) {
+      LOG.warn("Cannot store the protocol versions of the peers: {}", e.getMessage());
+    }
+  }
+
+  private Stream<PeerRegistry.Peer> others() {
+    return metadata.state().peers().known().values().stream()
+        .filter(peer -> !peer.memberId().peer().equals(self));
+  }
+
+  private int protocolOf(PeerRegistry.Peer peer) {
+    return network
+        .announcedProtocol(network.at(peer.uri()))
+        .orElseGet(
+            () ->
+                stored.getOrDefault(
+                    Long.toString(peer.member()), PeerProtocolVersions.MIN_SUPPORTED));
+  }
+}

@@ -1,0 +1,75 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.control.coordinator.CollectionSupervisor;
+import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
+import io.sampo.cluster.control.coordinator.Coordinator;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
+import io.sampo.cluster.control.journal.RaftJournalExtension;
+import io.sampo.cluster.control.journal.RaftProposalClient;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.data.remote.client.PeerReshardingClient;
+import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
+import io.sampo.cluster.data.remote.client.PeerTransferClient;
+import io.sampo.cluster.placement.balance.BalancerActor;
+import io.sampo.cluster.placement.recovery.RecoveryScheduler;
+import io.sampo.cluster.placement.recovery.RecoveryWorkflow;
+import io.sampo.cluster.placement.resharding.ReshardingWorkflow;
+import io.sampo.shard.replication.ClusterMembershipView;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.typed.ClusterSingleton;
+import org.apache.pekko.cluster.typed.SingletonActor;
+
+/**
+ * The actors that the Pekko cluster places on its members: the coordinator and the balancer as
+ * singletons, and the collection supervisors as sharded entities.
+ *
+ * @param balance runs one step of the balancer
+ */
+record ControlPlaneActorLauncher(
+    ClusterStateHolder metadata,
+    RaftProposalClient log,
+    PeerShardRequestClient others,
+    Supplier<MetadataCommandClient> gateway,
+    ClusterMembershipView peers,
+    RecoveryScheduler.Dependencies recoveries,
+    Supplier<CompletionStage<Void>> balance,
+    SupervisedWork supervised,
+    ProtocolVersionCheck readers,
+    LocalNode.Settings settings) {
+
+  /** Starts the singletons and Cluster Sharding here, and returns the coordinator's proxy. */
+  ActorRef<Coordinator.Command> start(ActorSystem<Void> system) {
+    RaftJournalExtension.of(system).connect(log, metadata, settings.uuids().get());
+    var transfers = new PeerTransferClient(others, metadata.catalog(), gateway, peers);
+    var reshardings =
+        new ReshardingWorkflow(
+            new PeerReshardingClient(others, metadata.catalog(), gateway, peers));
+    var supervisors =
+        new CollectionSupervisorShardRegion(
+            system,
+            new CollectionSupervisor.Dependencies(
+                metadata.catalog(),
+                () -> List.of(new RecoveryWorkflow(recoveries), reshardings, supervised),
+                supervised::scheduled,
+                recoveries.nanoTime(),
+                SupervisedWork.IDLE_TIMEOUT));
+    var singletons = ClusterSingleton.get(system);
+    singletons.init(SingletonActor.of(BalancerActor.create(balance), "balancer"));
+    return singletons.init(
+        SingletonActor.of(
+            Coordinator.create(
+                peers::hasPassed,
+                Optional.of(
+                    new Coordinator.Helpers(
+                        transfers, settings.metrics().transfers(), supervisors)),
+                readers,
+                settings.maxCollections()),
+            "coordinator"));
+  }
+}

@@ -1,0 +1,306 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
+import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
+import io.sampo.cluster.data.hosting.CatalogSchemas;
+import io.sampo.cluster.data.hosting.CollectionFolderMigration;
+import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
+import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
+import io.sampo.cluster.data.hosting.DeferredReplicaDeleter;
+import io.sampo.cluster.data.hosting.LocalShardEngineFactory;
+import io.sampo.cluster.data.hosting.PekkoWalTruncator;
+import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
+import io.sampo.cluster.data.hosting.ReplicaStateReporter;
+import io.sampo.cluster.data.hosting.ShardFolders;
+import io.sampo.cluster.data.hosting.WalOperationReader;
+import io.sampo.cluster.data.recall.RecallSampler;
+import io.sampo.cluster.data.upkeep.RepairedVectors;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ReplicaSettings;
+import io.sampo.shard.port.FreeDiskSpaceProvider;
+import io.sampo.shard.replication.ExpiredPointDeleter;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.ReplicaSetReplicator;
+import io.sampo.shard.replication.ReplicaSetTracker;
+import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.shard.replication.TombstoneRetention;
+import io.sampo.storage.engine.Scrubber;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileSystemSpaceProbe;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.model.ExpiryCutoff;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.segment.EngineSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+
+/** Wires together a node's replicas: their storage engines, their actors and replication. */
+final class DataPlane {
+  /**
+   * The disk space reserved for flushes and the WAL. On a small disk, the reserve is capped at 5%
+   * of the disk's size.
+   */
+  private static final long DISK_RESERVE_BYTES = 32L << 20;
+
+  private static final int DISK_RESERVE_DIVISOR = 20;
+
+  /** A shard is flushed after this many logged bytes, which bounds WAL replay at restart. */
+  private static final long FLUSH_AFTER_BYTES = 128L << 20;
+
+  private static final long DEFAULT_FLUSH_INTERVAL_SECONDS = 5;
+
+  /** The soak test switches fencing off to show that its checker notices. */
+  private static final boolean FENCING = !"false".equals(System.getProperty("sampo.fencing"));
+
+  private final LocalNode.Settings settings;
+  private final PeerId self;
+  private final NodeExecutors executors;
+  private final MetadataServices plane;
+  private final Catalog catalog;
+  private final CatalogSchemas schemas;
+  private final ReplicaRegistry registry;
+  private final ShardFolders folders;
+  private final CollectionInfoFileWriter copies;
+  private final ReplicaClient client;
+  private final ReplicationComponents replication;
+  private final ActorRef<LocalReplicaManager.Command> host;
+  private final DefaultLocalReplicaFileStore files;
+  private final Scrubber scrubber;
+  private final RepairedVectors repairs;
+  private final ExpiredPointDeleter expiredPoints;
+  private final RecallSampler recall;
+
+  /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
+  DataPlane(
+      ActorSystem<?> system,
+      SharedNodeDependencies node,
+      Disk disk,
+      ReshardingMergeThrottle moving) {
+    settings = node.settings();
+    self = node.self();
+    executors = node.executors();
+    plane = node.plane();
+    catalog = node.catalog();
+    schemas = new CatalogSchemas(catalog);
+    registry = new ReplicaRegistry(SystemScheduler.INSTANCE, settings.memory(), schemas);
+    settings.metrics().watch(registry);
+    folders = new ShardFolders(settings.storagePath());
+    CollectionFolderMigration.run(folders, catalog.state());
+    copies =
+        new CollectionInfoFileWriter(
+            disk, folders, self, settings.configJson(), catalog::state, executors.chores());
+    client = plane.client(self, executors.gathers());
+    var committed = new CatalogReplicaMetadataView(catalog);
+    var sets = new ReplicaSetTracker(committed, self, FENCING);
+    replication = newReplication(sets, committed);
+    registry.expireBy(
+        id -> sets.of(id).settings().expiry().map(expiry -> ExpiryCutoff.of(expiry, now())));
+    expiredPoints = newExpiredPointDeleter();
+    recall =
+        new RecallSampler(
+            new RecallSampler.Dependencies(
+                catalog::state,
+                registry::find,
+                settings.memory(),
+                executors.recall(),
+                settings.nanoTime(),
+                settings.mode().upkeep().recallCpuShare()));
+    catalog.listenToCollections(recall::follow);
+    registry.wrapClientViews(recall::wrap);
+    repairs = new RepairedVectors(settings.clock());
+    scrubber = Scrubber.start(settings.mode().scrubBytesPerSecond(), settings.nanoTime());
+    var space = diskSpace();
+    var idle =
+        new IdleTimeIndexingExecutor(
+            executors.background(), executors.spare(), settings.nanoTime());
+    var setup =
+        new LocalReplicaManager.Setup(
+            engines(idle, moving),
+            registry,
+            replicaSettings(system, sets, space),
+            settings.mode().recoveryMode(),
+            executors.opens(),
+            idle.watching(executors.applies()),
+            settings.mode().residency(),
+            settings.memory().spiller()::exceedsLowWatermark);
+    host = system.systemActorOf(LocalReplicaManager.create(setup), "replica-host", Props.empty());
+    files =
+        new DefaultLocalReplicaFileStore(
+            settings.storagePath().resolve("frozen"), catalog, folders, self, space, host::tell);
+    disk.delete(files.frozen());
+  }
+
+  private ReplicationComponents newReplication(
+      ReplicaSetTracker sets, CatalogReplicaMetadataView committed) {
+    return ReplicationComponents.of(
+        sets,
+        new ReplicationComponents.Dependencies(
+            self,
+            committed,
+            plane.gateway()::declareDead,
+            new CatalogLeaderElector(plane.gateway(), settings.nanoTime()),
+            plane.peers(),
+            registry,
+            client,
+            settings.nanoTime(),
+            settings.metrics()::foundDifference,
+            SystemScheduler.INSTANCE,
+            executors.gathers()));
+  }
+
+  private ExpiredPointDeleter newExpiredPointDeleter() {
+    return new ExpiredPointDeleter(
+        replication,
+        new ExpiredPointDeleter.Dependencies(
+            registry,
+            plane.peers(),
+            this::now,
+            settings.metrics()::deletedExpired,
+            SystemScheduler.INSTANCE,
+            executors.chores()));
+  }
+
+  /** Returns this peer's time, or the median of all peers if that is far from it. */
+  private Instant now() {
+    return plane.peers().bounded(settings.clock().instant());
+  }
+
+  RepairedVectors repairs() {
+    return repairs;
+  }
+
+  private LocalShardEngineFactory engines(
+      IdleTimeIndexingExecutor idle, ReshardingMergeThrottle moving) {
+    return new LocalShardEngineFactory(
+        EngineSettings.of(
+            idle.watching(executors.reads()),
+            settings.readThreads(),
+            executors.flushes(),
+            executors.background(),
+            settings.buildThreads() > settings.backgroundThreads() ? idle : executors.background(),
+            settings.buildThreads(),
+            settings.clock(),
+            moving::pausesMerges,
+            settings.memory(),
+            settings.uuids()),
+        copies,
+        scrubber,
+        repairs::add);
+  }
+
+  private ReplicaSettings replicaSettings(
+      ActorSystem<?> system, ReplicaSetTracker sets, FreeDiskSpaceProvider space) {
+    var optimizers = settings.mode().optimizers().over(settings.defaults().optimizers());
+    long flushSeconds =
+        Objects.requireNonNullElse(optimizers.flushIntervalSec(), DEFAULT_FLUSH_INTERVAL_SECONDS);
+    return new ReplicaSettings(
+        Duration.ofSeconds(Math.max(1, flushSeconds)),
+        FLUSH_AFTER_BYTES,
+        space,
+        new PekkoWalTruncator(system),
+        new WalOperationReader(system),
+        new ReplicaSetReplicator(sets, client),
+        new TombstoneRetention(sets, plane.peers()),
+        self,
+        this::now);
+  }
+
+  private FreeDiskSpaceProvider diskSpace() {
+    var free = FileSystemSpaceProbe.of(settings.storagePath());
+    long reserve = Math.min(DISK_RESERVE_BYTES, free.totalBytes() / DISK_RESERVE_DIVISOR);
+    return () -> free.usableBytes() - reserve;
+  }
+
+  /**
+   * Opens the replicas that the catalog assigns to this peer. From then on, opens and removes
+   * replicas as the catalog changes.
+   *
+   * @param loaded completed when each of these replicas is serving or has failed to open
+   */
+  void openShards(CompletableFuture<Void> loaded) {
+    var departing =
+        new DeferredReplicaDeleter(
+            registry, client, plane.peers(), self, SystemScheduler.INSTANCE, executors.chores());
+    var desired =
+        new ReplicaAssignmentPublisher(
+            catalog,
+            folders,
+            self,
+            settings.mode().optimizers(),
+            host::tell,
+            departing,
+            replica -> ImmutableFileOperations.isFolder(replica.folder()));
+    var reporter =
+        new ReplicaStateReporter(
+            catalog,
+            plane.gateway(),
+            host,
+            self,
+            settings.mode().listener(),
+            settings.mode().recoveryMode().isEmpty(),
+            registry,
+            executors.joins());
+    schemas.compareAllWhen(
+        this::mayCompareVectors,
+        SystemScheduler.INSTANCE,
+        () -> host.tell(new LocalReplicaManager.Command.Reconcile()));
+    replication.start();
+    registry.onClosed(replication.sets()::evict); // after the listeners that fill this cache
+    expiredPoints.start(executors.gathers());
+    catalog.listenToCollections(_ -> desired.publish(new CompletableFuture<>()));
+    catalog.listenToCollections(_ -> copies.refresh());
+    catalog.listenToCollections(_ -> reporter.reportAll());
+    registry.onOpened(_ -> reporter.reportAll());
+    desired.publish(loaded);
+    copies.refresh();
+    reporter.reportAll();
+  }
+
+  private boolean mayCompareVectors() {
+    return plane.peers().isUpToDate()
+        && plane.gateway().allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
+  }
+
+  /** Flushes and closes all shards. */
+  CompletionStage<Void> stop() {
+    scrubber.close();
+    schemas.close();
+    var stopped = new CompletableFuture<Void>();
+    host.tell(new LocalReplicaManager.Command.Stop(stopped));
+    return stopped;
+  }
+
+  ExpiredPointDeleter expiredPoints() {
+    return expiredPoints;
+  }
+
+  RecallSampler recall() {
+    return recall;
+  }
+
+  ReplicaRegistry registry() {
+    return registry;
+  }
+
+  ReplicationComponents replication() {
+    return replication;
+  }
+
+  ActorRef<LocalReplicaManager.Command> host() {
+    return host;
+  }
+
+  DefaultLocalReplicaFileStore files() {
+    return files;
+  }
+}

@@ -1,0 +1,125 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
+import io.sampo.cluster.control.membership.PeerBroadcastClient;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.data.feed.FeedPeer;
+import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
+import io.sampo.cluster.data.upkeep.IssueRegistry;
+import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
+import io.sampo.cluster.data.write.InternalWriteService;
+import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.files.LocalReplicaFileStore;
+import io.sampo.transfer.files.RemoteFileDownloader;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A node's metadata services: the Raft log, the replicated state, and access to the coordinator and
+ * other peers. Standalone and distributed mode each have an implementation.
+ */
+interface MetadataServices {
+  RaftGroup group();
+
+  ClusterStateHolder metadata();
+
+  MetadataCommandClient gateway();
+
+  ClusterMembershipView peers();
+
+  /** Returns the client for reading and writing remote replicas. */
+  RemoteShardClient replicas();
+
+  /** Returns the statistics of calls to remote replicas. */
+  RemoteCallMetricsRecorder calls();
+
+  /** Returns the client that replicates operations; {@code executor} encodes them. */
+  ReplicaClient client(PeerId self, Executor executor);
+
+  /**
+   * Starts serving other peers' requests for the local replicas.
+   *
+   * @param files access to the local replicas' files
+   * @param issues receives reports of diverged replicas
+   */
+  void serve(
+      ReplicaRegistry replicas,
+      ReplicationComponents replication,
+      LocalReplicaFileStore files,
+      InternalWriteService updates,
+      FeedPeer feed,
+      IssueRegistry issues,
+      PeerRequestHandlers.Threads executors);
+
+  /** Starts serving this peer's quota usage and returns a function that polls all peers. */
+  default Supplier<CompletionStage<Map<PeerId, PeerQuotaChecker.PeerUsage>>> share(
+      NodeQuotaEnforcer own, Executor executor) {
+    return () -> CompletableFuture.completedFuture(Map.of());
+  }
+
+  /** Returns the peer that hosts the coordinator; empty if unknown, or on a standalone node. */
+  default Optional<PeerId> coordinatorHost() {
+    return Optional.empty();
+  }
+
+  /**
+   * Registers a callback that runs at each heartbeat and must return quickly. A standalone node
+   * never calls it.
+   */
+  default void observePeers(Consumer<PeerLivenessSnapshot> observer) {}
+
+  /** Returns the client that broadcasts diagnostic requests to the other peers. */
+  default PeerBroadcastClient queries(PeerId self, Executor executor) {
+    return PeerBroadcastClient.STANDALONE;
+  }
+
+  /** Returns the work of the collection supervisors that this peer hosts. */
+  SupervisedWork supervised();
+
+  /** Returns the client that reads the feed from another peer. */
+  default FeedPeer feedOf(PeerId peer) {
+    throw new IllegalStateException("there are no other peers");
+  }
+
+  /** Returns access to the files of remote replicas, or empty on a standalone node. */
+  Optional<RemoteFileDownloader> files();
+
+  /** Completes when all previously acknowledged metadata changes are readable. */
+  CompletionStage<Void> recovered();
+
+  /** Returns the cluster management API, or empty on a standalone node. */
+  Optional<ClusterApi> operations(
+      CollectionClusterInfoProvider report,
+      ReplicaRegistry replicas,
+      CompletionStage<Void> loaded,
+      Executor management);
+
+  /** Tells the other peers whether this peer is still warming up. */
+  default void announceWarmingUp(boolean cold) {}
+
+  /**
+   * Transfers Raft leadership and the Pekko cluster singletons to other peers before shutdown, so
+   * that they need not wait for a failure timeout.
+   */
+  default CompletionStage<Void> handOver() {
+    return CompletableFuture.completedStage(null);
+  }
+
+  /** Stops Raft and all communication with peers; completes once the Raft store is closed. */
+  CompletionStage<Void> stop();
+}

@@ -1,0 +1,297 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.api.access.AuditLog;
+import io.sampo.cluster.api.backup.SnapshotsApi;
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
+import io.sampo.cluster.api.monitoring.DiagnosticsApi;
+import io.sampo.cluster.api.monitoring.PeerResources;
+import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
+import io.sampo.cluster.api.points.InferenceApi;
+import io.sampo.cluster.api.requests.RequestHistory;
+import io.sampo.cluster.backup.SnapshotOperationCounters;
+import io.sampo.cluster.backup.SnapshotService;
+import io.sampo.cluster.backup.incremental.BackupService;
+import io.sampo.cluster.backup.restore.RestoreService;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
+import io.sampo.cluster.control.membership.ConsensusHealth;
+import io.sampo.cluster.data.admission.CollectionAndPointApis;
+import io.sampo.cluster.data.feed.CatalogBarrier;
+import io.sampo.cluster.data.feed.ClusterFeed;
+import io.sampo.cluster.data.feed.FeedPeers;
+import io.sampo.cluster.data.feed.HistoryRetention;
+import io.sampo.cluster.data.feed.LocalFeed;
+import io.sampo.cluster.data.feed.OperationFeed;
+import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
+import io.sampo.cluster.data.hosting.WalOperationReader;
+import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
+import io.sampo.cluster.data.incarnation.ShardIncarnations;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
+import io.sampo.cluster.data.upkeep.IssueRegistry;
+import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
+import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
+import io.sampo.cluster.inference.InferenceService;
+import io.sampo.cluster.monitoring.diagnostics.AuditSearch;
+import io.sampo.cluster.monitoring.diagnostics.MemoryReporter;
+import io.sampo.cluster.monitoring.diagnostics.NodeDiagnostics;
+import io.sampo.cluster.monitoring.diagnostics.NodeHealthProbe;
+import io.sampo.cluster.monitoring.overview.ClusterEventLog;
+import io.sampo.cluster.monitoring.overview.ClusterOverviewService;
+import io.sampo.cluster.monitoring.telemetry.CollectionLoadTimes;
+import io.sampo.cluster.monitoring.telemetry.CollectionTelemetryCollector;
+import io.sampo.cluster.placement.balance.SameZonePeerPredicate;
+import io.sampo.cluster.placement.operator.StandaloneClusterApi;
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.storage.journal.JournalExtension;
+import io.sampo.storage.model.PeerId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Builds the APIs that REST and gRPC call, on top of a node's metadata and replicas. */
+final class NodeApiFactory {
+  private final LocalNode.Settings settings;
+  private final PeerId self;
+  private final NodeExecutors executors;
+  private final MetadataServices plane;
+  private final Catalog catalog;
+  private final DataPlane data;
+
+  NodeApiFactory(SharedNodeDependencies node, DataPlane data) {
+    settings = node.settings();
+    self = node.self();
+    executors = node.executors();
+    plane = node.plane();
+    catalog = node.catalog();
+    this.data = data;
+  }
+
+  /** Creates the services that enforce resource quotas and collect reports for the issues API. */
+  QuotaAndIssueServices upkeep() {
+    var care = settings.mode().upkeep();
+    var quotas =
+        new NodeQuotaEnforcer(
+            care.quotas(),
+            new CatalogQuotaStore(catalog, plane.gateway()),
+            care.usage(),
+            settings.nanoTime());
+    var upkeep =
+        new QuotaAndIssueServices(
+            quotas,
+            new PeerQuotaChecker(
+                quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
+            new IssueRegistry(
+                catalog::state, data.registry()::find, settings.clock(), care.slowRead()));
+    upkeep.issues().watchClocks(plane.peers()::clockSkews);
+    upkeep.issues().watchRecall(data.recall()::reports);
+    upkeep.issues().watchRepairs(data.repairs());
+    return upkeep;
+  }
+
+  InferenceApi inference() {
+    return new InferenceService(
+        settings.inference(),
+        new InferenceService.Dependencies(
+            executors.gathers(),
+            settings.metrics().inference(),
+            settings.memory().limitBytes(),
+            settings.searchTimeout(),
+            settings.nanoTime(),
+            settings.clock()));
+  }
+
+  CollectionAndPointApis collectionsAndPoints(
+      QuotaAndIssueServices upkeep, InferenceApi inference) {
+    return CollectionAndPointApis.of(
+        new CollectionAndPointApis.Dependencies(
+            catalog,
+            data.registry(),
+            plane.gateway(),
+            plane.peers(),
+            new SameZonePeerPredicate(catalog, self),
+            plane.replicas(),
+            data.replication(),
+            data.host(),
+            settings.defaults(),
+            settings.mode().transfers(),
+            self,
+            settings.uuids(),
+            executors.reads(),
+            executors.management(),
+            executors.gathers(),
+            settings.searchTimeout(),
+            settings.mode().maxConcurrentUpdates(),
+            settings.mode().resharding(),
+            settings.nanoTime(),
+            upkeep,
+            inference,
+            new ShardCreationMemoryCheck(settings.memory()),
+            settings.clock()));
+  }
+
+  LocalFeed localFeed(ActorSystem<?> system, CollectionAndPointApis apis) {
+    return new LocalFeed(
+        catalog,
+        data.registry(),
+        new WalOperationReader(system),
+        apis.updates()::awaitCommitted,
+        SystemScheduler.INSTANCE,
+        executors.gathers());
+  }
+
+  /** Creates the feed, and has the WAL retain what its readers need. */
+  ClusterFeed feed(ActorSystem<?> system, LocalFeed local) {
+    var retention = new HistoryRetention(catalog::state, settings.clock());
+    JournalExtension.get(system).hold(retention::sinceMillis);
+    return new ClusterFeed(
+        catalog,
+        new CatalogBarrier(catalog, plane.gateway()),
+        new FeedPeers(self, plane.peers(), peer -> peer.equals(self) ? local : plane.feedOf(peer)),
+        retention,
+        () -> plane.peers().bounded(settings.clock().instant()),
+        executors.gathers());
+  }
+
+  ClusterApi cluster(CompletableFuture<Void> loaded) {
+    var report =
+        new CollectionClusterInfoProvider(
+            catalog, data.registry(), self, executors.management(), executors.reads());
+    return plane
+        .operations(report, data.registry(), loaded, executors.management())
+        .orElseGet(
+            () ->
+                new StandaloneClusterApi(
+                    report, loaded, ConsensusHealth.of(plane.group())::isHealthy));
+  }
+
+  CollectionTelemetryCollector telemetry(
+      CollectionLoadTimes openings, SnapshotOperationCounters counts) {
+    return new CollectionTelemetryCollector(
+        new CollectionTelemetryCollector.Dependencies(
+            self,
+            catalog,
+            data.registry(),
+            plane.calls(),
+            openings,
+            counts,
+            executors.management()));
+  }
+
+  /** Starts reporting the positions of this peer's replicas to other peers. */
+  ReplicaLagTracker positions() {
+    return new ReplicaLagTracker(
+        self,
+        catalog::state,
+        data.registry(),
+        plane.queries(self, executors.gathers()),
+        () -> plane.peers().bounded(settings.clock().instant()),
+        executors.management());
+  }
+
+  ShardIncarnations incarnations(RoutingTable routes, ReplicaLagTracker positions) {
+    return new ShardIncarnations(self, catalog, plane.gateway(), routes, plane.peers(), positions);
+  }
+
+  NodeHealthProbe health(ClusterApi cluster, ReplicaLagTracker lag, SnapshotsApi snapshots) {
+    return new NodeHealthProbe(
+        new NodeHealthProbe.Dependencies(
+            self,
+            catalog,
+            data.registry(),
+            cluster,
+            plane.peers(),
+            lag,
+            snapshots.backups().schedules(),
+            snapshots.archives(),
+            data.recall(),
+            executors.management()));
+  }
+
+  DiagnosticsApi diagnostics(AuditLog audit, RuntimeLoggingConfigurator logging) {
+    var peers = plane.queries(self, executors.gathers());
+    // Memory reports and audit searches can take seconds, so each gets its own thread. They limit
+    // their concurrency themselves.
+    Executor ownThread = task -> Thread.ofPlatform().daemon().name("sampo-diagnostics").start(task);
+    return new NodeDiagnostics(
+        new MemoryReporter(catalog, data.registry(), peers, ownThread),
+        new AuditSearch(audit, peers, ownThread),
+        data.recall(),
+        logging);
+  }
+
+  ClusterOverviewApi overview(
+      CollectionAndPointApis apis,
+      ClusterApi cluster,
+      RequestHistory requests,
+      Supplier<PeerResources> resources) {
+    var events = new ClusterEventLog(catalog.state(), plane.peers().known(), settings.clock());
+    catalog.listen(state -> events.observe(state, plane.peers().known()));
+    plane.observePeers(events::observe);
+    return new ClusterOverviewService(
+        new ClusterOverviewService.Dependencies(
+            self,
+            catalog,
+            data.registry(),
+            cluster,
+            plane.peers(),
+            plane::coordinatorHost,
+            plane.queries(self, executors.gathers()),
+            events,
+            requests,
+            resources,
+            apis.readLatencies(),
+            settings.nanoTime(),
+            executors.management()));
+  }
+
+  SnapshotService snapshots(
+      CollectionAndPointApis apis,
+      OperationFeed feed,
+      ShardIncarnations incarnations,
+      SnapshotOperationCounters counts) {
+    return SnapshotService.open(
+        new SnapshotService.Dependencies(
+            settings.snapshots(),
+            self,
+            catalog,
+            data.registry(),
+            new RestoreService.Dependencies(
+                self,
+                catalog,
+                plane.gateway(),
+                plane.peers(),
+                data.registry(),
+                apis.collections(),
+                apis.restoration(),
+                incarnations,
+                new TemporaryShardEngineFactory(
+                    executors.reads(),
+                    settings.clock(),
+                    settings.memory(),
+                    settings.uuids(),
+                    data.repairs()::add),
+                settings.mode().recoveryMode().isEmpty(),
+                executors.restores()),
+            data.files(),
+            plane.files(),
+            plane.client(self, executors.gathers()),
+            new BackupService.ClusterAccess(
+                plane.gateway(),
+                plane.peers(),
+                plane.queries(self, executors.gathers()),
+                executors.backups()),
+            feed,
+            apis.stamped(),
+            settings.memory(),
+            counts,
+            settings.clock(),
+            settings.uuids(),
+            executors.gathers(),
+            executors.copies()));
+  }
+}

@@ -1,0 +1,137 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.control.coordinator.TransferMetrics;
+import io.sampo.cluster.inference.InferenceMetrics;
+import io.sampo.cluster.raft.RaftMetrics;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.storage.journal.JournalMetrics;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.MemoryMetrics;
+import kamon.metric.Counter;
+import kamon.metric.Gauge;
+import kamon.metric.MetricBuilding;
+import org.jspecify.annotations.Nullable;
+
+/** A node's Kamon instruments. Recording takes no lock and does not allocate. */
+public final class NodeMetrics {
+  private final JournalMetrics journal;
+  private final RaftMetrics raft;
+  private final TransferMetrics transfers;
+  private final MemoryMetrics memory;
+  private final InferenceMetrics inference;
+  private final Counter controlPlaneRestarts;
+  private final Counter differences;
+  private final Counter expiredPoints;
+  private final Gauge readsQueued;
+  private final Gauge readsRunning;
+  private final Gauge replicasOpen;
+  private final Gauge replicasClosed;
+  private final Counter replicaClosings;
+  private volatile @Nullable NodeExecutors executors;
+  private volatile @Nullable ReplicaRegistry replicas;
+  private long reportedClosings;
+
+  /** Registers the instruments with {@code kamon}, or reuses existing ones. */
+  public NodeMetrics(MetricBuilding kamon) {
+    journal = new JournalMetrics(kamon);
+    raft = new RaftMetrics(kamon);
+    transfers = new TransferMetrics(kamon);
+    memory = new MemoryMetrics(kamon);
+    inference = new InferenceMetrics(kamon);
+    controlPlaneRestarts =
+        kamon
+            .counter("sampo_control_plane_restarts_total", "Restarts of this peer's control plane.")
+            .withoutTags();
+    differences =
+        kamon
+            .counter(
+                "sampo_replica_differences_total",
+                "Anti-entropy checks in which a remote replica differed from the local one.")
+            .withoutTags();
+    expiredPoints =
+        kamon
+            .counter(
+                "sampo_expired_points_deleted_total",
+                "Expired points that this peer deleted as the leader of their shards.")
+            .withoutTags();
+    replicasOpen =
+        kamon
+            .gauge("sampo_replicas_open", "Replicas on this peer whose files are open.")
+            .withoutTags();
+    replicasClosed =
+        kamon
+            .gauge(
+                "sampo_replicas_closed",
+                "Replicas on this peer that are closed until a request needs them.")
+            .withoutTags();
+    replicaClosings =
+        kamon
+            .counter(
+                "sampo_replica_closings_total",
+                "Replicas that were closed because they were idle, or to make room.")
+            .withoutTags();
+    readsQueued =
+        kamon
+            .gauge("sampo_reads_queued", "Read and search tasks waiting for a thread.")
+            .withoutTags();
+    readsRunning =
+        kamon
+            .gauge("sampo_reads_running", "Threads that are running a read or search.")
+            .withoutTags();
+  }
+
+  JournalMetrics journal() {
+    return journal;
+  }
+
+  InferenceMetrics inference() {
+    return inference;
+  }
+
+  RaftMetrics raft() {
+    return raft;
+  }
+
+  TransferMetrics transfers() {
+    return transfers;
+  }
+
+  void controlPlaneRestarted() {
+    controlPlaneRestarts.increment();
+  }
+
+  void foundDifference() {
+    differences.increment();
+  }
+
+  void deletedExpired(long points) {
+    expiredPoints.increment(points);
+  }
+
+  void watch(NodeExecutors threads, MemoryBudget budget) {
+    memory.watch(budget);
+    executors = threads;
+  }
+
+  void watch(ReplicaRegistry registry) {
+    replicas = registry;
+  }
+
+  /** Samples the gauges. Call it before each scrape. */
+  public synchronized void refresh() {
+    memory.refresh();
+    var registry = replicas;
+    if (registry != null) {
+      var counts = registry.counts();
+      replicasOpen.update(counts.open());
+      replicasClosed.update(counts.closed());
+      replicaClosings.increment(counts.closings() - reportedClosings);
+      reportedClosings = counts.closings();
+    }
+    var threads = executors;
+    if (threads != null) {
+      readsQueued.update(threads.readsQueued());
+      readsRunning.update(threads.readsRunning());
+    }
+  }
+}

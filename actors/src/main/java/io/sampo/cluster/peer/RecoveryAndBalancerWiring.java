@@ -1,0 +1,164 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.api.collections.ReshardingControlRequest;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.coordinator.CommandBatcher;
+import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.membership.ReplicaLoadReport;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.data.collection.ReshardingAdmission;
+import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
+import io.sampo.cluster.placement.balance.BalanceSettings;
+import io.sampo.cluster.placement.balance.Balancer;
+import io.sampo.cluster.placement.balance.ShardSplitter;
+import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
+import io.sampo.cluster.placement.recovery.RecoveryScheduler;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Connects recovery and the balancer to the failure detector and coordinator. Thread-safe. */
+final class RecoveryAndBalancerWiring {
+  private final PeerId self;
+  private final LocalNode.Settings settings;
+  private final ClusterStateHolder metadata;
+  private final PeerLivenessTracker liveness;
+  private final ClusterMembershipView peers;
+  private final Function<CatalogCommand, CompletionStage<Boolean>> propose;
+  private volatile @Nullable Balancer balancer;
+
+  RecoveryAndBalancerWiring(
+      PeerId self,
+      LocalNode.Settings settings,
+      ClusterStateHolder metadata,
+      PeerLivenessTracker liveness,
+      ClusterMembershipView peers,
+      Function<CatalogCommand, CompletionStage<Boolean>> propose) {
+    this.self = self;
+    this.settings = settings;
+    this.metadata = metadata;
+    this.liveness = liveness;
+    this.peers = peers;
+    this.propose = propose;
+  }
+
+  /**
+   * Creates and starts the replica balancer, which begins tracking which peers are down.
+   *
+   * @param uses fetches replica sizes and search load from all peers
+   */
+  Balancer start(
+      BalanceSettings balance,
+      RaftGroup group,
+      Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
+      Executor executor) {
+    var started =
+        new Balancer(
+            new Balancer.Dependencies(
+                self,
+                balance,
+                settings.mode().listener(),
+                metadata,
+                peer -> silence(peer).isPresent(),
+                () -> voters(group),
+                peers::isRemoved,
+                new CommandBatcher(propose)::submit,
+                uses,
+                splitter(balance),
+                settings.nanoTime(),
+                executor));
+    started.start();
+    balancer = started;
+    return started;
+  }
+
+  RaftVoterLiveness voters(RaftGroup group) {
+    return new RaftVoterLiveness(
+        group.view().voters().stream().map(MemberId::peer).collect(Collectors.toSet()),
+        Set.copyOf(peers.alive()));
+  }
+
+  private ShardSplitter splitter(BalanceSettings balance) {
+    boolean isAllowed = settings.mode().resharding();
+    var admission =
+        new ReshardingAdmission(
+            metadata.catalog(),
+            peers,
+            new ShardCreationMemoryCheck(settings.memory()),
+            settings.uuids(),
+            isAllowed);
+    return new ShardSplitter(
+        isAllowed ? balance.maxShardBytes() : 0,
+        (entry, split) ->
+            propose.apply(
+                admission.command(
+                    entry, ReshardingControlRequest.Start.to(split.shardNumber(), split.key()))));
+  }
+
+  RecoveryScheduler.Dependencies recoveries() {
+    var policy = settings.mode().transfers();
+    return new RecoveryScheduler.Dependencies(
+        () -> policy,
+        this::silence,
+        new CommandBatcher(propose)::submit,
+        settings.nanoTime(),
+        this::isSmall);
+  }
+
+  private boolean isSmall(ReplicaId shard, PeerId peer) {
+    var present = balancer;
+    return present != null && present.isSmall(shard, peer);
+  }
+
+  /** Requests replacements for the replicas of a peer that is about to be removed. */
+  CompletionStage<Boolean> replace(PeerId gone) {
+    var present = balancer;
+    return present == null
+        ? CompletableFuture.failedStage(new IllegalStateException("this peer is only starting"))
+        : present
+            .replacement(gone)
+            .map(propose)
+            .orElseGet(() -> CompletableFuture.completedStage(true));
+  }
+
+  /** Runs one balancing round, or nothing if the balancer has not started yet. */
+  CompletionStage<Void> balance() {
+    var present = balancer;
+    return present == null ? CompletableFuture.completedStage(null) : present.act();
+  }
+
+  boolean opensNothing() {
+    return settings.mode().recoveryMode().isPresent();
+  }
+
+  /**
+   * Returns the time since a peer's last heartbeat. Returns empty if the peer cannot take part in
+   * transfers, because it is down or in recovery mode.
+   */
+  private Optional<Duration> silence(PeerId peer) {
+    long now = settings.nanoTime().getAsLong();
+    return peer.equals(self)
+        ? Optional.of(Duration.ZERO).filter(_ -> !opensNothing())
+        : metadata
+            .state()
+            .peers()
+            .of(peer)
+            .map(PeerRegistry.Peer::memberId)
+            .filter(member -> liveness.opensShards(member, now))
+            .flatMap(member -> liveness.age(member, now));
+  }
+}

@@ -1,0 +1,5 @@
+/** Assembles and starts a node, standalone or clustered. */
+@NullMarked
+package io.sampo.cluster.peer;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,499 @@
+package io.sampo.cluster.placement.balance;
+
+import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.cluster.BalanceReport;
+import io.sampo.cluster.api.cluster.BalanceReport.Planned;
+import io.sampo.cluster.api.cluster.BalanceStep;
+import io.sampo.cluster.api.cluster.ShardSplit;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.membership.ReplicaLoadReport;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.placement.balance.core.BalancePlanner;
+import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
+import io.sampo.cluster.placement.balance.core.TransferThrottle;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.transfer.model.TransferMethod;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Maintains the number and placement of replicas. Every peer tracks liveness, so that any peer can
+ * report the plan or take over, but only the peer that hosts the coordinator acts. Durable state is
+ * in the cluster metadata. Thread-safe.
+ */
+public final class Balancer {
+  private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration DEFAULT_DRAIN_TIMEOUT = Duration.ofSeconds(10);
+  private static final int MAX_REPORTED_STEPS = 200;
+
+  private final Dependencies dependencies;
+  private final PeerUptimeTracker uptime;
+  private final ShardLoadMonitor loads;
+  private final BalanceAgenda agenda = new BalanceAgenda();
+
+  /**
+   * Changed replication factors, by collection id. An entry is removed once the new target replica
+   * counts are stored in the cluster metadata.
+   */
+  private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
+
+  /** The balancer's state, and the metadata keys from which it was parsed. */
+  private BalancerState stored = BalancerState.of(CatalogState.EMPTY.keys());
+
+  private SortedMap<String, String> storedKeys = CatalogState.EMPTY.keys();
+
+  private volatile CatalogState last;
+
+  /**
+   * The collaborators of the balancer.
+   *
+   * @param listener true if this peer's replicas serve no reads
+   * @param isAvailable tests whether a peer is reachable and has opened its shards
+   * @param removed true once this peer has left the cluster, even if its metadata does not show
+   *     that
+   * @param propose submits a command to the coordinator; completes once the local catalog has
+   *     applied it
+   * @param uses fetches replica sizes and search load from all peers
+   * @param executor runs tasks that may block on other peers
+   */
+  public record Dependencies(
+      PeerId self,
+      BalanceSettings settings,
+      boolean listener,
+      ClusterStateHolder metadata,
+      Predicate<PeerId> isAvailable,
+      Supplier<RaftVoterLiveness> voters,
+      BooleanSupplier removed,
+      Function<CatalogCommand, CompletionStage<Boolean>> propose,
+      Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
+      ShardSplitter splitter,
+      LongSupplier nanoTime,
+      Executor executor) {}
+
+  public Balancer(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.uptime = new PeerUptimeTracker(dependencies.nanoTime());
+    this.last = dependencies.metadata().catalog().state();
+    this.loads = new ShardLoadMonitor(dependencies.uses(), dependencies.nanoTime());
+    dependencies.metadata().catalog().listen(this::follow);
+  }
+
+  /** Starts tracking peer liveness periodically, until the process exits. */
+  public void start() {
+    CompletableFuture.delayedExecutor(
+            PERIOD.toMillis(), TimeUnit.MILLISECONDS, dependencies.executor())
+        .execute(
+            () -> {
+              try {
+                publishAttributes(survey());
+              } finally {
+                start();
+              }
+            });
+  }
+
+  /** Records replication factor changes. Runs on the thread that applies the Raft log. */
+  private void follow(CatalogState next) {
+    var before = last;
+    last = next;
+    changed.entrySet().removeIf(change -> isOrdered(next, change.getKey(), change.getValue()));
+    for (var change : next.changesSince(before)) {
+      var entry = change.entry();
+      if (change.after() == null) {
+        changed.remove(entry.uuid());
+      } else if (change.before() != null && change.affects(Balancer::factor)) {
+        changed.put(entry.uuid(), factor(entry));
+      }
+    }
+  }
+
+  /** The targets of an earlier change may still be stored, and do not count. */
+  private static boolean isOrdered(CatalogState catalog, UUID collection, int factor) {
+    return BalancerState.orderOf(catalog.keys(), collection.toString())
+        .filter(targets -> targets.values().stream().allMatch(target -> target == factor))
+        .isPresent();
+  }
+
+  private static int factor(CollectionEntry entry) {
+    return entry.config().params().replicationFactor();
+  }
+
+  /** Updates the liveness tracker and returns the current cluster state. */
+  private synchronized BalancerClusterSnapshot survey() {
+    var state = dependencies.metadata().state();
+    var known =
+        state.peers().known().keySet().stream().map(PeerId::new).collect(Collectors.toSet());
+    var mentioned = new HashSet<>(known);
+    state.catalog().hostingPeers().forEach(peer -> mentioned.add(new PeerId(peer)));
+    if (!state.catalog().keys().equals(storedKeys)) {
+      stored = BalancerState.of(state.catalog().keys());
+    }
+    storedKeys = state.catalog().keys();
+
+    var here = known.stream().filter(dependencies.isAvailable()).collect(Collectors.toSet());
+    mentioned.removeAll(here);
+    uptime.follow(known, here, mentioned);
+    return new BalancerClusterSnapshot(
+        state.catalog(),
+        stored,
+        known,
+        here,
+        uptime.steady(),
+        replaces() ? uptime.lost(dependencies.settings().grace()) : Set.of(),
+        loads.stats());
+  }
+
+  /**
+   * Writes this peer's zone and listener flag to the cluster metadata, unless they are already up
+   * to date there.
+   */
+  private void publishAttributes(BalancerClusterSnapshot now) {
+    var traits =
+        new BalancerState.PeerAttributes(dependencies.settings().zone(), dependencies.listener());
+    if (now.known().contains(dependencies.self())
+        && !now.balancerState().traits(dependencies.self()).equals(traits)) {
+      propose(
+          BalancerState.set(dependencies.self(), traits),
+          "publish the zone and role of peer " + dependencies.self());
+    }
+  }
+
+  /**
+   * Runs one balancing round and completes once its commands are committed or rejected. Normally
+   * only one peer calls this. Concurrent calls on two peers are safe, because the coordinator
+   * rejects duplicate commands.
+   */
+  public CompletionStage<Void> act() {
+    var now = survey();
+    boolean spreads = auto(now) == BalanceMode.ON;
+    if (spreads) {
+      measure(now);
+    }
+    var orders = factorCommands(now);
+    List<BalanceStep> plan;
+    synchronized (agenda) {
+      long nowNanos = dependencies.nanoTime().getAsLong();
+      if (agenda.follow(now, nowNanos)) {
+        orders.addAll(0, replicaTargetCommands(now));
+        if (orders.isEmpty()) {
+          agenda.plan(now, spreads, nowNanos);
+        }
+      }
+      plan = agenda.next(now);
+    }
+    if (!orders.isEmpty()) {
+      return all(orders.stream().map(order -> propose(order, "update replica targets")).toList());
+    }
+
+    return plan.isEmpty() ? CompletableFuture.completedStage(null) : startSteps(plan, now);
+  }
+
+  /**
+   * Returns true if the peer's replica is known to be small enough to be transferred in a batch.
+   */
+  public boolean isSmall(ReplicaId shard, PeerId peer) {
+    return loads.isSmall(shard, peer);
+  }
+
+  private CompletionStage<Void> startSteps(List<BalanceStep> plan, BalancerClusterSnapshot now) {
+    var startable =
+        new TransferThrottle(
+                now.transfers(),
+                dependencies.settings().transfers(),
+                ShardTransferSettings.BATCH_SIZE,
+                link -> isSmall(link.shard(), link.from()))
+            .next(plan);
+    return all(
+        dependencies.voters().get().safe(startable, now.known()).stream()
+            .map(step -> propose(command(step), describe(step, now)))
+            .toList());
+  }
+
+  private BalanceMode auto(BalancerClusterSnapshot now) {
+    return now.balancerState().auto().orElse(dependencies.settings().auto());
+  }
+
+  /** Returns commands that persist target replica counts, so they survive a failover. */
+  private List<CatalogCommand> replicaTargetCommands(BalancerClusterSnapshot now) {
+    var commands = new ArrayList<CatalogCommand>(now.balancerState().staleKeys(now.known()));
+    now.completedTargets().forEach(name -> commands.add(BalancerState.order(name, Map.of())));
+    for (var peer : now.lost()) {
+      replacement(now, peer).ifPresent(commands::add);
+    }
+    return commands;
+  }
+
+  /** Returns commands that persist changed replication factors as target replica counts. */
+  private List<CatalogCommand> factorCommands(BalancerClusterSnapshot now) {
+    var commands = new ArrayList<CatalogCommand>();
+    changed.forEach(
+        (collection, factor) -> {
+          var replicas = new HashMap<ReplicaId, Integer>();
+          now.catalog()
+              .collection(collection)
+              .ifPresent(
+                  entry ->
+                      entry
+                          .shardIds()
+                          .forEach(shard -> replicas.put(entry.replica(shard), factor)));
+          if (!replicas.isEmpty()) {
+            commands.add(BalancerState.order(collection.toString(), replicas));
+          }
+        });
+    return commands;
+  }
+
+  /**
+   * Returns the command that stores target replica counts for a peer's shards, so that its replicas
+   * are rebuilt elsewhere. Returns empty if the counts are already stored.
+   */
+  private static Optional<CatalogCommand> replacement(BalancerClusterSnapshot now, PeerId peer) {
+    var held = now.heldBy(peer);
+    return held.keySet().stream()
+            .allMatch(shard -> now.balancerState().replicaTarget(shard).isPresent())
+        ? Optional.empty()
+        : Optional.of(BalancerState.order(peer.toString(), held));
+  }
+
+  private void measure(BalancerClusterSnapshot before) {
+    loads
+        .measureIfDue()
+        .ifPresent(
+            measured ->
+                measured.thenAccept(
+                    sizes ->
+                        dependencies
+                            .splitter()
+                            .startNext(before, sizes, dependencies.nanoTime().getAsLong())));
+  }
+
+  private CatalogCommand command(BalanceStep step) {
+    return switch (step) {
+      case BalanceStep.Replicate(var shard, var from, var to, _) -> transfer(shard, from, to, true);
+      case BalanceStep.Move(var shard, var from, var to, _) -> transfer(shard, from, to, false);
+      case BalanceStep.Drop(var shard, var peer, _) ->
+          new CatalogCommand.DropReplica(shard.collection(), shard.shard(), peer);
+      case BalanceStep.Remove(var peer, _) -> new CatalogCommand.RemovePeer(peer, false);
+    };
+  }
+
+  private static String describe(BalanceStep step, BalancerClusterSnapshot now) {
+    var action =
+        switch (step) {
+          case BalanceStep.Replicate(var shard, var from, var to, _) ->
+              "replicate %s from peer %s to peer %s".formatted(describe(shard, now), from, to);
+          case BalanceStep.Move(var shard, var from, var to, _) ->
+              "move %s from peer %s to peer %s".formatted(describe(shard, now), from, to);
+          case BalanceStep.Drop(var shard, var peer, _) ->
+              "drop %s from peer %s".formatted(describe(shard, now), peer);
+          case BalanceStep.Remove(var peer, _) -> "remove peer " + peer;
+        };
+    return action + " (" + step.why() + ")";
+  }
+
+  private static String describe(ReplicaId shard, BalancerClusterSnapshot now) {
+    var collection = now.catalog().collection(shard.collection()).orElseThrow();
+    return "shard %s of collection %s".formatted(shard.shard(), collection.name());
+  }
+
+  private CatalogCommand transfer(ReplicaId shard, PeerId from, PeerId to, boolean sync) {
+    return new CatalogCommand.StartTransfer(
+        shard.collection(), shard.shard(), from, to, sync, TransferMethod.SNAPSHOT);
+  }
+
+  /**
+   * Submits a command. The returned stage completes normally even if the command fails, because the
+   * next balancing round plans the step again.
+   */
+  private CompletionStage<Void> propose(CatalogCommand command, String action) {
+    return dependencies
+        .propose()
+        .apply(command)
+        .handle(
+            (_, failure) -> {
+              if (failure == null) {
+                LOG.info("Balancer: {}", action);
+              } else {
+                LOG.debug("Balancer could not {}: {}", action, failure.getMessage());
+              }
+              return null;
+            });
+  }
+
+  private static CompletionStage<Void> all(List<CompletionStage<Void>> stages) {
+    return CompletableFuture.allOf(
+        stages.stream()
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** Fetches current shard sizes and returns the balancer's status and plan. */
+  public CompletionStage<BalanceReport> report() {
+    var before = dependencies.metadata().catalog().state();
+    return loads
+        .measure()
+        .thenApply(sizes -> dependencies.splitter().plan(before, sizes))
+        .thenApply(splits -> report(survey(), splits));
+  }
+
+  private BalanceReport report(BalancerClusterSnapshot now, List<ShardSplit> splits) {
+    var auto = auto(now);
+    var repairs =
+        BalancePlanner.plan(
+            now.layout(auto == BalanceMode.ON), auto == BalanceMode.ON, MAX_REPORTED_STEPS);
+    var steps = new ArrayList<Planned>();
+    repairs.forEach(step -> steps.add(new Planned(step, true)));
+    if (auto == BalanceMode.PLAN) {
+      BalancePlanner.plan(now.layout(true), true, MAX_REPORTED_STEPS).stream()
+          .filter(step -> !repairs.contains(step))
+          .forEach(step -> steps.add(new Planned(step, false)));
+    }
+    var names = new HashMap<ReplicaId, String>();
+    now.catalog()
+        .collections()
+        .values()
+        .forEach(
+            entry ->
+                entry.shardIds().forEach(shard -> names.put(entry.replica(shard), entry.name())));
+    var draining = new TreeMap<PeerId, Integer>(ReplicaSet.BY_ID);
+    now.balancerState().draining().stream()
+        .filter(now.known()::contains)
+        .forEach(peer -> draining.put(peer, now.heldBy(peer).size()));
+    return new BalanceReport(
+        auto,
+        steps,
+        auto == BalanceMode.OFF ? List.of() : splits,
+        names,
+        now.transfers().size(),
+        draining);
+  }
+
+  /** Sets the cluster-wide balancing mode; {@code null} restores each peer's configured mode. */
+  public CompletionStage<Boolean> change(@Nullable BalanceMode auto) {
+    return dependencies.propose().apply(BalancerState.set(auto));
+  }
+
+  /**
+   * Moves all replicas off a peer and then removes it from the cluster. Idempotent.
+   *
+   * @param timeout how long to wait for the removal; {@code null} means ten seconds
+   * @return true if the peer has been removed
+   */
+  public CompletionStage<Boolean> drain(PeerId peer, @Nullable Duration timeout) {
+    var now = survey();
+    if (isGone(peer)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    var staying = new HashSet<>(now.known());
+    staying.removeAll(now.balancerState().draining());
+    staying.remove(peer);
+    if (staying.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(
+              new Rejection.BadRequest(
+                  "Cannot empty peer " + peer + ": no other peer would stay in the cluster")));
+    }
+    var leaving = new HashSet<>(now.balancerState().draining());
+    if (leaving.add(peer) && !dependencies.voters().get().haveQuorumWithout(leaving)) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(
+              new Rejection.BadRequest(
+                  "Cannot drain peer "
+                      + peer
+                      + ": no majority of the remaining voters is up. Restart or remove the peers"
+                      + " that are down first")));
+    }
+    var left = Objects.requireNonNullElse(timeout, DEFAULT_DRAIN_TIMEOUT);
+    long deadlineNanos = dependencies.nanoTime().getAsLong() + left.toNanos();
+    var ordered =
+        now.balancerState().draining().contains(peer)
+            ? CompletableFuture.completedStage(true)
+            : dependencies.propose().apply(BalancerState.drain(peer, true));
+    return ordered.thenCompose(
+        _ -> {
+          var removed = new CompletableFuture<Boolean>();
+          awaitRemoval(peer, deadlineNanos, removed);
+          return removed;
+        });
+  }
+
+  private boolean isGone(PeerId peer) {
+    return dependencies.metadata().state().peers().of(peer).isEmpty()
+        || (peer.equals(dependencies.self()) && dependencies.removed().getAsBoolean());
+  }
+
+  private void awaitRemoval(PeerId peer, long deadlineNanos, CompletableFuture<Boolean> removed) {
+    boolean gone = isGone(peer);
+    if (gone || dependencies.nanoTime().getAsLong() - deadlineNanos >= 0) {
+      removed.complete(gone);
+      return;
+    }
+    CompletableFuture.delayedExecutor(POLL.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(() -> awaitRemoval(peer, deadlineNanos, removed));
+  }
+
+  /** Cancels draining, so that the peer retains its replicas and can receive new ones. */
+  public CompletionStage<Boolean> cancelDrain(PeerId peer) {
+    return dependencies.propose().apply(BalancerState.drain(peer, false));
+  }
+
+  /**
+   * Returns the command that makes the balancer rebuild a peer's replicas on other peers. Commit it
+   * before the peer is removed.
+   */
+  public Optional<CatalogCommand> replacement(PeerId peer) {
+    var held = survey().heldBy(peer);
+    return held.isEmpty()
+        ? Optional.empty()
+        : Optional.of(BalancerState.order(peer.toString(), held));
+  }
+
+  /** Returns true if lost replicas are replaced automatically. */
+  public boolean replaces() {
+    return !dependencies.settings().grace().isZero();
+  }
+
+  public static Set<PeerId> draining(CatalogState state) {
+    return BalancerState.of(state.keys()).draining();
+  }
+
+  /** Returns true if the metadata key belongs to the balancer. */
+  public static boolean isOwn(String key) {
+    return BalancerState.isOwn(key);
+  }
+}

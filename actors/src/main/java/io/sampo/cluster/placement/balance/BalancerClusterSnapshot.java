@@ -1,0 +1,202 @@
+package io.sampo.cluster.placement.balance;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.placement.balance.core.ClusterLayout;
+import io.sampo.cluster.placement.balance.core.ReplicaHealth;
+import io.sampo.cluster.placement.balance.core.ReplicaPlacementCandidate;
+import io.sampo.cluster.placement.balance.core.ShardPlacement;
+import io.sampo.cluster.placement.balance.core.TransferThrottle.Link;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * An immutable snapshot of the cluster, from which the balance planner's input is derived.
+ *
+ * @param known all peers of the cluster
+ * @param reachable the peers that are reachable and have opened their shards
+ * @param steady the peers that have been reachable long enough to receive replicas
+ * @param lost the peers that have been unreachable for longer than the grace period
+ * @param weights shard sizes and load; missing shards count as small and idle
+ */
+record BalancerClusterSnapshot(
+    CatalogState catalog,
+    BalancerState balancerState,
+    Set<PeerId> known,
+    Set<PeerId> reachable,
+    Set<PeerId> steady,
+    Set<PeerId> lost,
+    ShardLoadStats weights) {
+
+  /**
+   * Builds the planner's input.
+   *
+   * @param strict true to target each collection's replication factor rather than each shard's
+   *     current replica count
+   */
+  ClusterLayout layout(boolean strict) {
+    var sites = known.stream().sorted(ReplicaSet.BY_ID).map(this::placementPeer).toList();
+    var shards = new ArrayList<ShardPlacement>();
+    for (var entry : catalog.collections().values()) {
+      entry.shardIds().forEach(shard -> shards.add(placed(entry, shard, strict)));
+    }
+    return new ClusterLayout(sites, shards);
+  }
+
+  /**
+   * Returns false if a plan without spreading is empty, which needs no look at the shards. A
+   * shard's target is its current number of replicas unless another one is stored.
+   */
+  boolean mayNeedRepair() {
+    return !balancerState.orders().isEmpty()
+        || !balancerState.draining().isEmpty()
+        || lost.stream().anyMatch(this::hasReplicas);
+  }
+
+  /** Returns true if the snapshots differ in nothing but their collections. */
+  boolean hasSameConditions(BalancerClusterSnapshot other) {
+    return equals(
+        new BalancerClusterSnapshot(
+            catalog,
+            other.balancerState,
+            other.known,
+            other.reachable,
+            other.steady,
+            other.lost,
+            other.weights));
+  }
+
+  boolean hasReplicas(PeerId peer) {
+    return catalog.hostingPeers().contains(peer.value());
+  }
+
+  private ReplicaPlacementCandidate placementPeer(PeerId peer) {
+    var traits = balancerState.traits(peer);
+    boolean leaves = balancerState.draining().contains(peer);
+    boolean mayTake = !leaves && !traits.listener();
+    return new ReplicaPlacementCandidate(
+        peer,
+        traits.zone(),
+        reachable.contains(peer),
+        mayTake && steady.contains(peer),
+        mayTake && !steady.contains(peer) && !lost.contains(peer),
+        leaves);
+  }
+
+  private ShardPlacement placed(CollectionEntry entry, ShardId shard, boolean strict) {
+    var id = entry.replica(shard);
+    var replicas = new TreeMap<PeerId, ReplicaHealth>(ReplicaSet.BY_ID);
+    states(entry, shard).forEach((peer, state) -> replicas.put(peer, held(peer, state)));
+    // Skip a shard during resharding, unless it has a lost replica. Resharding cannot finish until
+    // that replica is replaced.
+    boolean busy = entry.resharding() != null && !replicas.containsValue(ReplicaHealth.LOST);
+    for (var transfer : entry.transfers()) {
+      busy |= transfer.shard() == shard.value() || transfer.target() == shard.value();
+      if (transfer.shard() == shard.value() && !transfer.sync()) {
+        replicas.remove(new PeerId(transfer.from()));
+      }
+    }
+    var ordered = balancerState.replicaTarget(id);
+    // A shard key may have its own replication factor, which is not stored.
+    boolean byFactor = strict && !entry.isKeyed();
+    int otherwise = byFactor ? entry.config().params().replicationFactor() : replicas.size();
+    return new ShardPlacement(
+        id,
+        ordered.orElse(otherwise),
+        byFactor || ordered.isPresent(),
+        replicas,
+        weights.bytes().getOrDefault(id, 0L),
+        weights.traffic().getOrDefault(id, 0.0) / Math.max(1, replicas.size()),
+        busy);
+  }
+
+  static Map<PeerId, ReplicaState> states(CollectionEntry entry, ShardId shard) {
+    var states = new HashMap<PeerId, ReplicaState>();
+    Objects.requireNonNullElse(entry.shards().get(shard.value()), Map.<Long, ReplicaState>of())
+        .forEach((peer, state) -> states.put(new PeerId(peer), state));
+    return states;
+  }
+
+  private ReplicaHealth held(PeerId peer, ReplicaState state) {
+    if (!reachable.contains(peer)) {
+      return lost.contains(peer) ? ReplicaHealth.LOST : ReplicaHealth.BEHIND;
+    }
+    return switch (state) {
+      case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN -> ReplicaHealth.COMPLETE;
+      case LISTENER -> ReplicaHealth.LISTENING;
+      case DEAD -> ReplicaHealth.BEHIND;
+      case INITIALIZING, PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, MANUAL_RECOVERY, ACTIVE_READ ->
+          ReplicaHealth.ARRIVING;
+    };
+  }
+
+  /** Returns the running transfers of all collections. */
+  List<Link> transfers() {
+    return catalog.busyCollections().stream()
+        .flatMap(entry -> entry.transfers().stream().map(transfer -> transfer.of(entry)))
+        .map(transfer -> new Link(transfer.replica(), transfer.from(), transfer.to()))
+        .toList();
+  }
+
+  /**
+   * Returns the desired replica count of each shard that {@code peer} hosts. This is the stored
+   * target if there is one, and the current count otherwise.
+   */
+  Map<ReplicaId, Integer> heldBy(PeerId peer) {
+    if (!hasReplicas(peer)) {
+      return Map.of();
+    }
+    var held = new HashMap<ReplicaId, Integer>();
+    for (var entry : catalog.collections().values()) {
+      entry
+          .shards()
+          .forEach(
+              (shard, states) -> {
+                if (states.containsKey(peer.value())) {
+                  var id = entry.replica(new ShardId(shard));
+                  held.put(id, balancerState.replicaTarget(id).orElse(states.size()));
+                }
+              });
+    }
+    return held;
+  }
+
+  /**
+   * Returns the keys of the balancer's finished replica count changes. A key is the id of the
+   * collection or peer that caused the change. A change is finished once each of its shards has
+   * exactly the wanted number of healthy replicas, or was deleted.
+   */
+  List<String> completedTargets() {
+    if (balancerState.orders().isEmpty()) {
+      return List.of();
+    }
+    var open =
+        layout(false).shards().stream()
+            .filter(shard -> shard.exact() && !isDone(shard))
+            .map(ShardPlacement::shard)
+            .collect(Collectors.toSet());
+    return balancerState.orders().entrySet().stream()
+        .filter(order -> Collections.disjoint(order.getValue().keySet(), open))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static boolean isDone(ShardPlacement shard) {
+    return !shard.busy()
+        && shard.replicas().size() == shard.wanted()
+        && shard.replicas().values().stream().allMatch(ReplicaHealth::isGood);
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Pure planning of replica additions, moves and drops, so that every shard has its target replica
+ * count, evenly spread. Independent of how the cluster is observed and how steps are run.
+ */
+@NullMarked
+package io.sampo.cluster.placement.balance.core;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,340 @@
+package io.sampo.cluster.placement.operator;
+
+import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.cluster.BalanceReport;
+import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
+import io.sampo.cluster.api.cluster.ClusterStatus.RaftInfo;
+import io.sampo.cluster.api.cluster.ClusterTelemetry;
+import io.sampo.cluster.api.cluster.ClusterTelemetry.Details;
+import io.sampo.cluster.api.cluster.ClusterTelemetry.Peer;
+import io.sampo.cluster.api.cluster.ClusterTelemetry.Replica;
+import io.sampo.cluster.api.cluster.ClusterTelemetry.Shard;
+import io.sampo.cluster.api.cluster.CollectionClusterInfo;
+import io.sampo.cluster.api.cluster.RaftSendFailureStats;
+import io.sampo.cluster.backup.archive.ArchiveClaims;
+import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
+import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
+import io.sampo.cluster.control.membership.PeerStatusService;
+import io.sampo.cluster.control.membership.ReadinessCheck;
+import io.sampo.cluster.control.membership.VoterRemovalWaiter;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
+import io.sampo.cluster.placement.balance.Balancer;
+import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements the cluster API in distributed mode. */
+public final class DistributedClusterApi implements ClusterApi {
+  private static final Duration TELEMETRY_TIMEOUT = Duration.ofSeconds(10);
+  private static final int LEVEL_OF_REPLICAS = 3;
+
+  /** The metadata keys in which the server stores its own state start with this. */
+  private static final String RESERVED_PREFIX = "sampo/";
+
+  private final Dependencies dependencies;
+  private final VoterRemovalWaiter voterRemoval;
+
+  /** The cluster API's collaborators; {@code sendFailures} has Raft failures by peer URI. */
+  public record Dependencies(
+      PeerId self,
+      RaftGroup group,
+      ClusterStateHolder metadata,
+      MetadataCommandClient gateway,
+      PeerStatusService status,
+      ReadinessCheck readiness,
+      CollectionClusterInfoProvider report,
+      Balancer balancer,
+      Supplier<RaftVoterLiveness> voters,
+      TransferProgressTracker transfers,
+      Supplier<Map<String, RaftSendFailureStats>> sendFailures) {}
+
+  public DistributedClusterApi(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.voterRemoval =
+        new VoterRemovalWaiter(
+            dependencies.group(),
+            dependencies.metadata(),
+            dependencies.status(),
+            SystemScheduler.INSTANCE);
+  }
+
+  @Override
+  public Optional<ClusterStatus> status() {
+    var voters = dependencies.group().view().voters();
+    var peers =
+        new TreeMap<PeerId, ClusterStatus.Peer>((a, b) -> Long.compare(a.value(), b.value()));
+    dependencies
+        .metadata()
+        .state()
+        .peers()
+        .known()
+        .forEach(
+            (peer, known) ->
+                peers.put(
+                    new PeerId(peer),
+                    new ClusterStatus.Peer(
+                        known.uri() + "/", known.version(), voters.contains(known.memberId()))));
+    var failures = new HashMap<String, RaftSendFailureStats>();
+    dependencies.sendFailures().get().forEach((uri, failed) -> failures.put(uri + "/", failed));
+    return Optional.of(
+        new ClusterStatus(
+            dependencies.self(),
+            peers,
+            dependencies.status().raft(),
+            dependencies.status().thread(),
+            failures));
+  }
+
+  @Override
+  public CompletionStage<Boolean> recover() {
+    if (dependencies.group().view().leader().isEmpty()) {
+      return rejected(new Rejection.Internal("no leader is known that could give a snapshot"));
+    }
+    return dependencies.group().snapshot().handle((_, _) -> true);
+  }
+
+  @Override
+  public CompletionStage<Boolean> removePeer(
+      PeerId peer, boolean force, @Nullable Duration timeout) {
+    var known = dependencies.metadata().state().peers();
+    boolean isMember = known.of(peer).isPresent();
+    // After `--reinit`, the former members keep their replicas, so that they can rejoin.
+    if (!isMember
+        && !dependencies.metadata().catalog().state().hostingPeers().contains(peer.value())) {
+      return awaitVoterRemoval(peer, true);
+    }
+    if (isMember && known.known().size() == 1) {
+      return rejected(new Rejection.BadRequest("Cannot remove the only peer of a cluster"));
+    }
+    if (!dependencies.voters().get().allowRemoval(peer, voter -> known.of(voter).isPresent())) {
+      return rejected(
+          new Rejection.BadRequest(
+              "Cannot remove peer "
+                  + peer
+                  + ": no majority of the remaining voters is up. Restart or remove the peers"
+                  + " that are down first"));
+    }
+    var order =
+        force && dependencies.balancer().replaces()
+            ? dependencies.balancer().replacement(peer)
+            : Optional.<CatalogCommand>empty();
+    return order
+        .map(replacement -> dependencies.gateway().execute(replacement, timeout))
+        .orElseGet(() -> CompletableFuture.completedStage(true))
+        .thenCompose(
+            _ ->
+                dependencies.gateway().execute(new CatalogCommand.RemovePeer(peer, force), timeout))
+        .thenCompose(removed -> awaitVoterRemoval(peer, removed));
+  }
+
+  @Override
+  public CompletionStage<Boolean> drainPeer(PeerId peer, @Nullable Duration timeout) {
+    return dependencies
+        .balancer()
+        .drain(peer, timeout)
+        .thenCompose(
+            removed ->
+                removed ? voterRemoval.await(peer) : CompletableFuture.completedStage(false));
+  }
+
+  private CompletionStage<Boolean> awaitVoterRemoval(PeerId peer, boolean removed) {
+    return removed ? voterRemoval.require(peer) : CompletableFuture.completedStage(false);
+  }
+
+  @Override
+  public CompletionStage<Boolean> cancelDrain(PeerId peer) {
+    return dependencies.balancer().cancelDrain(peer);
+  }
+
+  @Override
+  public CompletionStage<BalanceReport> plan() {
+    return dependencies.balancer().report();
+  }
+
+  @Override
+  public CompletionStage<Boolean> balance(@Nullable BalanceMode auto) {
+    return dependencies.balancer().change(auto);
+  }
+
+  @Override
+  public List<String> metadataKeys() {
+    return dependencies.metadata().catalog().state().keys().keySet().stream()
+        .filter(key -> !isInternal(key))
+        .toList();
+  }
+
+  private static boolean isInternal(String key) {
+    return key.equals(CatalogQuotaStore.KEY)
+        || Balancer.isOwn(key)
+        || StandbyKey.isOwn(key)
+        || StoredBackupSchedule.isOwn(key)
+        || ArchiveClaims.isOwn(key);
+  }
+
+  @Override
+  public Optional<String> metadata(String key) {
+    return Optional.ofNullable(dependencies.metadata().catalog().state().keys().get(key));
+  }
+
+  @Override
+  public CompletionStage<Boolean> putMetadata(
+      String key, @Nullable String json, boolean wait, @Nullable Duration timeout) {
+    var value = json == null || json.strip().equals("null") ? null : json;
+    // A client may still delete a key of its own that it stored here with an earlier release.
+    if (key.startsWith(RESERVED_PREFIX) && (value != null || isInternal(key))) {
+      return rejected(
+          new Rejection.BadRequest(
+              ("Metadata keys that start with `%s` are reserved for the server. To change its"
+                      + " state, use /cluster/plan, /cluster/peer, /quotas or /backups/schedules")
+                  .formatted(RESERVED_PREFIX)));
+    }
+    var done = dependencies.gateway().execute(new CatalogCommand.SetKey(key, value), timeout);
+    if (!wait) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return done.exceptionallyCompose(
+        failure ->
+            Futures.cause(failure) instanceof RejectedException rejected
+                    && rejected.rejection() instanceof Rejection.Internal
+                ? rejected(
+                    new Rejection.Internal(
+                        "Failed to propose and confirm metadata update operation through"
+                            + " consensus: "
+                            + rejected.rejection().text()))
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  @Override
+  public CompletionStage<ClusterTelemetry> telemetry(int detailsLevel, @Nullable Duration timeout) {
+    return dependencies
+        .status()
+        .all(detailsLevel, Objects.requireNonNullElse(timeout, TELEMETRY_TIMEOUT))
+        .thenApply(reports -> merge(reports, detailsLevel));
+  }
+
+  private ClusterTelemetry merge(
+      SortedMap<Long, Optional<StatusReport>> reports, int detailsLevel) {
+    var peers = new TreeMap<PeerId, Peer>((a, b) -> Long.compare(a.value(), b.value()));
+    var known = dependencies.metadata().state().peers();
+    reports.forEach(
+        (peer, report) ->
+            peers.put(
+                new PeerId(peer),
+                new Peer(
+                    known.of(new PeerId(peer)).map(at -> at.uri() + "/").orElse(""),
+                    report.map(DistributedClusterApi::details))));
+    var collections = new TreeMap<String, List<Shard>>();
+    for (var entry : dependencies.metadata().catalog().state().collections().values()) {
+      var shards = new ArrayList<Shard>();
+      if (detailsLevel >= LEVEL_OF_REPLICAS) {
+        for (var shard : entry.shardIds()) {
+          shards.add(
+              new Shard(
+                  shard.value(),
+                  entry.keyOf(shard).orElse(null),
+                  replicas(entry.name(), shard.value(), reports)));
+        }
+      }
+      collections.put(entry.name(), shards);
+    }
+    return new ClusterTelemetry(collections, peers);
+  }
+
+  private static List<Replica> replicas(
+      String collection, int shard, SortedMap<Long, Optional<StatusReport>> reports) {
+    var replicas = new ArrayList<Replica>();
+    reports.forEach(
+        (peer, report) ->
+            report.ifPresent(
+                said ->
+                    said.replicas().getOrDefault(collection, List.of()).stream()
+                        .filter(replica -> replica.shard() == shard)
+                        .map(
+                            replica ->
+                                new Replica(
+                                    new PeerId(peer),
+                                    ReplicaState.valueOf(replica.state()),
+                                    replica.status().toLowerCase(Locale.ROOT),
+                                    replica.optimizedPoints(),
+                                    replica.vectorsBytes(),
+                                    replica.payloadsBytes(),
+                                    replica.points(),
+                                    replica.vectors(),
+                                    replica.vectorsByName(),
+                                    replica.history()))
+                        .forEach(replicas::add)));
+    return replicas;
+  }
+
+  private static Details details(StatusReport report) {
+    var raft =
+        new RaftInfo(
+            report.term(),
+            report.commit(),
+            report.commit() - report.applied(),
+            Optional.ofNullable(report.leader()).map(PeerId::new),
+            Optional.ofNullable(report.role()).map(ClusterStatus.Role::valueOf),
+            report.voter());
+    var thread =
+        report.error() != null
+            ? new ConsensusThread.StoppedWithError(report.error())
+            : report.stopped()
+                ? new ConsensusThread.Stopped()
+                : new ConsensusThread.Working(Instant.parse(report.lastUpdate()));
+    return new Details(report.version(), raft, thread);
+  }
+
+  @Override
+  public CompletionStage<Map<Integer, Digest>> digests(String collection) {
+    return dependencies.report().digests(collection);
+  }
+
+  @Override
+  public CompletionStage<CollectionClusterInfo> collection(String collection) {
+    return dependencies
+        .report()
+        .of(collection)
+        .thenCompose(
+            found ->
+                found.transfers().isEmpty()
+                    ? CompletableFuture.completedStage(found)
+                    : dependencies.transfers().of(collection).thenApply(found::with));
+  }
+
+  @Override
+  public CompletionStage<Boolean> ready(Duration longest) {
+    return dependencies.readiness().within(longest);
+  }
+
+  private static <T> CompletionStage<T> rejected(Rejection why) {
+    return CompletableFuture.failedFuture(new RejectedException(why));
+  }
+}

@@ -1,0 +1,147 @@
+package io.sampo.cluster.placement.operator;
+
+import io.sampo.cluster.api.cluster.TransferProgress;
+import io.sampo.cluster.api.cluster.TransferProgress.Records;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.files.FileTransferProgress;
+import io.sampo.transfer.files.ReplicaFileClient;
+import io.sampo.transfer.model.TransferMethod;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Reports transfer progress from any peer, by tracking start times and querying the source and
+ * target. Thread-safe.
+ */
+public final class TransferProgressTracker {
+  /**
+   * The timeout for fetching transfer progress from a peer. It is short, so that a dead peer does
+   * not delay the report.
+   */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(500);
+
+  private final Catalog catalog;
+  private final ReplicaRegistry here;
+  private final RemoteShardClient others;
+  private final PeerId self;
+  private final ReplicaFileClient files;
+  private final LongSupplier nanoTime;
+  private final Map<Long, Long> startNanos = new ConcurrentHashMap<>();
+
+  public TransferProgressTracker(
+      Catalog catalog,
+      ReplicaRegistry here,
+      RemoteShardClient others,
+      ReplicaFileClient files,
+      PeerId self,
+      LongSupplier nanoTime) {
+    this.catalog = catalog;
+    this.here = here;
+    this.others = others;
+    this.files = files;
+    this.self = self;
+    this.nanoTime = nanoTime;
+    catalog.listenToCollections(this::follow);
+    follow(catalog.state());
+  }
+
+  private void follow(CatalogState state) {
+    var going = new HashSet<Long>();
+    state
+        .busyCollections()
+        .forEach(entry -> entry.transfers().forEach(transfer -> going.add(transfer.number())));
+    going.forEach(number -> startNanos.putIfAbsent(number, nanoTime.getAsLong()));
+    startNanos.keySet().retainAll(going);
+  }
+
+  /**
+   * Returns the progress of a collection's transfers, keyed by transfer id. The map is empty for an
+   * unknown collection.
+   */
+  public CompletionStage<Map<Long, TransferProgress>> of(String nameOrAlias) {
+    var entry = catalog.state().resolve(nameOrAlias);
+    var asked = new HashMap<Long, CompletableFuture<TransferProgress>>();
+    entry.ifPresent(
+        found ->
+            found
+                .transfers()
+                .forEach(
+                    transfer ->
+                        asked.put(
+                            transfer.number(), progress(found, transfer).toCompletableFuture())));
+    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+        .thenApply(
+            _ -> {
+              var progress = new HashMap<Long, TransferProgress>();
+              asked.forEach((number, response) -> progress.put(number, response.join()));
+              return Map.copyOf(progress);
+            });
+  }
+
+  private CompletionStage<TransferProgress> progress(
+      CollectionEntry entry, TransferEntry transfer) {
+    var to = new PeerId(transfer.to());
+    var shard = new ShardId(transfer.shard());
+    var state = entry.stateAt(to, new ShardId(transfer.target())).orElse(ReplicaState.DEAD);
+    long now = nanoTime.getAsLong();
+    var took = Duration.ofNanos(now - startNanos.getOrDefault(transfer.number(), now));
+    if (transfer.method() == TransferMethod.SNAPSHOT) {
+      return fileProgress(to, entry.replica(shard))
+          .thenApply(fileProgress -> TransferProgress.ofFiles(state, took, fileProgress));
+    }
+    var records =
+        transfer.method() == TransferMethod.STREAM_RECORDS && transfer.toShard() == null
+            ? points(to, entry.replica(shard))
+                .thenCombine(
+                    points(new PeerId(transfer.from()), entry.replica(shard)),
+                    (done, all) -> done.flatMap(some -> all.map(of -> new Records(some, of))))
+            : CompletableFuture.completedStage(Optional.<Records>empty());
+    return records.thenApply(points -> TransferProgress.of(transfer.method(), state, took, points));
+  }
+
+  /** Fetches the target's file progress, or empty if it does not respond. */
+  private CompletionStage<Optional<FileTransferProgress>> fileProgress(
+      PeerId target, ReplicaId replica) {
+    return files
+        .progress(target, replica, REQUEST_TIMEOUT)
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(_ -> Optional.empty());
+  }
+
+  /** Fetches a replica's point count, or empty if its peer does not respond. */
+  private CompletionStage<Optional<Long>> points(PeerId peer, ReplicaId replica) {
+    if (peer.equals(self)) {
+      return CompletableFuture.completedStage(
+          here.find(replica)
+              .filter(found -> found.damage().isEmpty())
+              .map(found -> found.info().points()));
+    }
+    return others
+        .stats(peer, replica)
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle(
+            (stats, failure) ->
+                failure == null ? Optional.of(stats.points()) : Optional.<Long>empty());
+  }
+}

@@ -1,0 +1,122 @@
+package io.sampo.cluster.raft;
+
+import io.microraft.RaftRole;
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.state.FollowerState;
+import io.microraft.impl.state.RaftState;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Works around three MicroRaft election bugs: a follower that never starts an election, a candidate
+ * that never gives up, and a leader that does not step down after losing its quorum. Confined to
+ * the Raft thread.
+ */
+final class MicroRaftElectionBugWorkarounds {
+  /** The elections that a candidate may lose in a row before it needs a new pre-vote. */
+  private static final int MAX_LOST_ELECTIONS = 3;
+
+  private final RaftNodeImpl node;
+  private final MicroRaftMemberId self;
+  private final FollowerProgress followers;
+  private final Set<MicroRaftWorkaroundFlag> guards;
+  private final RaftCounters counters;
+  private final RaftState state;
+  private int termBeforeCandidacy;
+
+  MicroRaftElectionBugWorkarounds(
+      RaftNodeImpl node,
+      MicroRaftMemberId self,
+      FollowerProgress followers,
+      Set<MicroRaftWorkaroundFlag> guards,
+      RaftCounters counters) {
+    this.node = node;
+    this.self = self;
+    this.followers = followers;
+    this.guards = guards;
+    this.counters = counters;
+    this.state = node.state();
+    this.termBeforeCandidacy = state.term();
+  }
+
+  /**
+   * Runs once per heartbeat. Restarts the election if it is stuck, and makes a leader step down if
+   * it has lost its quorum.
+   */
+  void beat() {
+    if (guards.contains(MicroRaftWorkaroundFlag.LOST_CANDIDACY)
+        && (state.role() == RaftRole.FOLLOWER || state.role() == RaftRole.LEARNER)
+        && state.preCandidateState() != null) {
+      restartElection();
+    }
+    if (guards.contains(MicroRaftWorkaroundFlag.LEFT_BY_VOTERS) && hasLostQuorum()) {
+      counters.hit(MicroRaftWorkaroundFlag.LEFT_BY_VOTERS);
+      node.toFollower(state.term());
+    }
+    limitCandidacy();
+  }
+
+  /**
+   * Makes a candidate that keeps losing a follower again. It keeps its vote for the current term.
+   */
+  private void limitCandidacy() {
+    if (guards.contains(MicroRaftWorkaroundFlag.ENDLESS_CANDIDACY)
+        && state.role() == RaftRole.CANDIDATE
+        && state.term() - termBeforeCandidacy > MAX_LOST_ELECTIONS) {
+      counters.hit(MicroRaftWorkaroundFlag.ENDLESS_CANDIDACY);
+      node.toFollower(state.term());
+    }
+    if (state.role() != RaftRole.CANDIDATE) {
+      termBeforeCandidacy = state.term();
+    }
+  }
+
+  /**
+   * Returns true if this member is the leader and has not heard from a majority within the leader
+   * timeout. The check applies only to groups with learners or an even number of voters, because
+   * MicroRaft handles the others correctly.
+   */
+  private boolean hasLostQuorum() {
+    var leader = state.leaderState();
+    var others = state.leaderElectionQuorumSize() - 1;
+    if (leader == null
+        || others == 0
+        || (state.memberCount() == state.votingMemberCount()
+            && state.leaderElectionQuorumSize() == state.logReplicationQuorumSize())) {
+      return false;
+    }
+    var heard =
+        state.remoteVotingMembers().stream()
+            .map(leader::getFollowerStateOrNull)
+            .filter(Objects::nonNull)
+            .map(FollowerState::responseTimestamp)
+            .sorted(Comparator.reverseOrder())
+            .skip(others - 1L)
+            .findFirst();
+    return heard.isEmpty() || followers.isSilentSince(heard.get());
+  }
+
+  /**
+   * Starts a pre-vote if the leader has timed out. MicroRaft skips this step while it believes that
+   * an earlier pre-vote is still running. A learner only forgets the leader.
+   */
+  private void restartElection() {
+    var leader = state.leader();
+    if (leader != null
+        && (node.isLeaderHeartbeatTimeoutElapsed()
+            || !state.committedGroupMembers().isKnownMember(leader))) {
+      counters.hit(MicroRaftWorkaroundFlag.LOST_CANDIDACY);
+      node.leader(null);
+      if (state.role() == RaftRole.FOLLOWER && !state.remoteVotingMembers().isEmpty()) {
+        node.runPreVote();
+      }
+    }
+    if (state.leader() == null
+        && state.remoteVotingMembers().isEmpty()
+        && state.effectiveGroupMembers().isVotingMember(self)) {
+      counters.hit(MicroRaftWorkaroundFlag.LOST_CANDIDACY);
+      node.toSingletonLeader();
+    }
+  }
+}

@@ -1,0 +1,470 @@
+package io.sampo.cluster.raft;
+
+import io.microraft.model.message.RaftMessage;
+import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.PendingRaftRequests.PendingRequest;
+import io.sampo.storage.keyvalue.KeyValueStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The MicroRaft implementation of {@code RaftGroup}. If the log store or the state machine fails,
+ * the node is discarded as in a crash and rebuilt from the reopened store. The restart backoff is
+ * 1, 2, 4 and then 5 seconds. This object and its listeners survive the restart. While the node is
+ * down, the member status reports the cause and requests fail with a retryable error.
+ *
+ * <p>At most {@value #MAX_WAITING} requests and as many messages queue for the Raft thread. Beyond
+ * that, messages are dropped and requests fail with a retryable error.
+ */
+public final class MicroRaftGroup implements RaftGroup {
+  private static final Logger LOG = LoggerFactory.getLogger(MicroRaftGroup.class);
+
+  /** The limit on queued requests and messages. Only a stalled Raft thread reaches it. */
+  private static final int MAX_WAITING = 1024;
+
+  private static final long MAX_BACKOFF_SECONDS = 5;
+
+  /** The restart backoff resets after this long without a failure. */
+  private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(300);
+
+  private final RaftSettings settings;
+  private final RaftGroupDependencies environment;
+  private final RaftThread thread;
+  private final Set<MicroRaftWorkaroundFlag> guards;
+  private final RaftCodec codec;
+  private final RaftCounters counters = new RaftCounters();
+  private final RaftStatusPublisher published;
+  private final PendingRaftRequests requests = new PendingRaftRequests();
+  private final AtomicInteger waitingRequests = new AtomicInteger();
+  private final AtomicInteger waitingMessages = new AtomicInteger();
+  private volatile boolean stopped;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  // The remaining fields are confined to the Raft thread.
+  private RaftStartMode start;
+  private @Nullable MicroRaftNodeRunner run;
+  private final TreeMap<Long, List<PendingRequest<?>>> awaiting = new TreeMap<>();
+  private ReadIndexBatcher<PendingRequest<Long>> confirmations;
+  private int attempts;
+  private long startedNanos;
+
+  private MicroRaftGroup(
+      RaftStartMode start,
+      RaftSettings settings,
+      RaftGroupDependencies environment,
+      Set<MicroRaftWorkaroundFlag> guards) {
+    this.start = start;
+    this.settings = settings;
+    this.environment = environment;
+    this.thread = environment.thread();
+    this.guards = guards;
+    this.codec = new RaftCodec(start.cluster(), start.self());
+    this.confirmations = new ReadIndexBatcher<>(this::confirm);
+    this.published =
+        new RaftStatusPublisher(before(start, thread.nanoTime()), counters, environment.listener());
+  }
+
+  private static RaftMemberStatus before(RaftStartMode start, long nowNanos) {
+    var known =
+        switch (start) {
+          case RaftStartMode.Bootstrap(var self, var _) -> Set.of(self);
+          case RaftStartMode.Joiner(var _, var _, var initial) -> Set.of(initial);
+          case RaftStartMode.Restored _ -> Set.<MemberId>of();
+        };
+    return new RaftMemberStatus(
+        start.self(),
+        RaftMemberStatus.Role.FOLLOWER,
+        0,
+        Optional.empty(),
+        known,
+        known,
+        0,
+        0,
+        0,
+        Map.of(),
+        Set.of(),
+        new RaftMemberStatus.Condition.Working(),
+        nowNanos);
+  }
+
+  /** Starts the group asynchronously; the store may not be open yet on return. */
+  public static MicroRaftGroup start(
+      RaftStartMode start, RaftSettings settings, RaftGroupDependencies environment) {
+    return start(start, settings, environment, MicroRaftWorkaroundFlag.ALL);
+  }
+
+  static MicroRaftGroup start(
+      RaftStartMode start,
+      RaftSettings settings,
+      RaftGroupDependencies environment,
+      Set<MicroRaftWorkaroundFlag> guards) {
+    var group = new MicroRaftGroup(start, settings, environment, guards);
+    group.thread.execute(group::begin);
+    group.thread.schedule(group::beat, settings.timing().heartbeatNanos());
+    return group;
+  }
+
+  // --- start, failure and shutdown, on the Raft thread
+
+  private void begin() {
+    if (stopped) {
+      return;
+    }
+    KeyValueStore disk = null;
+    try {
+      disk = environment.disk().get();
+      run =
+          new MicroRaftNodeRunner(
+              start, settings, disk, environment, guards, counters, this::afterTask);
+    } catch (RuntimeException | Error e) {
+      close(disk);
+      failed(e);
+      return;
+    }
+    // The member is now persisted, so a later restart must fail if it finds the store empty.
+    start = new RaftStartMode.Restored(start.self(), start.cluster());
+    startedNanos = thread.nanoTime();
+    turn(MicroRaftNodeRunner::start);
+  }
+
+  private static void close(@Nullable KeyValueStore disk) {
+    try {
+      if (disk != null) {
+        disk.close();
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("Cannot close the Raft store", e);
+    }
+  }
+
+  private void turn(Consumer<MicroRaftNodeRunner> task) {
+    var now = run;
+    if (now != null) {
+      now.run(() -> task.accept(now));
+    }
+  }
+
+  private void beat() {
+    if (!stopped) {
+      turn(MicroRaftNodeRunner::beat);
+      thread.schedule(this::beat, settings.timing().heartbeatNanos());
+    }
+  }
+
+  /**
+   * Runs after each Raft task. Publishes the Raft status before it completes pending futures, so
+   * that a caller sees a status that includes its own request.
+   */
+  private void afterTask(MicroRaftNodeRunner of) {
+    var failure = of.failure();
+    if (failure != null) {
+      if (thread.nanoTime() - startedNanos >= HEALTHY_NANOS) {
+        attempts = 0;
+      }
+      of.runDeferredActions();
+      leave();
+      failed(failure);
+    } else if (of.hasLeft()) {
+      of.runDeferredActions();
+      end(of.view(new RaftMemberStatus.Condition.Stopped()));
+    } else if (of.needsNewSnapshotInterval()) {
+      counters.hit(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS);
+      of.runDeferredActions();
+      leave();
+      begin();
+    } else {
+      publishStatus(of.view(new RaftMemberStatus.Condition.Working()));
+      of.runDeferredActions();
+    }
+  }
+
+  /**
+   * Discards the MicroRaft node without a graceful shutdown. Requests in flight fail with an
+   * unknown outcome.
+   */
+  private void leave() {
+    var left = run;
+    run = null;
+    if (left != null) {
+      left.end();
+    }
+    confirmations = new ReadIndexBatcher<>(this::confirm);
+    requests.failStarted();
+  }
+
+  private void failed(Throwable cause) {
+    attempts++;
+    counters.restarts.increment();
+    var pauseSeconds = Math.min(MAX_BACKOFF_SECONDS, 1L << Math.min(attempts - 1, 3));
+    var reason =
+        "%s; restarting consensus thread (attempt %d, next attempt in %d sec)"
+            .formatted(cause.getMessage(), attempts, pauseSeconds);
+    LOG.error("Raft failed on peer {}: {}", published.view().self(), reason, cause);
+    publishStatus(idle(new RaftMemberStatus.Condition.Failed(reason)));
+    thread.schedule(this::begin, TimeUnit.SECONDS.toNanos(pauseSeconds));
+  }
+
+  private RaftMemberStatus idle(RaftMemberStatus.Condition condition) {
+    var last = published.view();
+    return new RaftMemberStatus(
+        last.self(),
+        last.role() == RaftMemberStatus.Role.LEARNER ? last.role() : RaftMemberStatus.Role.FOLLOWER,
+        last.term(),
+        Optional.empty(),
+        last.members(),
+        last.voters(),
+        last.commit(),
+        last.applied(),
+        last.last(),
+        Map.of(),
+        Set.of(),
+        condition,
+        thread.nanoTime());
+  }
+
+  private void end(RaftMemberStatus last) {
+    if (stopped) {
+      return;
+    }
+    stopped = true;
+    leave();
+    publishStatus(last);
+    requests.close();
+    thread.end();
+    ended.complete(null);
+  }
+
+  // --- member status
+
+  private void publishStatus(RaftMemberStatus next) {
+    published.publish(next);
+    var ready = awaiting.headMap(next.applied(), true);
+    if (!ready.isEmpty()) {
+      var now = ready.values().stream().flatMap(List::stream).toList();
+      ready.clear();
+      now.forEach(request -> requests.complete(request, null));
+    }
+  }
+
+  @Override
+  public RaftMemberStatus view() {
+    return published.view();
+  }
+
+  @Override
+  public void listen(Consumer<RaftMemberStatus> listener) {
+    published.listen(listener);
+  }
+
+  /** Returns the counters accumulated since the group started. */
+  public RaftStats stats() {
+    return counters.stats();
+  }
+
+  // --- requests
+
+  /** Registers a request and queues it for the Raft thread. */
+  private <T> CompletionStage<T> ask(RequestTask<T> task) {
+    var request = requests.<T>ask();
+    if (waitingRequests.incrementAndGet() > MAX_WAITING) {
+      waitingRequests.decrementAndGet();
+      requests.fail(request, new ConsensusException(Kind.NOT_NOW, "too many operations wait"));
+    } else {
+      thread.execute(
+          () -> {
+            waitingRequests.decrementAndGet();
+            put(request, task);
+          });
+    }
+    return request.response().minimalCompletionStage();
+  }
+
+  private interface RequestTask<T> {
+    void put(MicroRaftNodeRunner to, PendingRequest<T> request);
+  }
+
+  private <T> void put(PendingRequest<T> request, RequestTask<T> task) {
+    if (run == null) {
+      requests.fail(request, new ConsensusException(Kind.NOT_NOW, "the member does not work now"));
+    } else {
+      turn(now -> task.put(now, request));
+    }
+  }
+
+  /**
+   * Completes the request with the future's result. Completion is deferred until the Raft task that
+   * produced the result has ended.
+   */
+  private <T, R> void settle(
+      MicroRaftNodeRunner in,
+      CompletableFuture<T> future,
+      PendingRequest<R> request,
+      Function<T, @Nullable R> response) {
+    // If the future has already failed, MicroRaft appended nothing, so the request had no effect.
+    var atOnce = future.isDone();
+    request.begun().set(!atOnce);
+    future.whenComplete(
+        (result, e) ->
+            in.afterwards(
+                () -> {
+                  if (e == null) {
+                    requests.complete(request, response.apply(result));
+                  } else {
+                    requests.fail(request, PendingRaftRequests.failure(e, atOnce));
+                  }
+                }));
+  }
+
+  private <T> CompletionStage<T> rejected(String why) {
+    return CompletableFuture.failedStage(new ConsensusException(Kind.REFUSED, why));
+  }
+
+  @Override
+  public CompletionStage<Applied> propose(byte[] operation) {
+    if (operation.length > MAX_OPERATION_BYTES) {
+      return rejected("an operation of %d bytes is too large".formatted(operation.length));
+    }
+    var own = operation.clone();
+    return ask((run, request) -> settle(run, run.replicate(own), request, applied -> applied));
+  }
+
+  @Override
+  public CompletionStage<Long> confirmLeadership(Duration limit) {
+    return this.<Long>ask(
+        (run, request) -> {
+          request.begun().set(true);
+          limit(request, limit, "no majority answered");
+          if (guards.contains(MicroRaftWorkaroundFlag.OWN_CONFIRMATION)) {
+            if (confirmations.add(request)) {
+              counters.hit(MicroRaftWorkaroundFlag.OWN_CONFIRMATION);
+            }
+          } else {
+            confirm(List.of(request));
+          }
+        });
+  }
+
+  private void confirm(List<PendingRequest<Long>> together) {
+    var now = run;
+    if (now == null) {
+      return;
+    }
+    var future = now.confirmLeadership();
+    var asked = confirmations;
+    future.whenComplete(
+        (index, e) ->
+            now.afterwards(
+                () -> {
+                  for (var request : together) {
+                    if (e == null) {
+                      requests.complete(request, index);
+                    } else {
+                      // A leadership check has no side effects, so its failure never has an unknown
+                      // outcome.
+                      requests.fail(request, PendingRaftRequests.failure(e, true));
+                    }
+                  }
+                  thread.execute(() -> turn(_ -> asked.roundCompleted()));
+                }));
+  }
+
+  private void limit(PendingRequest<?> request, Duration limit, String otherwise) {
+    thread.schedule(
+        () ->
+            requests.fail(
+                request, new ConsensusException(Kind.UNKNOWN, otherwise + " in " + limit)),
+        limit.toNanos());
+  }
+
+  @Override
+  public CompletionStage<Void> awaitApplied(long index, Duration limit) {
+    var request = requests.<Void>ask();
+    thread.execute(
+        () -> {
+          if (published.view().applied() >= index) {
+            requests.complete(request, null);
+          } else {
+            awaiting.computeIfAbsent(index, _ -> new ArrayList<>()).add(request);
+            thread.schedule(() -> timeOut(index, request, limit), limit.toNanos());
+          }
+        });
+    return request.response().minimalCompletionStage();
+  }
+
+  private void timeOut(long index, PendingRequest<?> request, Duration limit) {
+    awaiting.computeIfPresent(
+        index,
+        (_, waiting) -> {
+          waiting.remove(request);
+          return waiting.isEmpty() ? null : waiting;
+        });
+    requests.fail(
+        request,
+        new ConsensusException(
+            Kind.UNKNOWN, "entry %d is not applied after %s".formatted(index, limit)));
+  }
+
+  @Override
+  public CompletionStage<Void> change(MembershipChange change) {
+    return this.<Void>ask((run, request) -> settle(run, run.change(change), request, _ -> null));
+  }
+
+  @Override
+  public CompletionStage<Void> transferLeadership(MemberId to) {
+    return this.<Void>ask(
+        (run, request) -> settle(run, run.transferLeadership(to), request, _ -> null));
+  }
+
+  @Override
+  public CompletionStage<Void> snapshot() {
+    return this.<Void>ask((run, request) -> settle(run, run.snapshot(), request, _ -> null));
+  }
+
+  // --- messages and shutdown
+
+  @Override
+  public void receive(byte[] message) {
+    switch (codec.decode(message)) {
+      case RaftCodec.Incoming.Foreign _ -> counters.foreign.increment();
+      case RaftCodec.Incoming.Damaged(var why) -> {
+        LOG.debug("Dropping a malformed Raft message: {}", why);
+        counters.undecodable.increment();
+      }
+      case RaftCodec.Incoming.Message(var decoded) -> enqueue(decoded);
+    }
+  }
+
+  private void enqueue(RaftMessage message) {
+    if (waitingMessages.incrementAndGet() > MAX_WAITING) {
+      waitingMessages.decrementAndGet();
+      counters.overflow.increment();
+      return;
+    }
+    counters.received.increment();
+    thread.execute(
+        () -> {
+          waitingMessages.decrementAndGet();
+          turn(now -> now.handle(message));
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    thread.execute(() -> end(idle(new RaftMemberStatus.Condition.Stopped())));
+    return ended.minimalCompletionStage();
+  }
+}

@@ -1,0 +1,69 @@
+package io.sampo.cluster.raft;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * An immutable snapshot of one member's Raft status.
+ *
+ * @param leader empty if no leader is known
+ * @param members voters and learners, according to the latest membership entry in the log
+ * @param voters the voting members
+ * @param commit the commit index
+ * @param applied index of the last entry applied to the local state machine
+ * @param last index of the last entry in the local log
+ * @param matched on the leader, each follower's match index
+ * @param steady on the leader, the followers that have responded regularly for a full leader
+ *     timeout
+ * @param tickNanos when the Raft thread last ran, in {@code System.nanoTime} units
+ */
+public record RaftMemberStatus(
+    MemberId self,
+    Role role,
+    int term,
+    Optional<MemberId> leader,
+    Set<MemberId> members,
+    Set<MemberId> voters,
+    long commit,
+    long applied,
+    long last,
+    Map<MemberId, Long> matched,
+    Set<MemberId> steady,
+    Condition condition,
+    long tickNanos) {
+
+  public RaftMemberStatus {
+    members = Set.copyOf(members);
+    voters = Set.copyOf(voters);
+    matched = Map.copyOf(matched);
+    steady = Set.copyOf(steady);
+  }
+
+  public enum Role {
+    LEADER,
+    CANDIDATE,
+    FOLLOWER,
+    LEARNER
+  }
+
+  /** The health of the local member. */
+  public sealed interface Condition {
+    /** The member is running normally. */
+    record Working() implements Condition {}
+
+    /** The member was stopped or removed from the group. */
+    record Stopped() implements Condition {}
+
+    /** The member's storage failed; it restarts after a backoff. */
+    record Failed(String reason) implements Condition {}
+  }
+
+  public boolean leads() {
+    return role == Role.LEADER && condition instanceof Condition.Working;
+  }
+
+  public boolean votes() {
+    return voters.contains(self);
+  }
+}

@@ -1,0 +1,148 @@
+package io.sampo.cluster.standby;
+
+import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.api.collections.ShardKeyProperties;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.StandbyConfigs;
+import io.sampo.cluster.standby.remote.Definition;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.schema.VectorsConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a collection its source's definition. Replicas of 0.3.0 change before the catalog, so that
+ * a repetition after a crash finds what is left to do. Methods block.
+ */
+record DefinitionMirror(Site site, UUID collection, long term) {
+  private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(4);
+
+  /** Fails if no change of the local collection can give it the source's definition. */
+  static void checkCompatible(CollectionEntry entry, CollectionConfig source) {
+    if (entry.isKeyed() != (source.params().shardingMethod() == ShardingMethod.CUSTOM)
+        || !isSame(
+            NewVector.of(source.params()).get(VectorsConfig.UNNAMED),
+            NewVector.of(entry.config().params()).get(VectorsConfig.UNNAMED))) {
+      throw Site.rejected(
+          "Collection `%s` has another sharding method or unnamed vector than the remote's. Delete it instead"
+              .formatted(entry.name()));
+    }
+  }
+
+  void apply(Definition source) {
+    var entry = site.entry(collection);
+    var commands = new ArrayList<CatalogCommand>();
+    changeVectors(NewVector.of(entry.config().params()), NewVector.of(source.config().params()));
+    if (!StandbyConfigs.mirrored(source.config(), entry.config()).equals(entry.config())) {
+      commands.add(new CatalogCommand.MirrorConfig(collection, source.config()));
+    }
+    changeIndexes(entry, source.indexes(), commands);
+    var wanted = source.keys().stream().map(ShardKeyProperties::key).collect(Collectors.toSet());
+    entry.keys().stream()
+        .map(ShardKeyEntry::key)
+        .filter(key -> !wanted.contains(key))
+        .forEach(key -> commands.add(new CatalogCommand.DropShardKey(entry.name(), key)));
+    commit(commands);
+    if (!commands.isEmpty()) {
+      // The next writes may have a new vector, which a peer rejects until its catalog has it.
+      Site.await(
+          site.peers()
+              .awaitCatalog(site.catalog().state().index(), CATALOG_TIMEOUT)
+              .exceptionally(_ -> null));
+    }
+    createKeys(source);
+  }
+
+  /** Deletes the points of shard keys that the source has deleted, and perhaps created again. */
+  void emptyKeys(List<ShardKey> keys, Definition source) {
+    var entry = site.entry(collection);
+    commit(
+        keys.stream()
+            .filter(key -> entry.key(key).isPresent())
+            .<CatalogCommand>map(key -> new CatalogCommand.DropShardKey(entry.name(), key))
+            .toList());
+    createKeys(source);
+  }
+
+  private void changeVectors(Map<String, NewVector> own, Map<String, NewVector> wanted) {
+    own.keySet().stream()
+        .filter(name -> !wanted.containsKey(name))
+        .forEach(name -> write(new UpdateOperation.DeleteVectorName(name)));
+    wanted.forEach(
+        (name, vector) -> {
+          if (!isSame(vector, own.get(name))) {
+            write(new UpdateOperation.DeleteVectorName(name));
+            write(new UpdateOperation.CreateVectorName(name, vector));
+          }
+        });
+  }
+
+  /** A sparse vector's settings change without losing its values. */
+  private static boolean isSame(@Nullable NewVector one, @Nullable NewVector other) {
+    return Objects.equals(one, other)
+        || (one instanceof NewVector.Sparse && other instanceof NewVector.Sparse);
+  }
+
+  private void changeIndexes(
+      CollectionEntry entry, Map<String, FieldSchema> wanted, List<CatalogCommand> commands) {
+    for (var field : entry.indexes().keySet()) {
+      if (!wanted.containsKey(field)) {
+        write(new UpdateOperation.DeleteFieldIndex(JsonPath.of(field)));
+        commands.add(new CatalogCommand.DropIndex(entry.name(), JsonPath.of(field)));
+      }
+    }
+    wanted.forEach(
+        (field, schema) -> {
+          if (!schema.equals(entry.indexes().get(field))) {
+            write(new UpdateOperation.CreateFieldIndex(JsonPath.of(field), schema));
+            commands.add(new CatalogCommand.CreateIndex(entry.name(), JsonPath.of(field), schema));
+          }
+        });
+  }
+
+  /**
+   * Leaves out the unfilled keys: an Active copy would take the requests of their fallback keys.
+   */
+  private void createKeys(Definition source) {
+    for (var key : source.keys()) {
+      var entry = site.entry(collection);
+      if (!key.unfilled() && entry.key(key.key()).isEmpty()) {
+        Site.await(
+            site.apis()
+                .collections()
+                .createShardKey(
+                    entry.name(),
+                    NewShardKey.copyOf(key, entry.config()),
+                    null,
+                    command -> site.inTerm(collection, term, List.of(command))));
+      }
+    }
+  }
+
+  private void write(UpdateOperation change) {
+    if (!site.metadata().allPeersSupport(PeerProtocolVersions.RELEASE_0_4)) {
+      site.apis().stamped().inTerm(term).changeSchema(collection, change);
+    }
+  }
+
+  private void commit(List<CatalogCommand> commands) {
+    for (var part : Site.split(commands)) {
+      Site.await(site.metadata().execute(site.inTerm(collection, term, part), null));
+    }
+  }
+}

@@ -1,0 +1,332 @@
+package io.sampo.cluster.standby;
+
+import io.sampo.cluster.api.standby.Difference;
+import io.sampo.cluster.api.standby.StandbyStatus;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.cluster.control.catalog.model.Checkpoint;
+import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.data.feed.ChangeStream;
+import io.sampo.cluster.data.feed.FeedCursor;
+import io.sampo.cluster.standby.remote.Listing;
+import io.sampo.cluster.standby.remote.Remote;
+import io.sampo.cluster.standby.remote.SourceRequest;
+import io.sampo.storage.model.RejectedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a standby's link for one term: it lists the remote, assigns roles, and keeps a {@link
+ * Follower} for each collection. It ends when its peer no longer leads Raft, or the term changes.
+ */
+final class LinkDriver implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkDriver.class);
+  private static final Duration LIST_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration FENCED_LIST_INTERVAL = Duration.ofMillis(100);
+
+  /** Why one of the remote's collections is not followed. */
+  record Obstacle(boolean conflict, String error) {}
+
+  /**
+   * A diverged collection, once its replicas are level.
+   *
+   * @param role tells when this is outdated
+   * @param definition what following will change besides the points
+   */
+  private record Divergence(
+      StandbyRole role, StandbyStatus.Unsent unsent, Optional<Difference> definition) {}
+
+  private final Site site;
+  private final Remote remote;
+  private final SourceChannel channel;
+  private final long term;
+  private final Map<UUID, Follower> followers = new ConcurrentHashMap<>();
+  private final Map<String, Obstacle> obstacles = new ConcurrentHashMap<>();
+  private final Map<UUID, Divergence> diverged = new ConcurrentHashMap<>();
+  private final ContentMonitor monitor;
+  private final PointMonitor points;
+
+  private volatile boolean stopped;
+  private volatile @Nullable String error;
+  private volatile @Nullable String switchoverError;
+  private volatile @Nullable Listing listing;
+
+  /** The switchover that has failed, until its abort is committed. */
+  private @Nullable UUID failed;
+
+  LinkDriver(Site site, Remote remote, long term) {
+    this.site = site;
+    this.remote = remote;
+    this.term = term;
+    channel = new SourceChannel(remote);
+    monitor = new ContentMonitor(site, remote, followers);
+    points =
+        new PointMonitor(
+            site,
+            remote,
+            followers,
+            () -> Optional.ofNullable(listing).filter(Listing::countsPoints).isPresent(),
+            () -> stopped);
+  }
+
+  long term() {
+    return term;
+  }
+
+  void stop() {
+    stopped = true;
+    followers.values().forEach(Follower::stop);
+  }
+
+  @Override
+  public void run() {
+    try {
+      site.threads().execute(() -> monitor.run(() -> Optional.ofNullable(listing), () -> stopped));
+      site.threads().execute(points::run);
+      for (var link = ownLink(); link.isPresent(); link = ownLink()) {
+        step(link.get());
+        awaitChange(link.get());
+      }
+    } finally {
+      stop();
+    }
+  }
+
+  private Optional<StandbyLink> ownLink() {
+    return site.link()
+        .filter(link -> link.term() == term && !stopped && !Thread.currentThread().isInterrupted());
+  }
+
+  private void awaitChange(StandbyLink link) {
+    var interval = link.isSwitching() ? FENCED_LIST_INTERVAL : LIST_INTERVAL;
+    Site.await(
+        site.catalog()
+            .await(state -> !StandbyKey.LINK.get(state).equals(Optional.of(link)), interval)
+            .exceptionally(_ -> null));
+  }
+
+  private void step(StandbyLink link) {
+    try {
+      updateFollowers();
+      if (link.takeover() != null) {
+        takeOver(link, link.takeover());
+      } else {
+        mirror(link);
+      }
+      error = null;
+    } catch (RuntimeException e) {
+      if (ownLink().equals(Optional.of(link))) {
+        if (error == null) {
+          LOG.warn(
+              "Cannot follow remote {} now, and will retry: {}",
+              link.remote(),
+              Site.describe(e),
+              e instanceof RejectedException ? null : e);
+        }
+        error = Site.describe(e);
+      }
+    }
+  }
+
+  private void takeOver(StandbyLink link, UUID id) {
+    if (!id.equals(failed)) {
+      try {
+        points.catchUp();
+        Difference.checkSwitchover(points.differences());
+        new Takeover(site, remote, channel, link, id, Map.copyOf(followers), () -> stopped).run();
+        LOG.info("This cluster has taken over from remote {}, and accepts writes", link.remote());
+        return;
+      } catch (RuntimeException e) {
+        if (stopped) {
+          return; // the next leader repeats it
+        }
+        failed = id;
+        switchoverError = Site.describe(e);
+        LOG.warn("Aborting the switchover with remote {}: {}", link.remote(), switchoverError);
+      }
+    }
+    site.commit(link, StandbyKey.LINK.set(link.withTakeover(null)));
+  }
+
+  private void mirror(StandbyLink link) {
+    // The remote may return on an older volume, and reach the same index by other changes.
+    var known = error == null ? listing : null;
+    var listed = remote.call(new SourceRequest.ListCollections(known == null ? -1 : known.index()));
+    var now = known != null && known.index() == listed.index() ? known : listed;
+    listing = now;
+    var roles = new RoleAssigner(site, remote, link, now);
+    if (link.fence() != null) {
+      roles.resolve(link.fence());
+      return;
+    }
+    var followed = FollowedNames.of(site.state(), link).resolve(now);
+    if (!followed.link().equals(link)) {
+      site.commitAll(link, followed.store());
+      return;
+    }
+    roles.stopOrphans();
+    diverged.entrySet().removeIf(one -> !isCurrent(one.getKey(), one.getValue()));
+    var sources = now.byName();
+    sources.keySet().removeIf(name -> !link.covers(name));
+    obstacles.keySet().retainAll(sources.keySet());
+    var earlier = known == null ? Map.<String, Listing.Item>of() : known.byName();
+    for (var source : sources.values()) {
+      if (ownLink().equals(Optional.of(link))) {
+        assign(roles, source, earlier.get(source.name()))
+            .ifPresentOrElse(
+                obstacle -> obstacles.put(source.name(), obstacle),
+                () -> obstacles.remove(source.name()));
+      }
+    }
+    updateFollowers();
+    roles.mirrorAliases();
+  }
+
+  private Optional<Obstacle> assign(
+      RoleAssigner roles, Listing.Item source, Listing.@Nullable Item earlier) {
+    Optional<Obstacle> obstacle = Optional.empty();
+    try {
+      // The history starts before the first cursor, unless the key may not set it.
+      if (!source.retains() && isNewOrFollowed(source)) {
+        obstacle = retain(source);
+      }
+      if (!roles.assign(source)) {
+        return Optional.of(new Obstacle(true, "This cluster has another collection of this name"));
+      }
+      site.state().resolve(source.name()).ifPresent(this::follow);
+      site.state().resolve(source.name()).ifPresent(entry -> findUnsent(entry, source));
+      // Just after a factor is lowered, one listing can show every key above it.
+      if (earlier != null && Objects.equals(earlier.keys(), source.keys())) {
+        roles.mirrorReplicas(source);
+      }
+      return obstacle;
+    } catch (RejectedException e) {
+      return Optional.of(new Obstacle(false, Site.describe(e)));
+    }
+  }
+
+  private boolean isNewOrFollowed(Listing.Item source) {
+    var entry = site.state().collections().get(source.name());
+    return entry == null
+        || StandbyRules.role(site.state(), entry.uuid())
+            .filter(role -> role.source().equals(source.id()))
+            .isPresent();
+  }
+
+  private Optional<Obstacle> retain(Listing.Item source) {
+    try {
+      remote.call(new SourceRequest.Retain(source.id()));
+      return Optional.empty();
+    } catch (RejectedException e) {
+      return Optional.of(
+          new Obstacle(
+              false,
+              "The source lacks sampo_changes, which cannot be set from here. "
+                  + Site.describe(e)));
+    }
+  }
+
+  private boolean isCurrent(UUID collection, Divergence divergence) {
+    return StandbyRules.role(site.state(), collection).equals(Optional.of(divergence.role()));
+  }
+
+  private void findUnsent(CollectionEntry entry, Listing.Item source) {
+    var role = StandbyRules.role(site.state(), entry.uuid()).orElse(null);
+    if (role == null
+        || role.state() != StandbyRole.State.DIVERGED
+        || diverged.containsKey(entry.uuid())) {
+      return;
+    }
+    new ReplicaVersions(site).awaitQuiet(entry.uuid());
+    var received =
+        entry.uuid().equals(source.promotedFrom())
+            ? remote.call(new SourceRequest.GetHistory(source.id())).received()
+            : null;
+    var unsent =
+        new StandbyStatus.Unsent(
+            received == null
+                ? null
+                : ChangeStream.cursorOf(entry.name(), FeedCursor.decode(received)));
+    var definition = remote.call(new SourceRequest.Describe(source.id()));
+    diverged.put(
+        entry.uuid(),
+        new Divergence(role, unsent, DefinitionComparison.compare(entry, definition)));
+  }
+
+  private void updateFollowers() {
+    var state = site.state();
+    followers.forEach(
+        (id, follower) -> {
+          if (StandbyRules.writerTerm(state, id) != follower.term()) {
+            follower.stop();
+            followers.remove(id);
+          }
+        });
+    state.collections().values().forEach(this::follow);
+    channel.setFollowers(followers.size());
+  }
+
+  private void follow(CollectionEntry entry) {
+    if (followers.containsKey(entry.uuid())) {
+      return;
+    }
+    var state = site.state();
+    var link = StandbyKey.LINK.get(state).filter(found -> found.term() == term).orElse(null);
+    var role = StandbyRules.role(state, entry.uuid()).orElse(null);
+    if (link != null && role != null && role.state() == StandbyRole.State.FOLLOWING) {
+      var checkpoint =
+          StandbyKey.checkpoint(entry.uuid())
+              .get(state)
+              .orElseGet(() -> Checkpoint.initial(site.clock().millis()));
+      var follower =
+          new Follower(
+              site, channel, entry, role.source(), StandbyRules.term(link, role), checkpoint);
+      followers.put(entry.uuid(), follower);
+      channel.setFollowers(followers.size());
+      site.threads().execute(follower);
+    }
+  }
+
+  /** Returns what this driver knows beyond the catalog. */
+  StatusReporter.Observed observed() {
+    var known = listing;
+    var unsent = new HashMap<UUID, StandbyStatus.Unsent>();
+    var differences = new ArrayList<>(monitor.differences());
+    var counted =
+        differences.stream()
+            .filter(one -> one.kind() == Difference.Kind.POINTS)
+            .map(Difference::name)
+            .collect(Collectors.toSet());
+    points.differences().stream()
+        .filter(one -> !counted.contains(one.name()))
+        .forEach(differences::add);
+    diverged.forEach(
+        (collection, divergence) -> {
+          if (isCurrent(collection, divergence)) {
+            unsent.put(collection, divergence.unsent());
+            divergence.definition().ifPresent(differences::add);
+          }
+        });
+    return new StatusReporter.Observed(
+        site.self().value(),
+        known == null && error == null ? "The remote has not responded yet" : error,
+        switchoverError,
+        known,
+        followers,
+        obstacles,
+        unsent,
+        differences);
+  }
+}

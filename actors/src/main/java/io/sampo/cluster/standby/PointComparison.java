@@ -1,0 +1,163 @@
+package io.sampo.cluster.standby;
+
+import io.sampo.cluster.data.feed.FeedCursor;
+import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.cluster.standby.remote.Remote;
+import io.sampo.cluster.standby.remote.SourceRequest;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.digest.DigestBuilder;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointWriteTimestamps;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.NewVector;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a followed collection's points with its source's while both are written, and changes
+ * nothing. A point differs if neither site has written it between two readings, and the follower
+ * has meanwhile received all that the source had at the first. Methods block.
+ */
+record PointComparison(Site site, Remote remote, Follower follower) {
+  /** The first reading may have a merge in progress, which the source's replica lacks. */
+  private static final int CONFIRMATIONS = 2;
+
+  private static final Duration FOLLOWER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /** What changes whenever the points of a shard key do, on either site. */
+  record Version(
+      Map<ShardLog, VersionVector> own, Map<ShardLog, VersionVector> source, long vectors) {}
+
+  /**
+   * A compared range of ids.
+   *
+   * @param last its end; {@code null} after the shard key's last point
+   * @param differing the first point that differs, or {@code null}
+   */
+  record Page(@Nullable PointId last, int nextLimit, @Nullable PointId differing) {}
+
+  /** The points that exist on each site, of those that were read. */
+  record Reading(List<ReplicatedPoint> own, List<ReplicatedPoint> source) {}
+
+  private record State(PointWriteTimestamps stamps, long hash) {}
+
+  /** Returns the version of each shard key, which is empty with automatic sharding. */
+  Map<Optional<ShardKey>, Version> versions() {
+    var source = FeedCursor.decode(known().cursor());
+    var sourceLogs = byKey(source);
+    var versions = new HashMap<Optional<ShardKey>, Version>();
+    byKey(site.feed().head(follower.collection(), null))
+        .forEach(
+            (key, own) ->
+                versions.put(
+                    key,
+                    new Version(
+                        own, sourceLogs.getOrDefault(key, Map.of()), source.vectorVersion())));
+    return versions;
+  }
+
+  private static Map<Optional<ShardKey>, Map<ShardLog, VersionVector>> byKey(FeedCursor cursor) {
+    return cursor.positions().entrySet().stream()
+        .collect(
+            Collectors.groupingBy(
+                position -> Optional.ofNullable(position.getKey().key()),
+                Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+  }
+
+  /** Compares about {@code limit} points of a shard key, from the id after {@code after}. */
+  Page compare(@Nullable ShardKey key, @Nullable PointId after, int limit) {
+    var stored = new StoredPoints(site, follower.collection(), null, Reservation.UNLIMITED);
+    var own = stored.page(key, after, limit);
+    var hashes = own.alive().stream().map(SourceRequest.PointHash::of).toList();
+    var response =
+        remote.call(new SourceRequest.Compare(known(), key, after, own.last(), hashes, limit));
+    var reading = new Reading(own.alive(), response.decode());
+    var suspects =
+        Stream.concat(
+                reading.source().stream().map(ReplicatedPoint::id), response.absent().stream())
+            .sorted()
+            .limit(SourceRequest.MAX_PAGE_POINTS)
+            .toList();
+    for (int i = 0; i < CONFIRMATIONS && !suspects.isEmpty(); i++) {
+      awaitFollower();
+      var later =
+          new Reading(
+              stored.byId(key, suspects),
+              remote.call(new SourceRequest.Fetch(known(), key, suspects)).decode());
+      var vectors = NewVector.of(site.entry(follower.collection()).config().params()).keySet();
+      suspects = findLasting(suspects, reading, later, vectors);
+      reading = later;
+    }
+    return new Page(
+        response.last(),
+        Math.clamp(response.nextLimit(), 1, StoredPoints.nextLimit(limit, own.alive())),
+        suspects.isEmpty() ? null : suspects.getFirst());
+  }
+
+  /**
+   * Returns the points that differ, and that neither site has written between the readings.
+   *
+   * @param vectors the collection's. A replica may still have the values of a deleted one.
+   */
+  static List<PointId> findLasting(
+      List<PointId> ids, Reading first, Reading later, Set<String> vectors) {
+    var ownFirst = states(first.own(), vectors);
+    var sourceFirst = states(first.source(), vectors);
+    var own = states(later.own(), vectors);
+    var source = states(later.source(), vectors);
+    return ids.stream()
+        .filter(id -> Objects.equals(ownFirst.get(id), own.get(id)))
+        .filter(id -> Objects.equals(sourceFirst.get(id), source.get(id)))
+        .filter(id -> !hash(own.get(id)).equals(hash(source.get(id))))
+        .toList();
+  }
+
+  private static Map<PointId, State> states(List<ReplicatedPoint> points, Set<String> vectors) {
+    var states = new HashMap<PointId, State>();
+    for (var point : points) {
+      var values = new HashMap<>(point.vectors());
+      values.keySet().retainAll(vectors);
+      states.put(
+          point.id(),
+          new State(point.stamps(), DigestBuilder.hashOf(point.id(), point.payload(), values)));
+    }
+    return states;
+  }
+
+  private static Optional<Long> hash(@Nullable State state) {
+    return Optional.ofNullable(state).map(State::hash);
+  }
+
+  /** The index shows that the follower knows of restores and deleted keys, which log nothing. */
+  private void awaitFollower() {
+    long startNanos = site.nanoTime().getAsLong();
+    var head = FeedCursor.decode(remote.call(new SourceRequest.Open(follower.sourceId())).cursor());
+    while (true) {
+      var cursor = FeedCursor.decode(known().cursor());
+      if (cursor.index() >= head.index() && cursor.covers(head)) {
+        return;
+      }
+      if (site.elapsedSince(startNanos).compareTo(FOLLOWER_TIMEOUT) > 0) {
+        throw Site.unavailable("the standby is behind its source");
+      }
+      Site.pause(POLL);
+    }
+  }
+
+  private SourceRequest.Known known() {
+    return follower
+        .received()
+        .orElseThrow(() -> Site.unavailable("the collection is not following its source"));
+  }
+}

@@ -1,0 +1,63 @@
+package io.sampo.cluster.standby;
+
+import io.sampo.cluster.api.collections.ShardKeyProperties;
+import io.sampo.cluster.api.standby.Difference;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.cluster.standby.remote.Remote;
+import io.sampo.cluster.standby.remote.SourceRequest;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * The numbers of points that both sites store of a collection. They cost no scan, and show a loss
+ * that the feed cannot, such as a replica that has returned on an older volume.
+ */
+record PointCounts(String collection, long own, long source) {
+  /** The count of a collection whose shards are changing, or have not applied all updates. */
+  private static final long UNKNOWN = -1;
+
+  /** Returns the counts if both are known and differ. Blocks. */
+  static Optional<PointCounts> ifUnequal(Site site, Remote remote, UUID collection) {
+    return StandbyRules.role(site.state(), collection)
+        .map(
+            role ->
+                new PointCounts(
+                    site.entry(collection).name(),
+                    count(site, collection),
+                    remote.call(new SourceRequest.Count(role.source()))))
+        .filter(both -> both.own != both.source && both.own != UNKNOWN && both.source != UNKNOWN);
+  }
+
+  /** Counts the points that a standby copies, which include expired ones. Blocks. */
+  static long count(Site site, UUID collection) {
+    var entry = site.entry(collection);
+    var filled =
+        entry.keys().stream()
+            .filter(key -> !ShardKeyProperties.awaitsPoints(entry, key))
+            .map(ShardKeyEntry::key)
+            .collect(Collectors.toSet());
+    var collections = site.apis().collections();
+    var info =
+        Site.await(
+            entry.isKeyed()
+                ? collections.info(entry.name(), filled)
+                : collections.info(entry.name()));
+    return entry.resharding() != null
+            || entry.movesPoints()
+            || info.updateQueueLength() > 0
+            || info.deferredPoints() > 0
+        ? UNKNOWN
+        : info.pointsCount();
+  }
+
+  Difference difference() {
+    return new Difference(
+        Difference.Kind.POINTS,
+        collection,
+        "Collection `%s` stores %d points here, but its source %d"
+            .formatted(collection, own, source),
+        Remedies.overwrite(collection));
+  }
+}

@@ -1,0 +1,127 @@
+package io.sampo.cluster.standby;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.standby.remote.Listing;
+import io.sampo.cluster.standby.remote.Remote;
+import io.sampo.cluster.standby.remote.SourceRequest;
+import io.sampo.storage.model.RejectedException;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The primary's part in a switchover. It makes the primary a standby whose collections wait, and
+ * the {@link RoleAssigner} later ends that by what the other cluster has committed.
+ */
+record PrimaryFence(Site site, Map<String, Remote> remotes) {
+  private static final Logger LOG = LoggerFactory.getLogger(PrimaryFence.class);
+
+  /** Returns the switchover for which a collection is read-only. */
+  Optional<UUID> of(UUID collection) {
+    var state = site.state();
+    return StandbyRules.role(state, collection)
+        .filter(role -> role.state() == StandbyRole.State.FENCED)
+        .flatMap(_ -> StandbyKey.LINK.get(state))
+        .map(StandbyLink::fence)
+        .map(StandbyLink.Fence::switchover);
+  }
+
+  /** Blocks until the collections are read-only and their replicas level. */
+  Listing raise(SourceRequest.Fence request) {
+    var versions = new ReplicaVersions(site);
+    if (site.link().isEmpty()) {
+      request.copies().keySet().forEach(id -> versions.checkSettled(site.entry(id)));
+      var link = reverseLink(request);
+      var names = Objects.requireNonNullElse(request.names(), request.collections());
+      site.commitAll(null, new FollowedNames(link, names).store());
+      LOG.info("Rejecting writes for a switchover to remote {}", link.remote());
+    }
+    var link = site.link().orElseThrow(() -> Site.unavailable("the switchover has just ended"));
+    if (link.fence() == null) {
+      throw Site.rejected("this cluster is itself a standby, of `%s`".formatted(link.remote()));
+    }
+    if (!link.fence().switchover().equals(request.switchover())) {
+      throw Site.unavailable("an earlier switchover has not ended here yet");
+    }
+    var commands = new ArrayList<CatalogCommand>();
+    request
+        .copies()
+        .forEach(
+            (own, copy) -> {
+              if (of(site.entry(own).uuid()).isEmpty()) {
+                commands.add(StandbyKey.checkpoint(own).remove());
+                commands.add(
+                    StandbyKey.role(own).set(site.newRole(link, copy, StandbyRole.State.FENCED)));
+              }
+            });
+    site.commitAll(link, commands);
+    request.copies().keySet().forEach(versions::awaitQuiet);
+    return Listing.of(site.state(), -1);
+  }
+
+  /** Finds the asking cluster among the remotes, which also shows that it can be followed. */
+  private StandbyLink reverseLink(SourceRequest.Fence request) {
+    var errors = new StringBuilder();
+    for (var remote : remotes.entrySet()) {
+      Listing listing;
+      try {
+        listing = remote.getValue().call(new SourceRequest.ListCollections(-1));
+      } catch (RejectedException e) {
+        errors.append(". ").append(Site.describe(e));
+        continue;
+      }
+      if (request.switchover().equals(listing.takeover())) {
+        checkNames(site.state(), request, listing);
+        return new StandbyLink(
+            site.ids().get(),
+            remote.getKey(),
+            request.collections(),
+            site.newTerm(),
+            null,
+            new StandbyLink.Fence(request.switchover(), request.link(), listing.index()));
+      }
+    }
+    throw Site.rejected(
+        "the primary cannot follow the standby, because none of the `remotes` in its configuration reaches it"
+            + errors);
+  }
+
+  /** A standby of 0.3.0 does not look for these differences itself. */
+  static void checkNames(CatalogState catalog, SourceRequest.Fence request, Listing standby) {
+    for (var copy : standby.collections()) {
+      if (copy.follows() != null && !request.copies().containsKey(copy.follows())) {
+        throw Site.rejected(
+            "the standby's collection `%s` follows nothing, and would become writable. Delete it there"
+                .formatted(copy.name()));
+      }
+    }
+    var copies = standby.byName();
+    catalog
+        .aliases()
+        .forEach(
+            (alias, target) -> {
+              var holder = copies.get(standby.aliases().getOrDefault(alias, alias));
+              boolean followed =
+                  catalog
+                      .resolve(target)
+                      .filter(one -> request.copies().containsKey(one.uuid()))
+                      .isPresent();
+              if (followed
+                  && holder != null
+                  && (holder.follows() == null || holder.name().equals(alias))) {
+                throw Site.rejected(
+                    "alias `%s` points at `%s`, but the standby uses this name for `%s`. Delete the name there"
+                        .formatted(alias, target, holder.name()));
+              }
+            });
+  }
+}

@@ -1,0 +1,89 @@
+package io.sampo.cluster.standby;
+
+import io.sampo.cluster.api.collections.ShardKeyProperties;
+import io.sampo.cluster.api.standby.Difference;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.standby.remote.Listing;
+import io.sampo.shard.model.ReplicaId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the shard keys with fewer replicas than their sources, although there are peers. Pure. */
+record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
+  /** Keeps a command small. Further keys follow when these have their replicas. */
+  private static final int MAX_ORDERED_SHARDS = 1_000;
+
+  private record Shortage(ShardKeyEntry key, int own, int source) {}
+
+  /** Reports the first key, so that thousands of them make one difference. */
+  Optional<Difference> difference() {
+    return shortages()
+        .findFirst()
+        .map(
+            found ->
+                new Difference(
+                    Difference.Kind.REPLICAS,
+                    entry.name(),
+                    "Shard key %s of collection `%s` has %d replicas on its source, but %d here"
+                        .formatted(
+                            found.key().key().shown(), entry.name(), found.source(), found.own()),
+                    null));
+  }
+
+  /**
+   * Returns the command that has the balancer add the replicas, unless it is doing so. It replaces
+   * an order that has too few peers left.
+   */
+  Optional<CatalogCommand> command(CatalogState catalog) {
+    // The collection's own id is the name under which a new replication factor is ordered.
+    var name = entry.uuid() + "-keys";
+    var pending = BalancerState.orderOf(catalog.keys(), name);
+    if (StandbyRules.writerTerm(catalog, entry.uuid()) == 0
+        || pending.filter(this::isFeasible).isPresent()) {
+      return Optional.empty();
+    }
+    var targets = new HashMap<ReplicaId, Integer>();
+    for (var shortage : shortages().toList()) {
+      int wanted = Math.min(shortage.source(), peers);
+      for (var shard : shortage.key().shardIds()) {
+        if (entry.shards().getOrDefault(shard.value(), Map.of()).size() < wanted
+            && targets.size() < MAX_ORDERED_SHARDS) {
+          targets.put(entry.replica(shard), wanted);
+        }
+      }
+    }
+    return targets.isEmpty() && pending.isEmpty()
+        ? Optional.empty()
+        : Optional.of(BalancerState.order(name, targets));
+  }
+
+  private boolean isFeasible(Map<ReplicaId, Integer> targets) {
+    return targets.values().stream().allMatch(replicas -> replicas <= peers);
+  }
+
+  private Stream<Shortage> shortages() {
+    return Objects.requireNonNullElse(source.keys(), List.<ShardKeyProperties>of()).stream()
+        .flatMap(
+            key ->
+                entry.key(key.key()).stream()
+                    .map(
+                        own ->
+                            new Shortage(
+                                own, replicas(own), Objects.requireNonNullElse(key.replicas(), 0))))
+        .filter(found -> found.own() < Math.min(found.source(), peers));
+  }
+
+  private int replicas(ShardKeyEntry key) {
+    return Objects.requireNonNullElse(
+        ShardKeyProperties.of(entry, key).replicas(), entry.config().params().replicationFactor());
+  }
+}

@@ -1,0 +1,193 @@
+package io.sampo.cluster.standby;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.StandbyConfigs;
+import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.cluster.control.catalog.model.Checkpoint;
+import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.control.catalog.model.StandbyRole.State;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.standby.remote.Listing;
+import io.sampo.cluster.standby.remote.Remote;
+import io.sampo.cluster.standby.remote.SourceRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the roles of the local collections in line with one listing of the remote. Methods block.
+ */
+record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing) {
+  private static final Logger LOG = LoggerFactory.getLogger(RoleAssigner.class);
+
+  /** Ends the wait of a fenced primary, once the listing shows how the switchover has ended. */
+  void resolve(StandbyLink.Fence fence) {
+    if (listing.index() < fence.since() || fence.switchover().equals(listing.takeover())) {
+      return;
+    }
+    if (fence.link().equals(listing.link())) {
+      site.commit(link, StandbyKey.LINK.remove());
+      LOG.info(
+          "Accepting writes again, because remote {} has aborted the switchover", link.remote());
+      return;
+    }
+    var commands = new ArrayList<CatalogCommand>();
+    for (var entry : site.state().collections().values()) {
+      StandbyRules.role(site.state(), entry.uuid())
+          .filter(role -> role.state() == State.FENCED)
+          .ifPresent(
+              role ->
+                  commands.addAll(
+                      release(
+                          entry, role.source(), fence.switchover().equals(listing.promotedBy()))));
+    }
+    commands.add(StandbyKey.LINK.set(link.withTakeover(null)));
+    site.commitAll(link, commands);
+    LOG.info("Remote {} is the primary now", link.remote());
+  }
+
+  private List<CatalogCommand> release(CollectionEntry entry, UUID source, boolean drained) {
+    var start = drained ? remote.call(new SourceRequest.GetHistory(source)).switchover() : null;
+    if (start == null) {
+      return List.of(setRole(entry, source, State.DIVERGED));
+    }
+    long index = site.state().index();
+    var checkpoint =
+        Checkpoint.after(
+            start, new ReplicaVersions(site).awaitLevel(entry), site.clock().millis(), index);
+    return List.of(
+        StandbyKey.checkpoint(entry.uuid()).set(checkpoint),
+        setRole(entry, source, State.FOLLOWING));
+  }
+
+  /** Changes the roles of the collections whose sources are gone, or no longer selected. */
+  void stopOrphans() {
+    var sources = listing.collections().stream().map(Listing.Item::id).collect(Collectors.toSet());
+    var followed = FollowedNames.of(site.state(), link);
+    for (var entry : site.state().collections().values()) {
+      StandbyRules.role(site.state(), entry.uuid())
+          .filter(role -> !(sources.contains(role.source()) && link.covers(entry.name())))
+          .ifPresent(role -> stop(entry, role, followed.includes(entry.name())));
+    }
+  }
+
+  private void stop(CollectionEntry entry, StandbyRole role, boolean selected) {
+    if (role.state() == State.FOLLOWING) {
+      site.commit(link, setRole(entry, role.source(), State.STOPPED));
+      LOG.warn(
+          "Collection {} keeps its points, but its source is gone or no longer followed",
+          entry.name());
+    } else if (role.state() == State.DIVERGED) {
+      // Without its source in the role, it never resumes following, which would discard its writes.
+      site.commit(link, setRole(entry, entry.uuid(), State.STOPPED));
+    } else if (role.isLeftover(entry.uuid()) && !selected) {
+      site.commit(link, StandbyKey.role(entry.uuid()).remove());
+      LOG.info("Collection {} is not followed, and accepts writes again", entry.name());
+    }
+  }
+
+  /** Starts following one of the remote's collections. Returns false if another has its name. */
+  boolean assign(Listing.Item source) {
+    var entry = site.state().collections().get(source.name());
+    if (entry == null) {
+      create(source);
+      return true;
+    }
+    var role = StandbyRules.role(site.state(), entry.uuid()).orElse(null);
+    if (role != null && role.source().equals(source.id())) {
+      if (role.state() == State.STOPPED) {
+        site.commit(link, setRole(entry, source.id(), State.FOLLOWING));
+      }
+      return true;
+    }
+    if (role == null
+        ? entry.uuid().equals(source.promotedFrom()) && source.follows() == null
+        : role.isLeftover(entry.uuid())) {
+      site.commit(
+          link,
+          StandbyKey.checkpoint(entry.uuid()).remove(),
+          setRole(entry, source.id(), State.DIVERGED));
+      LOG.warn(
+          "Collection {} is read-only now, and may have writes that the promoted remote {} lacks",
+          entry.name(),
+          link.remote());
+      return true;
+    }
+    return false;
+  }
+
+  private void create(Listing.Item source) {
+    var definition = remote.call(new SourceRequest.Describe(source.id()));
+    var creation =
+        site.apis()
+            .collections()
+            .creation(
+                source.name(),
+                StandbyConfigs.initial(definition.config(), site.peers().known().size()));
+    site.commit(
+        link,
+        creation,
+        StandbyKey.role(creation.uuid()).set(site.newRole(link, source.id(), State.FOLLOWING)),
+        StandbyKey.checkpoint(creation.uuid()).set(Checkpoint.initial(site.clock().millis())));
+    Site.await(
+        site.apis()
+            .collections()
+            .usable(source.name(), creation.uuid(), MetadataCommandClient.DEFAULT_TIMEOUT));
+    LOG.info("Following collection {} of remote {}", source.name(), link.remote());
+  }
+
+  /** Makes a collection follow the remote's of the same name, which replaces its points. */
+  void overwrite(CollectionEntry entry) {
+    var source = listing.byName().get(entry.name());
+    if (source != null && entry.uuid().equals(source.follows())) {
+      throw Site.unavailable(
+          "remote `%s` has not ended a switchover yet, or follows this cluster"
+              .formatted(link.remote()));
+    }
+    if (source == null || !link.covers(entry.name())) {
+      throw Site.rejected(
+          "Remote `%s` has no collection `%s` that this cluster follows"
+              .formatted(link.remote(), entry.name()));
+    }
+    DefinitionMirror.checkCompatible(
+        entry, remote.call(new SourceRequest.Describe(source.id())).config());
+    var role = StandbyRules.role(site.state(), entry.uuid());
+    var versions = new ReplicaVersions(site);
+    if (role.isEmpty()) {
+      versions.checkSettled(entry);
+      site.commit(link, setRole(entry, source.id(), State.DIVERGED));
+    }
+    if (role.stream()
+        .allMatch(now -> now.state() == State.DIVERGED || now.isLeftover(entry.uuid()))) {
+      versions.awaitQuiet(entry.uuid());
+    }
+    site.commit(
+        link,
+        StandbyKey.checkpoint(entry.uuid()).set(Checkpoint.initial(site.clock().millis())),
+        setRole(entry, source.id(), State.FOLLOWING));
+  }
+
+  void mirrorAliases() {
+    site.commitAll(link, new AliasMirror(site.state(), link, listing).commands());
+  }
+
+  void mirrorReplicas(Listing.Item source) {
+    var state = site.state();
+    int peers = site.peers().placementCandidates().size();
+    Optional.ofNullable(state.collections().get(source.name()))
+        .map(entry -> new ReplicaMirror(entry, source, peers))
+        .flatMap(replicas -> replicas.command(state))
+        .ifPresent(command -> site.commit(link, command));
+  }
+
+  private CatalogCommand setRole(CollectionEntry entry, UUID source, State state) {
+    return StandbyKey.role(entry.uuid()).set(site.newRole(link, source, state));
+  }
+}

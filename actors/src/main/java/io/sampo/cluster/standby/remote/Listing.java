@@ -1,0 +1,110 @@
+package io.sampo.cluster.standby.remote;
+
+import io.sampo.cluster.api.collections.ShardKeyProperties;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.catalog.model.Promotion;
+import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.control.membership.BalancerState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster's collections and its role, as of a catalog index.
+ *
+ * @param link its link, if it is a standby
+ * @param takeover the switchover that is making it the primary
+ * @param promotedBy the switchover that has ended its last link
+ * @param fence the switchover that is making it a standby; {@code null} from 0.3.0
+ */
+public record Listing(
+    long index,
+    List<Item> collections,
+    Map<String, String> aliases,
+    @Nullable UUID link,
+    @Nullable UUID takeover,
+    @Nullable UUID promotedBy,
+    @Nullable UUID fence) {
+  /**
+   * One collection.
+   *
+   * @param retains true if it has {@code sampo_changes}
+   * @param follows the collection of which it is a read-only copy
+   * @param promotedFrom the collection of which it was one
+   * @param keys the shard keys with more replicas than the replication factor; {@code null} from
+   *     0.3.0
+   */
+  public record Item(
+      String name,
+      UUID id,
+      boolean retains,
+      @Nullable UUID follows,
+      @Nullable UUID promotedFrom,
+      @Nullable List<ShardKeyProperties> keys) {}
+
+  /** Lists a catalog; without its collections and aliases if the reader knows that index. */
+  public static Listing of(CatalogState state, long knownIndex) {
+    var link = StandbyKey.LINK.get(state);
+    var promotion = StandbyKey.PROMOTION.get(state);
+    boolean known = state.index() == knownIndex;
+    var items = new ArrayList<Item>();
+    var balancer = BalancerState.of(state.keys());
+    for (var entry : known ? List.<CollectionEntry>of() : state.collections().values()) {
+      var role = StandbyKey.role(entry.uuid()).get(state);
+      items.add(
+          new Item(
+              entry.name(),
+              entry.uuid(),
+              entry.config().settings().changeRetention().isPresent(),
+              sourceIn(role, link.map(StandbyLink::id)),
+              sourceIn(role, promotion.map(Promotion::link)),
+              keysAboveFactor(entry, balancer)));
+    }
+    return new Listing(
+        state.index(),
+        items,
+        known ? Map.of() : new TreeMap<>(state.aliases()),
+        link.map(StandbyLink::id).orElse(null),
+        link.map(StandbyLink::takeover).orElse(null),
+        promotion.map(Promotion::switchover).orElse(null),
+        link.map(StandbyLink::fence).map(StandbyLink.Fence::switchover).orElse(null));
+  }
+
+  private static @Nullable UUID sourceIn(Optional<StandbyRole> role, Optional<UUID> link) {
+    return role.filter(found -> link.equals(Optional.of(found.link())))
+        .map(StandbyRole::source)
+        .orElse(null);
+  }
+
+  /** A key whose replicas are being rebuilt has more than it will keep, so it is left out. */
+  private static List<ShardKeyProperties> keysAboveFactor(
+      CollectionEntry entry, BalancerState balancer) {
+    int factor = entry.config().params().replicationFactor();
+    return entry.keys().stream()
+        .filter(
+            key ->
+                key.shardIds().stream()
+                    .allMatch(shard -> balancer.replicaTarget(entry.replica(shard)).isEmpty()))
+        .map(key -> ShardKeyProperties.of(entry, key))
+        .filter(key -> key.replicas() != null && key.replicas() > factor)
+        .toList();
+  }
+
+  /** Returns false for a cluster of 0.3.0, which rejects {@link SourceRequest.Count}. */
+  public boolean countsPoints() {
+    return collections.stream().anyMatch(item -> item.keys() != null);
+  }
+
+  public Map<String, Item> byName() {
+    var byName = new TreeMap<String, Item>();
+    collections.forEach(item -> byName.put(item.name(), item));
+    return byName;
+  }
+}

@@ -1,0 +1,15 @@
+package io.sampo.cluster.standby.remote;
+
+import io.sampo.storage.model.RejectedException;
+
+/** Another cluster. Thread-safe. */
+@FunctionalInterface
+public interface Remote {
+  /**
+   * Sends a request and blocks for its response. Throws a {@link RejectedException} if it fails.
+   */
+  <R> R call(SourceRequest<R> request);
+
+  /** Sends the next requests to another peer, if one is known. */
+  default void avoidPeer() {}
+}

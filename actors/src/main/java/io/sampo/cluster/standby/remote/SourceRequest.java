@@ -1,0 +1,241 @@
+package io.sampo.cluster.standby.remote;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.digest.DigestBuilder;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.ShardKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A standby's request to its source. All are idempotent. The names of the kinds and components are
+ * the wire format between sites, which may run different releases.
+ *
+ * @param <R> the response
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = SourceRequest.ListCollections.class, name = "list"),
+  @JsonSubTypes.Type(value = SourceRequest.Describe.class, name = "describe"),
+  @JsonSubTypes.Type(value = SourceRequest.Open.class, name = "open"),
+  @JsonSubTypes.Type(value = SourceRequest.Read.class, name = "read"),
+  @JsonSubTypes.Type(value = SourceRequest.Fetch.class, name = "fetch"),
+  @JsonSubTypes.Type(value = SourceRequest.Compare.class, name = "compare"),
+  @JsonSubTypes.Type(value = SourceRequest.GetDigest.class, name = "digest"),
+  @JsonSubTypes.Type(value = SourceRequest.Count.class, name = "count"),
+  @JsonSubTypes.Type(value = SourceRequest.GetHistory.class, name = "history"),
+  @JsonSubTypes.Type(value = SourceRequest.Retain.class, name = "retain"),
+  @JsonSubTypes.Type(value = SourceRequest.Fence.class, name = "fence")
+})
+public sealed interface SourceRequest<R> {
+  /** The maximum number of points that a request lists or asks for. */
+  int MAX_PAGE_POINTS = 2_048;
+
+  Class<R> responseType();
+
+  /** A request that changes the source, and so needs full access. */
+  sealed interface Control<R> extends SourceRequest<R> {}
+
+  /** Lists the collections and aliases, unless the catalog is still at {@code knownIndex}. */
+  record ListCollections(long knownIndex) implements SourceRequest<Listing> {
+    @Override
+    public Class<Listing> responseType() {
+      return Listing.class;
+    }
+  }
+
+  record Describe(UUID collection) implements SourceRequest<Definition> {
+    public Describe {
+      Objects.requireNonNull(collection);
+    }
+
+    @Override
+    public Class<Definition> responseType() {
+      return Definition.class;
+    }
+  }
+
+  /** Asks for a cursor at the end of the feed. */
+  record Open(UUID collection) implements SourceRequest<SourceResponse.Head> {
+    public Open {
+      Objects.requireNonNull(collection);
+    }
+
+    @Override
+    public Class<SourceResponse.Head> responseType() {
+      return SourceResponse.Head.class;
+    }
+  }
+
+  /**
+   * What the standby has of a collection.
+   *
+   * @param index the catalog index that the responding peer must have applied
+   * @param definition the {@linkplain Definition#fingerprint fingerprint} of its definition
+   */
+  record Known(String cursor, long index, String definition) {
+    public Known {
+      Objects.requireNonNull(cursor);
+      Objects.requireNonNull(definition);
+    }
+  }
+
+  /**
+   * Reads the next operations, and waits up to {@code waitMillis} while there are none.
+   *
+   * @param knowsRollbacks false in release 0.3.0, which would discard what the source has lost
+   */
+  record Read(Known known, long waitMillis, boolean knowsRollbacks)
+      implements SourceRequest<SourceResponse.Next> {
+    public Read {
+      Objects.requireNonNull(known);
+    }
+
+    @Override
+    public Class<SourceResponse.Next> responseType() {
+      return SourceResponse.Next.class;
+    }
+  }
+
+  record Fetch(Known known, @Nullable ShardKey key, List<PointId> ids)
+      implements SourceRequest<SourceResponse.Points> {
+    public Fetch {
+      Objects.requireNonNull(known);
+      ids = List.copyOf(ids);
+      checkPage(ids.size());
+    }
+
+    @Override
+    public Class<SourceResponse.Points> responseType() {
+      return SourceResponse.Points.class;
+    }
+  }
+
+  /**
+   * Asks for the differing points in a range of ids, or in its first part.
+   *
+   * @param last the end of the range; {@code null} if it has none
+   * @param points all that the standby has in the range
+   */
+  record Compare(
+      Known known,
+      @Nullable ShardKey key,
+      @Nullable PointId after,
+      @Nullable PointId last,
+      List<PointHash> points,
+      int limit)
+      implements SourceRequest<SourceResponse.Points> {
+    public Compare {
+      Objects.requireNonNull(known);
+      points = List.copyOf(points);
+      checkPage(limit);
+    }
+
+    @Override
+    public Class<SourceResponse.Points> responseType() {
+      return SourceResponse.Points.class;
+    }
+  }
+
+  /** What a point adds to a {@link Digest}. */
+  @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+  record PointHash(PointId id, long hash) {
+    public PointHash {
+      Objects.requireNonNull(id);
+    }
+
+    public static PointHash of(ReplicatedPoint point) {
+      return new PointHash(
+          point.id(), DigestBuilder.hashOf(point.id(), point.payload(), point.vectors()));
+    }
+  }
+
+  record GetDigest(UUID collection) implements SourceRequest<Digest> {
+    public GetDigest {
+      Objects.requireNonNull(collection);
+    }
+
+    @Override
+    public Class<Digest> responseType() {
+      return Digest.class;
+    }
+  }
+
+  /** Asks for the number of stored points, which is negative while it is not known. */
+  record Count(UUID collection) implements SourceRequest<Long> {
+    public Count {
+      Objects.requireNonNull(collection);
+    }
+
+    @Override
+    public Class<Long> responseType() {
+      return Long.class;
+    }
+  }
+
+  /** Asks where a collection was when it was promoted. */
+  record GetHistory(UUID collection) implements SourceRequest<SourceResponse.History> {
+    public GetHistory {
+      Objects.requireNonNull(collection);
+    }
+
+    @Override
+    public Class<SourceResponse.History> responseType() {
+      return SourceResponse.History.class;
+    }
+  }
+
+  /** Sets {@code sampo_changes} on a collection that lacks it. */
+  record Retain(UUID collection) implements Control<Boolean> {
+    public Retain {
+      Objects.requireNonNull(collection);
+    }
+
+    @Override
+    public Class<Boolean> responseType() {
+      return Boolean.class;
+    }
+  }
+
+  /**
+   * Makes the source read-only for a switchover. It responds when its replicas have the same
+   * writes.
+   *
+   * @param link the standby's link
+   * @param copies the ids of the standby's collections, by those of the source's
+   * @param names what the standby was told to follow; {@code null} from 0.3.0
+   */
+  record Fence(
+      UUID switchover,
+      UUID link,
+      List<String> collections,
+      Map<UUID, UUID> copies,
+      @Nullable List<String> names)
+      implements Control<Listing> {
+    public Fence {
+      Objects.requireNonNull(switchover);
+      Objects.requireNonNull(link);
+      collections = List.copyOf(collections);
+      copies = Map.copyOf(copies);
+      names = names == null ? null : List.copyOf(names);
+    }
+
+    @Override
+    public Class<Listing> responseType() {
+      return Listing.class;
+    }
+  }
+
+  private static void checkPage(int points) {
+    if (points < 1 || points > MAX_PAGE_POINTS) {
+      throw new IllegalArgumentException("a page has 1 to " + MAX_PAGE_POINTS + " points");
+    }
+  }
+}

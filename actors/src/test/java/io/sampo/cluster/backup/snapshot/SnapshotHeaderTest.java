@@ -1,0 +1,41 @@
+package io.sampo.cluster.backup.snapshot;
+
+import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
+import static io.sampo.cluster.control.catalog.CatalogFixtures.after;
+import static io.sampo.cluster.control.catalog.CatalogFixtures.entry;
+import static io.sampo.cluster.control.catalog.CatalogFixtures.with;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.ring.HashRing;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a header describes a collection that is being resharded. */
+class SnapshotHeaderTest {
+  @Test
+  void eachPointIsRestoredOnlyFromItsOwnerInTheReadRing() {
+    var replicas = Map.of(1L, ReplicaState.ACTIVE);
+    var start =
+        new CatalogCommand.StartResharding(
+            COLLECTION_ID, new UUID(5, 6), true, null, List.of(new PeerId(1)));
+    var growing = entry(after(with(List.of(replicas, replicas), List.of()), start));
+    var ring = new HashRing(List.of(new ShardId(0), new ShardId(1)));
+
+    var content = SnapshotHeader.Content.of(growing, List.of(0, 1));
+
+    assertThat(content.shardCount()).isEqualTo(2);
+    for (int number = 0; number < 100; number++) {
+      var id = PointId.num(number);
+      assertThat(content.shards())
+          .filteredOn(shard -> content.ownedBy(shard).test(id))
+          .containsExactly(ring.owner(id).value());
+    }
+  }
+}

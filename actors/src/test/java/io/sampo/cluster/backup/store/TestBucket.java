@@ -1,0 +1,107 @@
+package io.sampo.cluster.backup.store;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.gaul.s3proxy.AuthenticationType;
+import org.gaul.s3proxy.S3Proxy;
+import org.jclouds.ContextBuilder;
+import org.jclouds.blobstore.BlobStoreContext;
+import org.jclouds.blobstore.domain.PageSet;
+import org.jclouds.blobstore.domain.StorageMetadata;
+import org.jclouds.blobstore.options.ListContainerOptions;
+import org.jclouds.blobstore.util.ForwardingBlobStore;
+
+/** An in-memory S3 bucket, served on a free loopback port. */
+public final class TestBucket implements AutoCloseable {
+  private static final String NAME = "backups";
+
+  private final BlobStoreContext files;
+  private final S3Proxy server;
+  private final AtomicInteger requests = new AtomicInteger();
+  private final List<String> listed = new CopyOnWriteArrayList<>();
+
+  private TestBucket(BlobStoreContext files, S3Proxy server) {
+    this.files = files;
+    this.server = server;
+    var recording =
+        new ForwardingBlobStore(files.getBlobStore()) {
+          @Override
+          public PageSet<? extends StorageMetadata> list(
+              String container, ListContainerOptions options) {
+            listed.add(String.valueOf(options.getPrefix()));
+            return super.list(container, options);
+          }
+        };
+    // The server looks up the store once per request.
+    server.setBlobStoreLocator(
+        (identity, _, _) -> {
+          requests.incrementAndGet();
+          return "key".equals(identity) ? Map.entry("secret", recording) : null;
+        });
+  }
+
+  /** Starts an empty bucket. */
+  public static TestBucket start() throws Exception {
+    var files =
+        ContextBuilder.newBuilder("transient")
+            .credentials("nobody", "nothing")
+            .overrides(new Properties())
+            .build(BlobStoreContext.class);
+    files.getBlobStore().createContainerInLocation(null, NAME);
+    var server =
+        S3Proxy.builder()
+            .blobStore(files.getBlobStore())
+            .endpoint(URI.create("http://127.0.0.1:0"))
+            .awsAuthentication(AuthenticationType.AWS_V4, "key", "secret")
+            .build();
+    var bucket = new TestBucket(files, server);
+    server.start();
+    return bucket;
+  }
+
+  /** Returns the prefix of each listing so far. */
+  public List<String> listed() {
+    return List.copyOf(listed);
+  }
+
+  /** Returns the number of requests so far. */
+  public int requests() {
+    return requests.get();
+  }
+
+  /** Returns client settings with the given secret key and object prefix. */
+  public S3BucketSettings settings(String secret, String prefix) {
+    return settings(secret, prefix, "127.0.0.1");
+  }
+
+  /** Returns client settings that reach the bucket by another local host name. */
+  S3BucketSettings settings(String secret, String prefix, String host) {
+    return new S3BucketSettings(
+        NAME,
+        prefix,
+        "us-east-1",
+        "key",
+        secret,
+        Optional.of(URI.create("http://" + host + ":" + server.getPort())));
+  }
+
+  /** Returns client settings with valid credentials and no prefix. */
+  public S3BucketSettings settings() {
+    return settings("secret", "");
+  }
+
+  @Override
+  public void close() {
+    try {
+      server.stop();
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+    files.close();
+  }
+}

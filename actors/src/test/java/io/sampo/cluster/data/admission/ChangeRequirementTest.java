@@ -1,0 +1,76 @@
+package io.sampo.cluster.data.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ChangeRequirementTest {
+  private static final WriteOptions REQUIRED = WriteOptions.WAIT.withRequireChange(true);
+  private static final UpdateRequest BY_FILTER =
+      new UpdateRequest.Delete(new PointSelector.Matching(Filter.ALL), null);
+  private static final UpdateRequest BY_ID =
+      new UpdateRequest.Delete(new PointSelector.Ids(List.of(PointId.num(1))), null);
+  private static final List<UpdateRequest> BATCH = List.of(BY_ID, BY_FILTER);
+
+  private final ChangeRequirement upgraded = new ChangeRequirement(() -> true);
+
+  private static UpdateResult changed(@Nullable Long points) {
+    return new UpdateResult(7L, UpdateResult.Status.COMPLETED, points);
+  }
+
+  private static void assertRejected(
+      ThrowingCallable call, Class<? extends Rejection> type, String text) {
+    assertThatExceptionOfType(RejectedException.class)
+        .isThrownBy(call)
+        .withMessageContaining(text)
+        .extracting(RejectedException::rejection)
+        .isInstanceOf(type);
+  }
+
+  @Test
+  void onlyAConditionalUpdateWithoutChangesFails() {
+    assertThat(upgraded.check(BATCH, 0, REQUIRED, changed(null))).isEqualTo(changed(null));
+    assertThat(upgraded.check(BATCH, 1, REQUIRED, changed(1L))).isEqualTo(changed(1L));
+    assertThat(upgraded.check(BATCH, 1, WriteOptions.WAIT, changed(0L))).isEqualTo(changed(0L));
+    assertRejected(
+        () -> upgraded.check(BATCH, 1, REQUIRED, changed(0L)),
+        Rejection.ConditionNotMet.class,
+        "operations[1] changed no point");
+  }
+
+  @Test
+  void unknownCountIsNeitherSuccessNorAFailedCondition() {
+    assertRejected(
+        () -> upgraded.check(BATCH, 1, REQUIRED, changed(null)),
+        Rejection.Internal.class,
+        "unknown");
+  }
+
+  @Test
+  void olderPeerRejectsOnlyRequestsThatNeedACount() {
+    var mixed = new ChangeRequirement(() -> false);
+
+    assertRejected(
+        () -> mixed.checkSupported(BATCH, REQUIRED), Rejection.BadRequest.class, "earlier version");
+    assertThatCode(
+            () -> {
+              mixed.checkSupported(BATCH, WriteOptions.WAIT);
+              mixed.checkSupported(List.of(BY_ID), REQUIRED);
+              upgraded.checkSupported(BATCH, REQUIRED);
+            })
+        .doesNotThrowAnyException();
+  }
+}

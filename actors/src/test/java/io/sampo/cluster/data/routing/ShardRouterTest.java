@@ -1,0 +1,509 @@
+package io.sampo.cluster.data.routing;
+
+import static io.sampo.cluster.control.catalog.ThreeReplicas.OTHER;
+import static io.sampo.cluster.control.catalog.ThreeReplicas.SELF;
+import static io.sampo.cluster.control.catalog.ThreeReplicas.SHARD;
+import static io.sampo.cluster.control.catalog.ThreeReplicas.state;
+import static io.sampo.shard.model.ReplicaState.ACTIVE;
+import static io.sampo.shard.model.ReplicaState.DEAD;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.api.points.MissingShards;
+import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ReadOptions.Consistency;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.runtime.Scheduler;
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardReader;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ShardRouterTest {
+  private static final ShardWriteRequest NOTHING =
+      new ShardWriteRequest.Schema(new UpdateOperation.DeleteVectorName("none"));
+
+  /** A timeout shorter than the default write timeout. */
+  private static final Duration SOON = Duration.ofSeconds(4);
+
+  /** Hop budget of a write that must not be forwarded again. */
+  private static final int NO_HOPS = 0;
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private static final ReadOptions OF_ALL =
+      new ReadOptions(new Consistency.Level(Consistency.Name.ALL), null);
+
+  private static final ShardReader UNREACHABLE =
+      rejecting(new Rejection.Internal("the peer cannot answer"));
+  private static final ShardReader SILENT =
+      new StubShardView(
+          _ ->
+              CompletableFuture.failedFuture(
+                  new SilentPeerException(new Rejection.Internal("no heartbeats"))));
+  private static final ShardReader GONE =
+      rejecting(new Rejection.Precondition("no local replica of shard 0"));
+  private static final ShardReader NOT_READY =
+      rejecting(new Rejection.ShardUnavailable("the replica is Partial"));
+  private static final ShardReader FIVE =
+      new StubShardView(_ -> CompletableFuture.completedFuture(5L));
+
+  private final LocalShardReader here = StubLocalReplica.unread("here");
+  private volatile ShardReader there = StubLocalReplica.unread("there");
+  private final StubLocalReplica own = new StubLocalReplica(here);
+  private final Catalog catalog = new Catalog(state(1, ACTIVE, ACTIVE, ACTIVE));
+
+  private final List<PeerId> handedTo = new ArrayList<>();
+  private final List<PeerId> viewed = new CopyOnWriteArrayList<>();
+  private final Set<Object> cold = new HashSet<>();
+  private final Set<PeerId> ownZone = new HashSet<>();
+  private final Set<Object> alive = new HashSet<>(Set.of(SELF));
+  private final ShardRouter router = router();
+
+  private ShardRouter router() {
+    return router(SystemScheduler.INSTANCE);
+  }
+
+  private ShardRouter router(Scheduler scheduler) {
+    var alone = ClusterMembershipView.alone(SELF);
+    var peers =
+        (ClusterMembershipView)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClusterMembershipView.class},
+                (_, method, arguments) ->
+                    switch (method.getName()) {
+                      case "isCold" -> cold.contains(arguments[0]);
+                      case "isAlive" -> alive.contains(arguments[0]);
+                      default -> method.invoke(alone, arguments);
+                    });
+    var replication = StubReplication.of(catalog, SELF, peers);
+    return new ShardRouter(
+        SHARD,
+        new ShardRouter.Dependencies(
+            _ -> own.handle(),
+            new StubRemoteReplicas(),
+            replication.sets(),
+            peers,
+            ownZone::contains,
+            replication.writeLeader(),
+            replication.verifier(),
+            replication.deactivation(),
+            new ReshardingWriteFence(catalog),
+            scheduler));
+  }
+
+  /** A stub of the replicas on other peers. */
+  private final class StubRemoteReplicas implements RemoteShardClient {
+    @Override
+    public CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ShardReader view(PeerId peer, ReplicaId replica) {
+      viewed.add(peer);
+      return there;
+    }
+
+    @Override
+    public CompletionStage<UpdateResult> write(
+        PeerId peer,
+        ReplicaId replica,
+        ShardWriteRequest write,
+        WriteOptions options,
+        int hops,
+        Optional<Handover> handover,
+        Duration limit,
+        Duration maxSilence) {
+      handedTo.add(peer);
+      return CompletableFuture.completedFuture(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+    }
+  }
+
+  /** A stub remote shard view that responds to every read with the result of {@code end}. */
+  private record StubShardView(Function<ShardReadRequest<?>, CompletionStage<?>> end)
+      implements ShardReader {
+    @Override
+    @SuppressWarnings("unchecked") // each test stubs a result of the type that it reads
+    public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+      return (CompletionStage<A>) end.apply(request);
+    }
+  }
+
+  private static ShardReader rejecting(Rejection why) {
+    return new StubShardView(_ -> CompletableFuture.failedFuture(new RejectedException(why)));
+  }
+
+  /** Returns a view that sends each read to the next of {@code views}, repeating the last one. */
+  private static ShardReader inTurn(ShardReader... views) {
+    var asked = new AtomicInteger();
+    return new StubShardView(
+        request ->
+            views[Math.min(asked.getAndIncrement(), views.length - 1)].read(
+                request, Deadline.in("Count", PATIENCE)));
+  }
+
+  @Test
+  void theReplicaHereIsReadFirst() {
+    assertThat(router.view()).isSameAs(here);
+  }
+
+  /** Returns the peers that two reads go to. Both are rejected, so latency plays no part. */
+  private List<Long> twoReads() {
+    alive.addAll(List.of(new PeerId(2), new PeerId(3)));
+    there = rejecting(new Rejection.BadInput("not measured"));
+    viewed.clear();
+    assertThat(patientCount()).isCompletedExceptionally();
+    assertThat(patientCount()).isCompletedExceptionally();
+    return viewed.stream().map(PeerId::value).toList();
+  }
+
+  @Test
+  void aPeerInTheOwnZoneIsReadFirstUnlessItWarmsUp() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    ownZone.add(new PeerId(3));
+    assertThat(twoReads()).containsExactly(3L, 3L);
+
+    cold.add(new PeerId(3));
+    assertThat(twoReads()).containsExactly(2L, 2L);
+  }
+
+  @Test
+  void aPeerRecoveringAnotherShardIsReadLast() {
+    var serving = Map.of(2L, ACTIVE, 3L, ACTIVE);
+    catalog.publish(state(2, Map.of(0, serving, 1, Map.of(2L, DEAD, 3L, ACTIVE))));
+    assertThat(twoReads()).containsExactly(3L, 3L);
+
+    catalog.publish(state(3, Map.of(0, serving, 1, serving)));
+    assertThat(twoReads()).containsExactlyInAnyOrder(2L, 3L);
+  }
+
+  @Test
+  void aPartialReadDoesNotWaitForPeersThatAreDown() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    var missing = MissingShards.create();
+
+    assertThat(patientCount(ReadOptions.DEFAULT.partial(missing))).isCompletedWithValue(0L);
+    assertThat(missing.ids()).containsExactly(0);
+    assertThat(viewed).isEmpty();
+  }
+
+  @Test
+  void aPartialReadSkipsAShardThatCannotMeetItsConsistency() {
+    catalog.publish(state(2, ACTIVE, ACTIVE, DEAD));
+    var missing = MissingShards.create();
+
+    assertThat(patientCount(OF_ALL.partial(missing))).isCompletedWithValue(0L);
+    assertThat(missing.ids()).containsExactly(0);
+  }
+
+  @Test
+  void aReadWaitsForANewReplicaThatDoesNotKnowYetThatItServes() {
+    catalog.publish(state(2, ACTIVE, DEAD, DEAD));
+    own.arrival = new CompletableFuture<>();
+
+    var read =
+        router
+            .view()
+            .read(new ShardReadRequest.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
+            .toCompletableFuture();
+    assertThat(read).isNotDone();
+    own.arrival.complete(null);
+
+    // The read reaches the replica now, and fails because its view is a stub.
+    assertThatThrownBy(() -> read.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        .hasMessageContaining("1 of 1 read operations failed:\n  read");
+  }
+
+  @Test
+  void aReplicaThatBeginsToServeWhileARouteIsSoughtIsFound() {
+    catalog.publish(state(2, ACTIVE, DEAD, DEAD));
+    own.emptyViews = 1;
+
+    assertThat(router.view()).isInstanceOf(QuorumShardReader.class);
+  }
+
+  @Test
+  void aReadThatComesToAReplicaThatIsGoneLooksForItsWayAgain() {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+    there = GONE;
+    var read = patientCount();
+    assertThat(read).isNotDone();
+
+    there = FIVE;
+
+    assertThat(read).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  /** This peer's catalog shows the second replica as serving, but not yet the first as dropped. */
+  @Test
+  void aReadThatFindsOneReplicaGoneAndOneNotReadyLooksForItsWayAgain() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    there = inTurn(GONE, NOT_READY, FIVE);
+
+    assertThat(patientCount()).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void aReadWaitsForAReplicaElsewhereThatIsNotReadyWhereTheOtherIsLost() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    there = inTurn(NOT_READY, UNREACHABLE, FIVE);
+
+    assertThat(patientCount()).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void aReadOfAllReplicasWaitsForOneThatIsNotReady() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    there = inTurn(FIVE, NOT_READY, FIVE);
+
+    assertThat(patientCount(OF_ALL)).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void retriesSilentPeersWhenNoOtherReplicaIsLeft() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+
+    there = inTurn(SILENT, SILENT, SILENT, UNREACHABLE, UNREACHABLE, SILENT, FIVE);
+    assertThat(patientCount()).succeedsWithin(PATIENCE).isEqualTo(5L);
+    there = inTurn(FIVE, SILENT, FIVE);
+    assertThat(patientCount(OF_ALL)).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void stopsRetryingASilentPeerThatRefusesConnections() {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+    there = inTurn(SILENT, UNREACHABLE, FIVE);
+
+    assertThat(patientCount())
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("cannot answer");
+  }
+
+  @Test
+  void partialReadSkipsASilentPeer() {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+    alive.add(OTHER);
+    there = inTurn(SILENT, FIVE);
+
+    assertThat(patientCount(ReadOptions.DEFAULT.partial(MissingShards.create())))
+        .succeedsWithin(PATIENCE)
+        .isEqualTo(0L);
+  }
+
+  @Test
+  void aReadOfAllReplicasEndsAtOnceWhereOneIsLost() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    there = inTurn(UNREACHABLE, NOT_READY, FIVE);
+
+    assertThat(patientCount(OF_ALL)).isCompletedExceptionally();
+  }
+
+  @Test
+  void aReadThatNoPeerFinishesBeforeItsDeadlineTimesOut() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    there = UNREACHABLE;
+    var expired = Deadline.in("Count", Duration.ofSeconds(-1));
+
+    assertThat(router.view().read(new ShardReadRequest.Count(Filter.ALL, true), expired))
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("Timeout");
+  }
+
+  @Test
+  void aReadThatWaitsInVainTellsWhatEachReplicaSaid() {
+    own.caughtUp = false;
+    there = UNREACHABLE;
+
+    assertThat(patientCount())
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("3 of 3 read operations failed")
+        .withMessageContaining("the replica does not know yet whether it has all writes")
+        .withMessageContaining("the peer cannot answer");
+  }
+
+  @Test
+  void aReadThatFailsElsewhereWaitsForTheReplicaHere() {
+    own.caughtUp = false;
+    there = UNREACHABLE;
+    var read = patientCount();
+    assertThat(read).isNotDone();
+
+    own.caughtUp = true;
+
+    // The read reaches the local replica now, and fails because its view is a stub.
+    assertThatThrownBy(() -> read.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        .hasRootCauseInstanceOf(UnsupportedOperationException.class);
+  }
+
+  @Test
+  void aReadThatFailsElsewhereEndsAtOnceWhereTheReplicaHereIsDead() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    own.caughtUp = false;
+    there = UNREACHABLE;
+
+    assertThat(patientCount()).isCompletedExceptionally();
+  }
+
+  private CompletableFuture<Long> patientCount() {
+    return patientCount(ReadOptions.DEFAULT);
+  }
+
+  private CompletableFuture<Long> patientCount(ReadOptions options) {
+    return router
+        .retryingView(options)
+        .read(new ShardReadRequest.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
+        .toCompletableFuture();
+  }
+
+  /**
+   * The catalog decides, because a full disk can prevent the replica from persisting its Dead
+   * state.
+   */
+  @Test
+  void aReplicaCommittedAsDeadIsNotRead() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+
+    assertThat(router.view()).isNotSameAs(here);
+    catalog.publish(state(3, DEAD, DEAD, DEAD));
+    assertThatThrownBy(router::view).isInstanceOf(RejectedException.class);
+  }
+
+  /** Strong ordering routes writes to the highest peer, regardless of its replica's state. */
+  @Test
+  void aReplicaThatHasNotHeardYetThatItIsDeadLeadsNoWrite() {
+    own.leads = true;
+    catalog.publish(state(2, Map.of(0, Map.of(0L, ACTIVE, 1L, DEAD))));
+
+    var written = router.write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.STRONG, null));
+
+    assertThat(written).succeedsWithin(PATIENCE);
+    assertThat(handedTo).containsExactly(new PeerId(0));
+  }
+
+  @Test
+  void aWriteWithoutHopsLeftWaitsForALeader() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    own.leads = true;
+
+    var write = router.write(NOTHING, WriteOptions.WAIT, NO_HOPS, Optional.empty());
+    assertThat(write).isNotDone();
+    catalog.publish(state(3, ACTIVE, DEAD, DEAD));
+
+    assertThat(write)
+        .succeedsWithin(Duration.ofSeconds(20))
+        .isEqualTo(new UpdateResult(1L, UpdateResult.Status.COMPLETED));
+    assertThat(handedTo).isEmpty();
+  }
+
+  @Test
+  void aWriteWithoutHopsLeftWaitsNoLongerThanItsTimeout() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    var hasty = new WriteOptions(true, WriteOptions.Ordering.WEAK, Duration.ofMillis(1));
+
+    var write = router.write(NOTHING, hasty, NO_HOPS, Optional.empty());
+
+    assertThatThrownBy(() -> write.get(SOON.toMillis(), TimeUnit.MILLISECONDS))
+        .cause()
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining("the peers do not agree on who leads shard 0");
+    assertThat(own.operations).isZero();
+    assertThat(handedTo).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({", 4, true", ", 8, false", "30, 8, true", "30, 40, false", "240, 70, false"})
+  void writeWaitsForAStartingLeaderWithinItsTimeout(
+      @Nullable Long timeoutSeconds, int startSeconds, boolean succeeds) {
+    catalog.publish(state(2, Map.of(0, Map.of(1L, ACTIVE))));
+    var time = new SteppedScheduler();
+    var timeout = timeoutSeconds == null ? null : Duration.ofSeconds(timeoutSeconds);
+
+    var write =
+        router(time).write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.WEAK, timeout));
+    time.pass(startSeconds);
+    own.leads = true;
+    time.pass(1);
+
+    assertThat(write.state()).isEqualTo(succeeds ? Future.State.SUCCESS : Future.State.FAILED);
+  }
+
+  /** Runs its tasks once per second of virtual time, whatever their delays. */
+  private static final class SteppedScheduler implements Scheduler {
+    private final List<Runnable> tasks = new ArrayList<>();
+    private long nanos;
+
+    void pass(int seconds) {
+      for (int i = 0; i < seconds; i++) {
+        nanos += TimeUnit.SECONDS.toNanos(1);
+        var due = List.copyOf(tasks);
+        tasks.clear();
+        due.forEach(Runnable::run);
+      }
+    }
+
+    @Override
+    public long nanoTime() {
+      return nanos;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      tasks.add(task);
+    }
+
+    @Override
+    public void later(Duration delay, Executor executor, Runnable task) {
+      execute(task);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
+      return future;
+    }
+  }
+
+  @Test
+  void aWriteIsForwardedToTheLeader() {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+
+    assertThat(router.write(NOTHING, WriteOptions.WAIT))
+        .succeedsWithin(Duration.ofSeconds(20))
+        .isEqualTo(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+    assertThat(handedTo).containsExactly(OTHER);
+  }
+}

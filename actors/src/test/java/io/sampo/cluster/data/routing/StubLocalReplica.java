@@ -1,0 +1,87 @@
+package io.sampo.cluster.data.routing;
+
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicatedWriteFutures;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.WriteEffect;
+import io.sampo.shard.port.WriteCompletionFutures;
+import io.sampo.storage.shard.LocalShardReader;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** A stub of the local replica of a shard. Also creates stub views to compare by identity. */
+final class StubLocalReplica {
+  private final ReplicaHandle handle;
+
+  /** True if the replica considers itself the write leader. */
+  boolean leads;
+
+  /** True if the replica is caught up. It serves reads only then. */
+  volatile boolean caughtUp = true;
+
+  /** Completes when a newly created replica starts serving. */
+  CompletableFuture<Void> arrival = CompletableFuture.completedFuture(null);
+
+  /** Number of further calls for which the replica returns no view. */
+  int emptyViews;
+
+  /** Number of operations received. Each is applied immediately and is not replicated. */
+  long operations;
+
+  /**
+   * Creates a serving replica.
+   *
+   * @param data the view that it returns to readers
+   */
+  StubLocalReplica(LocalShardReader data) {
+    handle =
+        (ReplicaHandle)
+            Proxy.newProxyInstance(
+                ReplicaHandle.class.getClassLoader(),
+                new Class<?>[] {ReplicaHandle.class},
+                (_, method, arguments) ->
+                    switch (method.getName()) {
+                      case "view" ->
+                          Optional.of(data)
+                              .filter(_ -> caughtUp && arrival.isDone() && --emptyViews < 0);
+                      case "arrival" -> arrival;
+                      case "state" -> ReplicaState.ACTIVE;
+                      case "damage" -> Optional.empty();
+                      case "leads" -> leads;
+                      case "leadershipEpoch" -> 1;
+                      case "submit" -> submit();
+                      case "whileOpen" -> ((Supplier<?>) arguments[0]).get();
+                      default -> throw new UnsupportedOperationException(method.getName());
+                    });
+  }
+
+  private ReplicatedWriteFutures submit() {
+    operations++;
+    var done = CompletableFuture.completedFuture(operations);
+    return new ReplicatedWriteFutures(
+        new WriteCompletionFutures(done, done),
+        CompletableFuture.completedFuture(List.of()),
+        CompletableFuture.completedFuture(WriteEffect.NONE));
+  }
+
+  Optional<ReplicaHandle> handle() {
+    return Optional.of(handle);
+  }
+
+  /** Returns a stub view on which every read fails. */
+  static LocalShardReader unread(String name) {
+    return (LocalShardReader)
+        Proxy.newProxyInstance(
+            LocalShardReader.class.getClassLoader(),
+            new Class<?>[] {LocalShardReader.class},
+            (_, method, _) -> {
+              if (method.getName().equals("toString")) {
+                return name;
+              }
+              throw new UnsupportedOperationException(method.getName());
+            });
+  }
+}

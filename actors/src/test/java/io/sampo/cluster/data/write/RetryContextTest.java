@@ -1,0 +1,25 @@
+package io.sampo.cluster.data.write;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.data.write.ShardUpdateDispatcher.RetryContext;
+import io.sampo.storage.model.WriteOptions;
+import org.junit.jupiter.api.Test;
+
+class RetryContextTest {
+  private final RetryContext write =
+      new RetryContext(new RequestIds(1).begin(), WriteOptions.WAIT, SECONDS.toNanos(60));
+
+  @Test
+  void retriesForTenSecondsAfterTheFirstFence() {
+    var fencedTwice = write.retry(SECONDS.toNanos(9)).retry(SECONDS.toNanos(15));
+
+    assertThat(fencedTwice.untilNanos()).isEqualTo(SECONDS.toNanos(19));
+  }
+
+  @Test
+  void retriesNoLongerThanTheRequestWaits() {
+    assertThat(write.retry(SECONDS.toNanos(55)).untilNanos()).isEqualTo(SECONDS.toNanos(60));
+  }
+}

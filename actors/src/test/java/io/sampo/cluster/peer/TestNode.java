@@ -1,0 +1,287 @@
+package io.sampo.cluster.peer;
+
+import com.typesafe.config.ConfigFactory;
+import io.sampo.cluster.backup.SnapshotSettings;
+import io.sampo.cluster.backup.store.S3BucketSettings;
+import io.sampo.cluster.data.collection.CollectionDefaults;
+import io.sampo.cluster.inference.InferenceSettings;
+import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.cluster.placement.balance.BalanceSettings;
+import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.cluster.wire.TestPeer;
+import io.sampo.runtime.http.HttpConnector;
+import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.NewCollection;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.schema.WalConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToLongFunction;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An in-process cluster peer.
+ *
+ * @param port the port for peer traffic
+ * @param control the current actor system of its control plane
+ */
+record TestNode(
+    PeerId id,
+    int port,
+    String uri,
+    LocalNode node,
+    ActorSystem<Void> system,
+    AtomicReference<ActorSystem<Void>> control,
+    MemoryBudget memory)
+    implements AutoCloseable {
+  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration ARCHIVE_INTERVAL = Duration.ofMillis(500);
+
+  @Override
+  public void close() {
+    get(node.stop());
+    system.terminate();
+    get(system.getWhenTerminated());
+  }
+
+  /** Creates collection {@code c} with two-dimensional vectors. */
+  void create(int shards, @Nullable Integer replicas, @Nullable ShardingMethod method) {
+    var settings =
+        new NewCollection(
+            VectorsConfig.unnamed(VectorParams.of(2, Distance.EUCLID)),
+            Map.of(),
+            shards,
+            method,
+            replicas,
+            null,
+            null,
+            null,
+            HnswConfig.UNSET,
+            OptimizersConfig.UNSET,
+            WalConfig.UNSET,
+            null,
+            null,
+            null);
+    get(node.collections().create("c", settings, PATIENCE));
+  }
+
+  /** Starts creating a fork of collection {@code c}. */
+  CompletionStage<Boolean> fork(String name) {
+    return node.collections()
+        .create(name, forkRequest(null, Map.of("sampo_fork_of", "c")), PATIENCE);
+  }
+
+  static NewCollection forkRequest(
+      @Nullable Integer shards, Map<String, @Nullable Object> metadata) {
+    return new NewCollection(
+        new VectorsConfig(false, Map.of()),
+        Map.of(),
+        shards,
+        null,
+        null,
+        null,
+        null,
+        null,
+        HnswConfig.UNSET,
+        OptimizersConfig.UNSET,
+        WalConfig.UNSET,
+        null,
+        null,
+        metadata);
+  }
+
+  /** Starts the peers of a cluster, and adds each to the list as soon as it runs. */
+  static void startAll(Path folder, int number, List<TestNode> peers) throws IOException {
+    for (int id = 1; id <= number; id++) {
+      peers.add(
+          start(
+              folder,
+              id,
+              FreePortAllocator.next(),
+              peers.stream().findFirst().map(TestNode::uri),
+              0));
+    }
+  }
+
+  static <T> T get(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+  }
+
+  /** Starts or restarts a peer on its data folder and the given port. */
+  static TestNode start(
+      Path folder, long id, int port, Optional<String> bootstrap, long bytesPerSecond) {
+    return start(folder, id, port, bootstrap, bytesPerSecond, Optional.empty());
+  }
+
+  /** Starts a peer that may store its snapshots and backups in a bucket. */
+  static TestNode start(
+      Path folder,
+      long id,
+      int port,
+      Optional<String> bootstrap,
+      long bytesPerSecond,
+      Optional<S3BucketSettings> bucket) {
+    return start(
+        folder,
+        id,
+        port,
+        bootstrap,
+        bytesPerSecond,
+        bucket,
+        InstantSource.system(),
+        new TestInstruments());
+  }
+
+  /** Starts a peer with its own wall clock, which records its metrics in {@code instruments}. */
+  static TestNode start(
+      Path folder,
+      long id,
+      int port,
+      Optional<String> bootstrap,
+      long bytesPerSecond,
+      Optional<S3BucketSettings> bucket,
+      InstantSource clock,
+      TestInstruments instruments) {
+    return start(
+        folder,
+        id,
+        port,
+        bootstrap,
+        bytesPerSecond,
+        bucket,
+        clock,
+        instruments,
+        ResidencySettings.UNLIMITED);
+  }
+
+  /** Starts a peer that may close its replicas. */
+  static TestNode start(
+      Path folder,
+      long id,
+      int port,
+      Optional<String> bootstrap,
+      long bytesPerSecond,
+      Optional<S3BucketSettings> bucket,
+      InstantSource clock,
+      TestInstruments instruments,
+      ResidencySettings residency) {
+    return start(
+        folder,
+        id,
+        port,
+        bootstrap,
+        bytesPerSecond,
+        bucket,
+        clock,
+        instruments,
+        residency,
+        DiskLimits.DEFAULTS);
+  }
+
+  /**
+   * The space for the history of a peer's WAL, and for its archives.
+   *
+   * @param journal settings below {@code sampo.journal}
+   */
+  record DiskLimits(Map<String, Long> journal, ToLongFunction<Path> archiveRoom) {
+    static final DiskLimits DEFAULTS = new DiskLimits(Map.of(), SnapshotSettings.FREE_SPACE);
+  }
+
+  static TestNode start(
+      Path folder,
+      long id,
+      int port,
+      Optional<String> bootstrap,
+      long bytesPerSecond,
+      Optional<S3BucketSettings> bucket,
+      InstantSource clock,
+      TestInstruments instruments,
+      ResidencySettings residency,
+      DiskLimits disk) {
+    var normal = NodeRoleAndLimits.NORMAL;
+    var storage = folder.resolve("peer-" + id);
+    var uri = "http://127.0.0.1:" + port;
+    var system =
+        TestPeer.system(
+            ConfigFactory.parseMap(
+                    Map.of(
+                        "pekko.persistence.journal.plugin",
+                        "sampo.journal",
+                        "sampo.journal.dir",
+                        storage.resolve("journal").toString()))
+                .withFallback(ConfigFactory.parseMap(disk.journal()).atPath("sampo.journal")));
+    var control = new AtomicReference<ActorSystem<Void>>();
+    var setup =
+        new DistributedModeSettings(
+            uri,
+            bootstrap,
+            false,
+            Duration.ofSeconds(2),
+            5,
+            128,
+            PATIENCE,
+            "1.20.0",
+            TestPeer.settings(port),
+            bytesPerSecond,
+            BalanceSettings.DEFAULTS,
+            () -> control.updateAndGet(_ -> SolePeerTest.controlSystem()));
+    var memory = MemoryBudget.unlimited();
+    var node =
+        get(
+            LocalNode.start(
+                system,
+                new LocalNode.Settings(
+                    storage,
+                    new SnapshotSettings(
+                        storage.resolve("snapshots"),
+                        true,
+                        bucket,
+                        false,
+                        HttpConnector.DEFAULT,
+                        ARCHIVE_INTERVAL,
+                        disk.archiveRoom()),
+                    InferenceSettings.NONE,
+                    CollectionDefaults.BUILT_IN,
+                    Long.MAX_VALUE,
+                    PATIENCE,
+                    1,
+                    1,
+                    1,
+                    clock,
+                    UUID::randomUUID,
+                    () -> id,
+                    _ -> new byte[0],
+                    System::nanoTime,
+                    new NodeRoleAndLimits(
+                        normal.listener(),
+                        normal.recoveryMode(),
+                        normal.maxConcurrentUpdates(),
+                        normal.resharding(),
+                        normal.transfers(),
+                        normal.optimizers(),
+                        normal.scrubBytesPerSecond(),
+                        residency,
+                        normal.upkeep()),
+                    new NodeMetrics(instruments),
+                    memory,
+                    Optional.of(setup))));
+    return new TestNode(new PeerId(id), port, uri, node, system, control, memory);
+  }
+}

@@ -1,5 +1,0 @@
-/** The client of the change stream behind "sampo changes". Must not know the command line. */
-@NullMarked
-package io.sampo.node.changes;
-
-import org.jspecify.annotations.NullMarked;

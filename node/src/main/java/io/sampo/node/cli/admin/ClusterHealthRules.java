@@ -1,0 +1,174 @@
+package io.sampo.node.cli.admin;
+
+import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
+import io.sampo.node.cli.admin.ClusterReport.Problem;
+import io.sampo.node.cli.admin.CollectionReplicaPlacement.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Detects the problems that the status command reports, from the state of peers and replicas. Has
+ * no side effects.
+ */
+final class ClusterHealthRules {
+  private static final String REGAIN_QUORUM =
+      "Start a majority of the peers, and check the network between them";
+
+  private ClusterHealthRules() {}
+
+  static boolean hasQuorum(List<ClusterReport.Peer> peers) {
+    var voters = peers.stream().filter(ClusterReport.Peer::voter).toList();
+    return voters.stream().filter(ClusterReport.Peer::up).count() > voters.size() / 2;
+  }
+
+  static List<Problem> ofCluster(Membership cluster, List<ClusterReport.Peer> peers) {
+    var problems = new ArrayList<Problem>();
+    // Check the quorum and the leader's liveness too. A node keeps reporting a leader for a while
+    // after that leader has gone down or lost its quorum.
+    boolean hasLeader =
+        hasQuorum(peers)
+            && peers.stream().anyMatch(peer -> peer.up() && peer.id() == cluster.leader());
+    if (cluster.enabled() && !hasLeader) {
+      problems.add(
+          new Problem(
+              Health.UNAVAILABLE,
+              "The cluster has no leader, so collections and peers cannot be changed",
+              REGAIN_QUORUM));
+    }
+    for (var peer : peers) {
+      if (!peer.up()) {
+        problems.add(
+            new Problem(
+                Health.DEGRADED,
+                "Peer %s (%s) is down".formatted(peer.id(), peer.uri()),
+                hasLeader
+                    ? "Restart it. If it is gone for good, run 'sampo drain %s'"
+                        .formatted(peer.id())
+                    : REGAIN_QUORUM));
+      }
+    }
+    return problems;
+  }
+
+  /** Reports the peers that have replicas but are no members, as after {@code --reinit}. */
+  static List<Problem> formerPeers(Membership cluster, List<CollectionReport> collections) {
+    return collections.stream()
+        .flatMap(collection -> collection.layout().replicas().stream())
+        .map(Replica::peerId)
+        .filter(peer -> cluster.enabled() && !cluster.peers().containsKey(peer))
+        .distinct()
+        .map(
+            peer ->
+                new Problem(
+                    Health.DEGRADED,
+                    "Peer %s has replicas, but is not a member".formatted(peer),
+                    "Start it with --reinit --bootstrap. If it is gone for good, send DELETE /cluster/peer/%s?force=true"
+                        .formatted(peer)))
+        .toList();
+  }
+
+  static Optional<Problem> overdueArchive(ArchiveClient.Status archive) {
+    return archive.overdue()
+        ? Optional.of(
+            new Problem(
+                Health.DEGRADED,
+                "The archive of '%s' is overdue%s"
+                    .formatted(
+                        archive.collection(),
+                        archive.error() == null ? "" : ": " + archive.error()),
+                "Check the backup store, and that every shard has an active replica"))
+        : Optional.empty();
+  }
+
+  static Optional<Problem> damagedArchive(ArchiveClient.Status archive) {
+    return Optional.ofNullable(archive.damage())
+        .map(
+            damage ->
+                new Problem(
+                    Health.DEGRADED,
+                    "The archive of '%s' was damaged: %s".formatted(archive.collection(), damage),
+                    "Find out what else writes to the backup store. 'sampo restore --ranges' lists what can be restored"));
+  }
+
+  /** Returns the problem if a shard has no reachable replica that serves reads. */
+  static Optional<Problem> unavailableShards(
+      String name, CollectionReplicaPlacement layout, Predicate<Replica> reachable) {
+    long available =
+        shards(layout)
+            .filter(
+                shard ->
+                    isBeingCreated(shard, layout)
+                        || shard.stream().filter(reachable).anyMatch(Replica::servesReads))
+            .count();
+    return available >= layout.shardCount()
+        ? Optional.empty()
+        : Optional.of(
+            new Problem(
+                Health.UNAVAILABLE,
+                "Collection '%s' has no active replica for %s of %s shards"
+                    .formatted(name, layout.shardCount() - available, layout.shardCount()),
+                "Bring the replicas back, restore the collection from a backup, or run 'sampo promote-replica'"));
+  }
+
+  /** Reports a problem if a shard has a failed replica, or fewer in-sync replicas than wanted. */
+  static Optional<Problem> missingReplicas(
+      String name, CollectionReplicaPlacement layout, Predicate<Replica> reachable, int wanted) {
+    long affected =
+        shards(layout)
+            .filter(
+                shard ->
+                    !isBeingCreated(shard, layout)
+                        && lacksReplicas(shard, layout, reachable, wanted))
+            .count();
+    return affected == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Problem(
+                Health.DEGRADED,
+                "Collection '%s' lacks replicas for %s of %s shards"
+                    .formatted(name, affected, layout.shardCount()),
+                "Replicas recover when their peers are up. See 'sampo status --replicas'"));
+  }
+
+  private static boolean lacksReplicas(
+      List<Replica> shard,
+      CollectionReplicaPlacement layout,
+      Predicate<Replica> reachable,
+      int wanted) {
+    if (shard.stream()
+        .anyMatch(replica -> !reachable.test(replica) || replica.state().equals("Dead"))) {
+      return true;
+    }
+    long complete =
+        shard.stream()
+            .filter(replica -> replica.servesReads() || replica.state().equals("Listener"))
+            .count();
+    long kept = shard.stream().filter(replica -> !layout.isMoveTarget(replica)).count();
+    // The API does not report a shard key's replication factor. For shards with a key, compare with
+    // the number of existing replicas instead.
+    return complete < (shard.getFirst().shardKey().isMissingNode() ? wanted : kept);
+  }
+
+  /** Returns true for a shard that is not expected to serve yet. */
+  private static boolean isBeingCreated(List<Replica> shard, CollectionReplicaPlacement layout) {
+    var first = shard.getFirst();
+    var resharding = layout.resharding();
+    return (resharding != null
+            && resharding.addsShard()
+            && resharding.shardIds().contains(first.shardId()))
+        || shard.stream().allMatch(replica -> replica.state().equals("Initializing"))
+        || (shard.size() == 1 && first.shardKey().isValueNode() && first.state().equals("Partial"));
+  }
+
+  /** Returns the replicas, grouped by shard. */
+  static Stream<List<Replica>> shards(CollectionReplicaPlacement layout) {
+    return layout.replicas().stream()
+        .collect(Collectors.groupingBy(Replica::shardId))
+        .values()
+        .stream();
+  }
+}

@@ -1,0 +1,212 @@
+package io.sampo.node.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
+import io.sampo.node.cli.admin.ClusterReport.Problem;
+import io.sampo.node.cli.admin.CollectionReplicaPlacement.Replica;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Collects a {@link ClusterReport} from one node. A read-only API key is enough. */
+public final class ClusterInspector {
+  /**
+   * Timeout of the queried node's requests to other peers. A peer that does not respond in time is
+   * reported as down.
+   */
+  private static final int PEER_TIMEOUT_SECONDS = 3;
+
+  private final RestClient client;
+  private final Membership cluster;
+  private final JsonNode peerTelemetry;
+  private final Set<Long> learners;
+  private final JsonNode issues;
+  private final Set<String> issueIds;
+  private final List<Problem> problems = new ArrayList<>();
+
+  private ClusterInspector(RestClient client, Membership cluster)
+      throws AdminException, InterruptedException {
+    this.client = client;
+    this.cluster = cluster;
+    peerTelemetry =
+        cluster.enabled()
+            ? client.get("/cluster/telemetry?timeout=" + PEER_TIMEOUT_SECONDS).at("/cluster/peers")
+            : MissingNode.getInstance();
+    learners = learners(client, peerTelemetry);
+    issues = client.get("/issues").path("issues");
+    issueIds = Set.copyOf(issues.findValuesAsText("id"));
+  }
+
+  /** Returns the peers without a vote. Only the overview tells that of a peer that is down. */
+  private static Set<Long> learners(RestClient client, JsonNode peerTelemetry)
+      throws AdminException, InterruptedException {
+    if (peerTelemetry.valueStream().allMatch(peer -> peer.at("/details/is_voter").asBoolean())) {
+      return Set.of();
+    }
+    return overview(client)
+        .path("peers")
+        .valueStream()
+        .filter(peer -> !peer.path("voter").asBoolean(true))
+        .map(peer -> peer.path("peer_id").asLong())
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the cluster overview, or a missing node if the server lacks that route. */
+  static JsonNode overview(RestClient client) throws AdminException, InterruptedException {
+    try {
+      return client.get("/cluster/overview");
+    } catch (AdminException e) {
+      if (e.kind() != Kind.BAD_RESPONSE) {
+        throw e;
+      }
+      return MissingNode.getInstance();
+    }
+  }
+
+  /** Reports on the peers and the named collections, or all collections if the list is empty. */
+  public static ClusterReport inspect(RestClient client, List<String> collections)
+      throws AdminException, InterruptedException {
+    var cluster = Membership.read(client);
+    if (cluster.stopped()) {
+      throw new AdminException(
+          Kind.UNREACHABLE,
+          "Peer %s has left the cluster or is stopping".formatted(cluster.self()));
+    }
+    return new ClusterInspector(client, cluster).report(collections);
+  }
+
+  static List<String> collectionNames(RestClient client)
+      throws AdminException, InterruptedException {
+    return client.get("/collections").findValuesAsText("name").stream().sorted().toList();
+  }
+
+  private ClusterReport report(List<String> named) throws AdminException, InterruptedException {
+    var collections = new ArrayList<CollectionReport>();
+    for (var name :
+        named.isEmpty() ? collectionNames(client) : named.stream().distinct().toList()) {
+      try {
+        collections.add(collection(name));
+      } catch (AdminException e) {
+        boolean justDeleted = named.isEmpty() && e.kind() == Kind.NOT_FOUND;
+        if (!justDeleted) {
+          throw e;
+        }
+      }
+    }
+    var draining = cluster.enabled() ? PeerDrainClient.running(client).keySet() : Set.<Long>of();
+    var peers = new ArrayList<ClusterReport.Peer>();
+    cluster
+        .peers()
+        .forEach((id, uri) -> peers.add(peer(id, uri, draining.contains(id), collections)));
+    peers.sort(Comparator.comparing(ClusterReport.Peer::uri));
+    problems.addAll(0, ClusterHealthRules.formerPeers(cluster, collections));
+    problems.addAll(0, ClusterHealthRules.ofCluster(cluster, peers));
+    var standby = StandbyReport.read(client).map(report -> report.about(named));
+    standby.ifPresent(report -> problems.addAll(report.problems()));
+    var archives =
+        new ArchiveClient(client)
+            .status().stream()
+                .filter(archive -> named.isEmpty() || named.contains(archive.collection()))
+                .toList();
+    archives.forEach(
+        archive -> ClusterHealthRules.overdueArchive(archive).ifPresent(problems::add));
+    archives.forEach(
+        archive -> ClusterHealthRules.damagedArchive(archive).ifPresent(problems::add));
+    issues.forEach(issue -> problems.add(recommendation(issue)));
+    return new ClusterReport(
+        Health.worst(problems), peers, collections, problems, standby.orElse(null), archives);
+  }
+
+  private ClusterReport.Peer peer(
+      long id, String uri, boolean draining, List<CollectionReport> collections) {
+    var role = peerTelemetry.at("/" + id + "/details/role");
+    long replicas =
+        collections.stream()
+            .flatMap(collection -> collection.layout().replicas().stream())
+            .filter(replica -> replica.peerId() == id)
+            .count();
+    return new ClusterReport.Peer(
+        id,
+        uri,
+        isUp(id),
+        role.isTextual() ? role.asText().toLowerCase(Locale.ROOT) : null,
+        !learners.contains(id),
+        id == cluster.self(),
+        draining,
+        replicas);
+  }
+
+  private boolean isUp(long peer) {
+    var telemetry = peerTelemetry.path(Long.toString(peer));
+    return telemetry.path("responsive").asBoolean()
+        && telemetry.at("/details/consensus_thread_status/err").isMissingNode();
+  }
+
+  private boolean isReachable(String collection, Replica replica) {
+    boolean local = !cluster.enabled() || replica.peerId() == cluster.self();
+    return local
+        ? !issueIds.contains("SHARD_SET_ASIDE/" + collection + "/" + replica.shardId())
+        : isUp(replica.peerId());
+  }
+
+  private CollectionReport collection(String name) throws AdminException, InterruptedException {
+    var layout = CollectionReplicaPlacement.read(client, name);
+    Predicate<Replica> reachable = replica -> isReachable(name, replica);
+    var found = new ArrayList<Problem>();
+    ClusterHealthRules.unavailableShards(name, layout, reachable).ifPresent(found::add);
+    Long points = null;
+    // Collection info is available only if every shard responds.
+    if (found.isEmpty()) {
+      var info = info(name, found);
+      points = info.has("points_count") ? info.path("points_count").asLong() : null;
+      int wanted =
+          Math.min(info.at("/config/params/replication_factor").asInt(), cluster.peers().size());
+      ClusterHealthRules.missingReplicas(name, layout, reachable, wanted).ifPresent(found::add);
+    }
+    problems.addAll(found);
+    long active = layout.replicas().stream().filter(reachable).filter(Replica::servesReads).count();
+    return new CollectionReport(name, Health.worst(found), points, active, layout);
+  }
+
+  /**
+   * Fetches a collection's info. Returns a JSON {@code MissingNode} if it is unavailable, and adds
+   * any server error to the problem list {@code found}.
+   */
+  private JsonNode info(String name, List<Problem> found)
+      throws AdminException, InterruptedException {
+    try {
+      var info = client.get("/collections/" + RestClient.segment(name));
+      var error = info.at("/optimizer_status/error");
+      if (error.isTextual()) {
+        found.add(serverError(Health.DEGRADED, name, error.asText()));
+      }
+      return info;
+    } catch (AdminException e) {
+      if (e.kind() != Kind.UNAVAILABLE && e.kind() != Kind.THROTTLED) {
+        throw e;
+      }
+      found.add(serverError(Health.UNAVAILABLE, name, e.getMessage()));
+      return MissingNode.getInstance();
+    }
+  }
+
+  private static Problem serverError(Health health, String collection, String error) {
+    return new Problem(
+        health,
+        "Collection '%s' reports: %s".formatted(collection, error),
+        "Check the logs of its peers");
+  }
+
+  private static Problem recommendation(JsonNode issue) {
+    return new Problem(
+        Health.HEALTHY,
+        issue.path("description").asText(),
+        issue.at("/solution/refactor").asText(issue.at("/solution/immediate/message").asText()));
+  }
+}

@@ -1,0 +1,93 @@
+package io.sampo.node.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.node.cli.admin.AdminException.Kind;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Changes the number of a collection's shards to a target. That takes one operation, except on
+ * older servers: they ignore the target and add or remove one shard per request.
+ */
+public final class Resharder {
+  private final RestClient client;
+  private final Poller poller;
+  private final String collection;
+
+  public Resharder(RestClient client, Poller poller, String collection) {
+    this.client = client;
+    this.poller = poller;
+    this.collection = collection;
+  }
+
+  /**
+   * Adds or removes shards until there are {@code target}, after waiting for any running
+   * resharding. Idempotent.
+   *
+   * @param key the shard key, or a JSON {@code MissingNode} with automatic sharding
+   * @return the number of operations that this call ran
+   */
+  public int run(JsonNode key, int target) throws AdminException, InterruptedException {
+    int shards =
+        awaitIdle(Progress.indeterminate("Waiting for a running resharding")).shardsOf(key);
+    int steps = 0;
+    for (; shards != target; steps++) {
+      int from = shards;
+      var progress =
+          Progress.indeterminate("Resharding from %s to %s shards".formatted(from, target));
+      poller.report(progress);
+      poller.retry(() -> startUnlessStarted(key, from, target));
+      poller.pause();
+      shards = awaitIdle(progress).shardsOf(key);
+      if (shards != target && shards != from + Integer.signum(target - from)) {
+        throw new AdminException(
+            Kind.ABORTED,
+            "Resharding was aborted or overtaken by another one: the shard count is %s, not %s"
+                .formatted(shards, target));
+      }
+    }
+    return steps;
+  }
+
+  /** Aborts the running resharding, and waits until it is rolled back. */
+  public void abort() throws AdminException, InterruptedException {
+    if (!CollectionReplicaPlacement.read(client, collection).rollsBack()) {
+      client.post(
+          CollectionReplicaPlacement.path(collection), Map.of("abort_resharding", Map.of()));
+    }
+    awaitIdle(Progress.indeterminate("Rolling back the resharding"));
+  }
+
+  /**
+   * Starts adding or removing shards. Does nothing and returns false if a resharding is running or
+   * the shard count has changed. An earlier request may have taken effect even though it reported
+   * an error.
+   */
+  private boolean startUnlessStarted(JsonNode key, int from, int to)
+      throws AdminException, InterruptedException {
+    var layout = CollectionReplicaPlacement.read(client, collection);
+    if (layout.reshards() || layout.shardsOf(key) != from) {
+      return false;
+    }
+    var start =
+        new TreeMap<String, Object>(
+            Map.of("direction", to > from ? "up" : "down", "shard_number", to));
+    if (!key.isMissingNode()) {
+      start.put("shard_key", key);
+    }
+    client.post(CollectionReplicaPlacement.path(collection), Map.of("start_resharding", start));
+    return true;
+  }
+
+  private CollectionReplicaPlacement awaitIdle(Progress progress)
+      throws AdminException, InterruptedException {
+    while (true) {
+      var layout = poller.retry(() -> CollectionReplicaPlacement.read(client, collection));
+      if (!layout.reshards()) {
+        return layout;
+      }
+      poller.report(progress);
+      poller.pause();
+    }
+  }
+}

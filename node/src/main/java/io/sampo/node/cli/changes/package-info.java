@@ -1,0 +1,5 @@
+/** The client of the change stream behind "sampo changes". Must not know the command line. */
+@NullMarked
+package io.sampo.node.cli.changes;
+
+import org.jspecify.annotations.NullMarked;

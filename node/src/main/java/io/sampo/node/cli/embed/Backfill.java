@@ -1,0 +1,252 @@
+package io.sampo.node.cli.embed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.admin.Progress;
+import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.admin.TextHash;
+import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.rows.BadValueException;
+import io.sampo.node.cli.rows.DataException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+
+/**
+ * One run, which needs no checkpoint: the points show what is done. Each pass embeds again the
+ * points whose text no longer has the stored {@link TextHash}, and then those that lack the vector.
+ */
+public final class Backfill implements AutoCloseable {
+  /** Clients that keep writing leave work for every pass. */
+  private static final int MAX_PASSES = 5;
+
+  /** Bounds the memory of the rejected texts, which later passes do not send again. */
+  private static final int MAX_REJECTED_TEXTS = 100_000;
+
+  private static final int PROGRESS_STEPS = 20;
+
+  /** The step of a pass for one page. */
+  @FunctionalInterface
+  private interface PageStep {
+    void run(JsonNode shardKey, List<StoredPoint> page, Pass pass)
+        throws AdminException, DataException, InterruptedException;
+  }
+
+  private final EmbedOptions options;
+  private final Poller poller;
+  private final Consumer<String> warnings;
+  private final EmbedTarget target;
+  private final VectorSetup setup;
+  private final BatchWriter writer;
+  private final ExecutorService threads;
+  private final Map<TextHash, String> rejectedTexts = new HashMap<>();
+  private CollectionDefinition collection;
+
+  /** The points that the first pass has to fill, or 0 after it. */
+  private long expected;
+
+  /** Checks the options against the collection and the model, and changes nothing. */
+  public Backfill(EmbedOptions options, RestClient client, Poller poller, Consumer<String> warnings)
+      throws AdminException, DataException, InterruptedException {
+    this.options = options;
+    this.poller = poller;
+    this.warnings = warnings;
+    target = new EmbedTarget(client, poller, options);
+    collection = target.read();
+    setup = new VectorSetup(target, options, collection);
+    writer = new BatchWriter(target, poller, options, setup.document());
+    threads =
+        Executors.newFixedThreadPool(
+            options.parallel(), Thread.ofPlatform().name("embed-", 0).daemon().factory());
+  }
+
+  public EmbedReport run() throws AdminException, DataException, InterruptedException {
+    new Preflight(target, options, collection).check(!setup.continues());
+    if (options.keepHashes()
+        && !setup.hasHashes()
+        && target.count(filter("must", options.vector())).orElse(0) > 0) {
+      warnings.accept(
+          "--keep-hashes has no effect on the points that have the vector already, so their edits are not found");
+    }
+    setup.begin(warnings);
+    var lacking = filter("must_not", options.vector());
+    expected = target.count(lacking).orElse(collection.points());
+    long embedded = 0;
+    // A run with a filter does not see the edits of the other points.
+    boolean keepHashes = options.keepHashes() || options.filter().isPresent();
+    for (int number = 1; ; number++) {
+      var pass = new Pass();
+      poller.report(
+          Progress.indeterminate("Pass " + number + ": looking for new and edited texts"));
+      if (setup.hasHashes()) {
+        scan(filter("must", options.hashVector()), this::renew, pass);
+      }
+      scan(lacking, this::fill, pass);
+      expected = 0;
+      embedded += pass.stored;
+      keepHashes |= pass.sawEdits();
+      collection = target.read();
+      if (pass.isSettled() || number == MAX_PASSES) {
+        return finish(pass, embedded, keepHashes);
+      }
+    }
+  }
+
+  /** Returns the user's filter with one more condition. A tenant's must stay at the top level. */
+  private ObjectNode filter(String clause, String vector) {
+    ObjectNode filter = options.filter().orElseGet(JsonNodeFactory.instance::objectNode).deepCopy();
+    var given = filter.path(clause);
+    var conditions = filter.putArray(clause);
+    (given.isObject() ? List.of(given) : given).forEach(conditions::add);
+    conditions.addObject().put("has_vector", vector);
+    return filter;
+  }
+
+  private RequestLimits limits() {
+    return RequestLimits.of(collection, options.parallel());
+  }
+
+  private void scan(ObjectNode filter, PageStep step, Pass pass)
+      throws AdminException, DataException, InterruptedException {
+    Object hashes = setup.hasHashes() ? List.of(options.hashVector()) : false;
+    var request = Map.of("filter", filter, "with_payload", options.paths(), "with_vector", hashes);
+    for (var key : collection.partitions()) {
+      try {
+        var scan = new PointPager(target, key, request, limits().pagePoints());
+        while (scan.hasNext()) {
+          step.run(key, scan.next(), pass);
+        }
+      } catch (AdminException e) {
+        if (e.kind().isTransient() || target.read().partitions().contains(key)) {
+          throw e;
+        }
+        // The shard key was deleted with its points.
+      }
+    }
+  }
+
+  /** Replaces outdated vectors, or deletes them if the new text has none. */
+  private void renew(JsonNode shardKey, List<StoredPoint> page, Pass pass)
+      throws AdminException, DataException, InterruptedException {
+    var updates = new ArrayList<VectorUpdate>();
+    for (var point : page) {
+      var text = point.usableText(options.source());
+      var hash = text.map(TextHash::of);
+      if (!hash.equals(point.hash())) {
+        pass.outdated++;
+        if (hash.isEmpty() || rejectedTexts.containsKey(hash.get())) {
+          target.discard(shardKey, point.id(), options.vector());
+        } else {
+          updates.add(VectorUpdate.of(point, text.orElseThrow(), options.source()));
+        }
+      }
+    }
+    for (var failure : write(shardKey, updates, pass)) {
+      target.discard(shardKey, failure.update().id(), options.vector());
+    }
+  }
+
+  private void fill(JsonNode shardKey, List<StoredPoint> page, Pass pass)
+      throws AdminException, DataException, InterruptedException {
+    var updates = new ArrayList<VectorUpdate>();
+    for (var point : page) {
+      try {
+        var text = options.source().text(point.payload());
+        var reason = text.map(TextHash::of).map(rejectedTexts::get);
+        if (text.isEmpty()) {
+          pass.withoutText++;
+        } else if (reason.isPresent()) {
+          pass.reject(shardKey, point.id(), reason.get());
+        } else {
+          updates.add(
+              VectorUpdate.of(point, text.get(), options.source()).unlessPresent(options.vector()));
+        }
+      } catch (BadValueException e) {
+        pass.reject(shardKey, point.id(), String.valueOf(e.getMessage()));
+      }
+    }
+    for (var failure : write(shardKey, updates, pass)) {
+      pass.reject(shardKey, failure.update().id(), failure.reason());
+    }
+    pass.lacking += page.size();
+    reportProgress(pass.lacking);
+  }
+
+  /** Writes the updates in parallel batches, and returns those whose text was rejected. */
+  private List<BatchWriter.Failure> write(JsonNode shardKey, List<VectorUpdate> updates, Pass pass)
+      throws AdminException, DataException, InterruptedException {
+    if (!updates.isEmpty()) {
+      setup.addHashes();
+    }
+    var batches =
+        limits().split(updates).stream()
+            .map(batch -> threads.submit(() -> writer.write(shardKey, batch)))
+            .toList();
+    var failures = new ArrayList<BatchWriter.Failure>();
+    for (var batch : batches) {
+      try {
+        var outcome = batch.get();
+        pass.stored += outcome.stored;
+        pass.changed += outcome.changed;
+        failures.addAll(outcome.failures);
+      } catch (ExecutionException e) {
+        switch (e.getCause()) {
+          case AdminException cause -> throw cause;
+          case Error cause -> throw cause;
+          case null, default -> throw new IllegalStateException(e);
+        }
+      }
+    }
+    failures.forEach(failure -> rejectedTexts.put(failure.update().hash(), failure.reason()));
+    if (rejectedTexts.size() > MAX_REJECTED_TEXTS) {
+      throw new DataException(
+          "Too many texts were rejected. The last error: " + failures.getLast().reason(),
+          "Remove the cause, and run the command again.");
+    }
+    return failures;
+  }
+
+  private void reportProgress(long done) {
+    if (done < expected) {
+      int step = (int) (PROGRESS_STEPS * done / expected);
+      var summary =
+          String.format(
+              Locale.ROOT, "Embedded %d%% of %,d points", 100 * step / PROGRESS_STEPS, expected);
+      poller.report(new Progress(step, PROGRESS_STEPS, summary));
+    }
+  }
+
+  private EmbedReport finish(Pass last, long embedded, boolean keepHashes)
+      throws AdminException, InterruptedException {
+    if (collection.deferredPoints() > 0) {
+      warnings.accept(
+          "some points are hidden until they are indexed; run the command again after that");
+    }
+    setup.finish(collection, keepHashes);
+    return new EmbedReport(
+        collection.name(),
+        options.vector(),
+        embedded,
+        last.withoutText,
+        last.rejected,
+        last.changed,
+        List.copyOf(last.examples),
+        last.isSettled(),
+        keepHashes && setup.hasHashes() ? options.hashVector() : null);
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    threads.close();
+  }
+}

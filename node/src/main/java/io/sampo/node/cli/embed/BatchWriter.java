@@ -1,0 +1,136 @@
+package io.sampo.node.cli.embed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.admin.TextHash;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Sends batches of conditional updates, and finds the texts that make one fail. The status does not
+ * tell whether a text is the cause: llama.cpp responds to a long one with 500, and a full
+ * collection to any with 400. So a text is blamed only if a harmless one succeeds. Thread-safe.
+ */
+final class BatchWriter {
+  /** How often a single text may fail like an outage, while a harmless one succeeds. */
+  private static final int MAX_ATTEMPTS = 3;
+
+  /** What became of a batch. Points that were deleted meanwhile are in no count. */
+  static final class Outcome {
+    int stored;
+    int changed;
+    final List<Failure> failures = new ArrayList<>();
+  }
+
+  record Failure(VectorUpdate update, String reason) {}
+
+  private final EmbedTarget target;
+  private final Poller poller;
+  private final EmbedOptions options;
+  private final ObjectNode document;
+  private final AtomicLong probes = new AtomicLong();
+
+  /** Creates a writer; {@code document} has the model and its options. */
+  BatchWriter(EmbedTarget target, Poller poller, EmbedOptions options, ObjectNode document) {
+    this.target = target;
+    this.poller = poller;
+    this.options = options;
+    this.document = document;
+  }
+
+  Outcome write(JsonNode shardKey, List<VectorUpdate> batch)
+      throws AdminException, InterruptedException {
+    var outcome = new Outcome();
+    write(shardKey, batch, outcome);
+    return outcome;
+  }
+
+  private void write(JsonNode shardKey, List<VectorUpdate> batch, Outcome outcome)
+      throws AdminException, InterruptedException {
+    for (int attempts = 1; ; attempts++) {
+      var failure = poller.retry(() -> attempt(shardKey, batch, outcome));
+      if (failure.isEmpty()) {
+        return;
+      }
+      boolean mayBeOutage = failure.get().kind().isTransient();
+      if (mayBeOutage || batch.size() == 1) {
+        probe(shardKey, batch.getFirst().id());
+      }
+      if (batch.size() > 1) {
+        write(shardKey, batch.subList(0, batch.size() / 2), outcome);
+        write(shardKey, batch.subList(batch.size() / 2, batch.size()), outcome);
+        return;
+      } else if (!mayBeOutage || attempts == MAX_ATTEMPTS) {
+        outcome.failures.add(new Failure(batch.getFirst(), failure.get().getMessage()));
+        return;
+      }
+    }
+  }
+
+  /** Returns a failure that a text may have caused, and throws any other. */
+  private Optional<AdminException> attempt(
+      JsonNode shardKey, List<VectorUpdate> batch, Outcome outcome)
+      throws AdminException, InterruptedException {
+    var points = batch.stream().map(update -> point(update.id(), update.text())).toList();
+    try {
+      int stored = target.updateVectors(shardKey, points, VectorUpdate.filter(batch));
+      outcome.stored += stored;
+      outcome.changed += batch.size() - stored;
+    } catch (AdminException e) {
+      switch (e.kind()) {
+        case NOT_FOUND -> recount(shardKey, batch, outcome);
+        case REJECTED, TOO_LARGE, UNAVAILABLE, REQUEST_TIMEOUT, DISCONNECTED -> {
+          return Optional.of(e);
+        }
+        case UNREACHABLE, THROTTLED, TLS, BAD_RESPONSE, DENIED, GONE, ABORTED, OPERATION_TIMEOUT ->
+            throw e;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A deleted or expired point fails the request, but the other points are written. */
+  private void recount(JsonNode shardKey, List<VectorUpdate> batch, Outcome outcome)
+      throws AdminException, InterruptedException {
+    var ids = batch.stream().map(VectorUpdate::id).toList();
+    for (var point : target.retrieveHashes(shardKey, ids)) {
+      if (point.hash().equals(Optional.of(batch.get(ids.indexOf(point.id())).hash()))) {
+        outcome.stored++;
+      } else {
+        outcome.changed++;
+      }
+    }
+  }
+
+  /**
+   * Sends an update whose filter matches nothing. It waits for the end of an outage, and throws a
+   * failure that every update would meet. Its text is new, so that no cache responds.
+   */
+  private void probe(JsonNode shardKey, Object id) throws AdminException, InterruptedException {
+    var points = List.of(point(id, "probe " + probes.incrementAndGet()));
+    var never = Map.of("must_not", Map.of("has_id", List.of(id)));
+    try {
+      poller.retry(() -> target.updateVectors(shardKey, points, never));
+    } catch (AdminException e) {
+      if (e.kind() != Kind.NOT_FOUND) {
+        throw e;
+      }
+    }
+  }
+
+  private Map<String, ?> point(Object id, String text) {
+    var vectors =
+        Map.of(
+            options.vector(),
+            document.deepCopy().put("text", text),
+            options.hashVector(),
+            TextHash.of(text).toVector());
+    return Map.of("id", id, "vector", vectors);
+  }
+}

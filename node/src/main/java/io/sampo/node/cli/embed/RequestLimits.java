@@ -1,0 +1,63 @@
+package io.sampo.node.cli.embed;
+
+import io.sampo.node.cli.importer.CollectionDefinition;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The size of requests that a model and the collection's strict mode accept.
+ *
+ * @param conditions in the filter of an update
+ */
+record RequestLimits(int pagePoints, int batchPoints, long conditions) {
+  /** A model on a CPU embeds several such batches within the default timeout of a request. */
+  private static final int MAX_BATCH_POINTS = 32;
+
+  /** Keeps requests, which have each text twice, below the default limit of nginx. */
+  private static final int MAX_BATCH_CHARS = 128 << 10;
+
+  /** A longer page keeps the model busier, but more of its texts change before they are stored. */
+  private static final int BATCHES_PER_THREAD = 2;
+
+  static RequestLimits of(CollectionDefinition collection, int parallel) {
+    // A request that costs more than a minute's tokens is never admitted. After a batch with a
+    // deleted point, the others are read by id.
+    long rate =
+        Math.min(limit(collection, "write_rate_limit"), limit(collection, "read_rate_limit"));
+    int batch =
+        Math.clamp(
+            Math.min(limit(collection, "upsert_max_batchsize"), rate / parallel),
+            1,
+            MAX_BATCH_POINTS);
+    return new RequestLimits(
+        Math.clamp(limit(collection, "max_query_limit"), 1, BATCHES_PER_THREAD * parallel * batch),
+        batch,
+        limit(collection, "filter_max_conditions"));
+  }
+
+  private static long limit(CollectionDefinition collection, String name) {
+    return collection.strictLimit(name).asLong(Long.MAX_VALUE);
+  }
+
+  /** Splits updates into requests. One that is too large by itself is sent alone. */
+  List<List<VectorUpdate>> split(List<VectorUpdate> updates) {
+    var batches = new ArrayList<List<VectorUpdate>>();
+    long usedChars = 0;
+    long usedConditions = 0;
+    for (var update : updates) {
+      int withId = update.conditions().size() + 1;
+      if (batches.isEmpty()
+          || batches.getLast().size() == batchPoints
+          || usedChars + update.text().length() > MAX_BATCH_CHARS
+          || usedConditions + withId > conditions) {
+        batches.add(new ArrayList<>());
+        usedChars = 0;
+        usedConditions = 0;
+      }
+      batches.getLast().add(update);
+      usedChars += update.text().length();
+      usedConditions += withId;
+    }
+    return batches;
+  }
+}

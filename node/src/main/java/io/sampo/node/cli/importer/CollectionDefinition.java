@@ -1,0 +1,160 @@
+package io.sampo.node.cli.importer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.CollectionReplicaPlacement;
+import io.sampo.node.cli.admin.RestClient;
+import io.sampo.storage.schema.Datatype;
+import io.sampo.storage.vector.DenseVectorEncoding;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The settings, indexes and shard keys of a collection. Settings are kept as raw JSON, so that
+ * those of other server versions are copied unchanged.
+ *
+ * @param config as in the response to {@code GET /collections/NAME}
+ * @param indexes the schema of each indexed field, in the format of a create-index request
+ * @param shardKeys the number of shards of each key
+ * @param points the approximate point count
+ * @param deferredPoints the number of points that are stored, but hidden from reads until they are
+ *     indexed
+ * @param partial true if the source has only some shards; data that exists only on the target is
+ *     then kept
+ */
+public record CollectionDefinition(
+    String name,
+    JsonNode config,
+    Map<String, JsonNode> indexes,
+    Map<JsonNode, Integer> shardKeys,
+    long points,
+    long deferredPoints,
+    boolean partial) {
+
+  /** Reads a collection's definition from a server. */
+  public static CollectionDefinition read(RestClient client, String collection)
+      throws AdminException, InterruptedException {
+    var info = client.get("/collections/" + RestClient.segment(collection));
+    var config = info.path("config");
+    if (!config.path("params").isObject()) {
+      throw new AdminException(
+          AdminException.Kind.BAD_RESPONSE, "Collection '" + collection + "' has no settings");
+    }
+    var shardKeys = new LinkedHashMap<JsonNode, Integer>();
+    if (hasCustomSharding(config)) {
+      var layout = CollectionReplicaPlacement.read(client, collection);
+      layout.shardKeys().forEach(key -> shardKeys.put(key, layout.shardsOf(key)));
+    }
+    var indexes = new TreeMap<String, JsonNode>();
+    info.path("payload_schema")
+        .forEachEntry(
+            (field, index) ->
+                indexes.put(
+                    field, index.path(index.hasNonNull("params") ? "params" : "data_type")));
+    return new CollectionDefinition(
+        collection,
+        config,
+        indexes,
+        shardKeys,
+        info.path("points_count").asLong(),
+        info.at("/update_queue/deferred_points").asLong(),
+        false);
+  }
+
+  public static boolean hasCustomSharding(JsonNode config) {
+    return config.at("/params/sharding_method").asText().equals("custom");
+  }
+
+  /**
+   * Returns the collection's shard keys. With automatic sharding, returns a list that contains one
+   * JSON null.
+   */
+  public List<JsonNode> partitions() {
+    return hasCustomSharding(config)
+        ? List.copyOf(shardKeys.keySet())
+        : List.of(NullNode.getInstance());
+  }
+
+  /** Returns the parameters of the dense vectors. The unnamed one has the empty name. */
+  Map<String, JsonNode> denseVectors() {
+    var vectors = config.at("/params/vectors");
+    if (vectors.path("size").isNumber()) {
+      return Map.of("", vectors);
+    }
+    var byName = new TreeMap<String, JsonNode>();
+    vectors.forEachEntry(byName::put);
+    return byName;
+  }
+
+  /** Returns the encodings of the cosine vectors by name, without those of unknown datatypes. */
+  public Map<String, DenseVectorEncoding> cosineEncodings() {
+    var encodings = new TreeMap<String, DenseVectorEncoding>();
+    denseVectors()
+        .forEach(
+            (vector, params) -> {
+              for (var datatype : Datatype.values()) {
+                if (params.path("distance").asText().equals("Cosine")
+                    && datatype
+                        .name()
+                        .equalsIgnoreCase(params.path("datatype").asText("float32"))) {
+                  encodings.put(vector, DenseVectorEncoding.of(datatype));
+                }
+              }
+            });
+    return encodings;
+  }
+
+  /** Returns the named strict mode limit, or a JSON MissingNode if strict mode is off. */
+  public JsonNode strictLimit(String limit) {
+    var strict = config.path("strict_mode_config");
+    return strict.path("enabled").asBoolean() ? strict.path(limit) : MissingNode.getInstance();
+  }
+
+  /**
+   * Returns a description of the collection's vectors and sharding method, as a set of strings.
+   * Points can be copied between two collections only if their sets are equal.
+   */
+  Set<String> shape() {
+    var shape = new TreeSet<String>();
+    denseVectors()
+        .forEach(
+            (vector, params) ->
+                shape.add(
+                    "%s '%s' (%s, %s, %s)"
+                        .formatted(
+                            params.hasNonNull("multivector_config") ? "multivector" : "vector",
+                            vector,
+                            params.path("size"),
+                            params.path("distance").asText(),
+                            params.path("datatype").asText("float32"))));
+    config
+        .at("/params/sparse_vectors")
+        .forEachEntry((vector, _) -> shape.add("sparse vector '" + vector + "'"));
+    if (hasCustomSharding(config)) {
+      shape.add("custom sharding");
+    }
+    return shape;
+  }
+
+  /** Returns a copy without the settings that would reject, throttle or hide imported points. */
+  CollectionDefinition unrestricted() {
+    ObjectNode changed = config.deepCopy();
+    switchOff(changed.path("strict_mode_config"), "enabled");
+    switchOff(changed.path("optimizer_config"), "prevent_unoptimized");
+    return new CollectionDefinition(
+        name, changed, indexes, shardKeys, points, deferredPoints, partial);
+  }
+
+  private static void switchOff(JsonNode section, String flag) {
+    if (section instanceof ObjectNode object && object.path(flag).asBoolean()) {
+      object.put(flag, false);
+    }
+  }
+}

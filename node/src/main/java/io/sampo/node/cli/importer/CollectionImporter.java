@@ -1,0 +1,135 @@
+package io.sampo.node.cli.importer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The steps of importing one collection. Each step rereads the collection definitions, because they
+ * may change during the import.
+ */
+record CollectionImporter(
+    ImportSource source,
+    String sourceName,
+    ImportRestClient target,
+    String name,
+    CollectionImportCounters tally) {
+  long estimatedPoints() throws ImportException, InterruptedException {
+    return source.describe(sourceName).points();
+  }
+
+  /**
+   * Creates the target collection if it does not exist, and adds the alias that marks its import as
+   * unfinished.
+   */
+  void begin(boolean exists) throws ImportException, InterruptedException {
+    if (!exists) {
+      target.create(name, source.describe(sourceName).unrestricted());
+    }
+    target.putAlias(ImportInProgressMarker.of(source, sourceName, name), name);
+  }
+
+  /**
+   * Starts one pass over the collection's points by submitting batches to the workers. The pass is
+   * complete when all workers are idle.
+   */
+  void start(
+      ImportPassSharedState pass, BoundedWorkerPool workers, VerifiedPointChecksumCache verified)
+      throws ImportException, InterruptedException {
+    var wanted = source.describe(sourceName);
+    if (pass.writes()) {
+      applyDefinition(wanted.unrestricted());
+    }
+    var present = target.describe(name);
+    tally.startPass();
+    for (var key : wanted.partitions()) {
+      new PointSynchronizer(
+              source.points(wanted, key),
+              target.points(present, key),
+              pass,
+              workers,
+              verified,
+              tally)
+          .start(wanted.partial());
+    }
+  }
+
+  /**
+   * Applies the final settings and aliases, and removes the alias that marks the import as
+   * unfinished.
+   */
+  void finish() throws ImportException, InterruptedException {
+    applyDefinition(source.describe(sourceName));
+    var present = aliasesOnTarget();
+    var wanted = wantedAliases(present);
+    for (var alias : without(wanted, present)) {
+      target.putAlias(alias, name);
+    }
+    for (var alias : without(present, wanted)) {
+      target.deleteAlias(alias);
+    }
+  }
+
+  /**
+   * Returns the differences between source and target. Definitions and aliases are compared now;
+   * point differences come from the most recent pass.
+   */
+  ImportReport.CollectionResult result() throws ImportException, InterruptedException {
+    var wanted = source.describe(sourceName);
+    var differences = new ArrayList<String>();
+    var actual = target.describe(name);
+    CollectionSchemaUpdateRequest.between(wanted, actual)
+        .forEach(change -> differences.add(change.description()));
+    differences.addAll(CollectionConfigRequestBuilder.uncopiedSettings(wanted, actual));
+    var present = aliasesOnTarget();
+    var aliases = wantedAliases(present);
+    without(aliases, present).forEach(alias -> differences.add("alias '" + alias + "' is missing"));
+    without(present, aliases)
+        .forEach(
+            alias ->
+                differences.add(
+                    ImportInProgressMarker.matches(alias)
+                        ? "an import is unfinished"
+                        : "alias '" + alias + "' is only on the target"));
+    if (wanted.deferredPoints() > 0) {
+      differences.add(
+          "the source hides " + wanted.deferredPoints() + " points until it has indexed them");
+    }
+    return tally.result(name, differences);
+  }
+
+  private void applyDefinition(CollectionDefinition wanted)
+      throws ImportException, InterruptedException {
+    var present = target.describe(name);
+    ImportConflictCheck.requireSameShape(wanted, present);
+    for (var change : CollectionSchemaUpdateRequest.between(wanted, present)) {
+      target.apply(name, change);
+    }
+  }
+
+  private List<String> aliasesOnTarget() throws ImportException, InterruptedException {
+    return ownAliases(target.aliases().orElseThrow());
+  }
+
+  /**
+   * Returns the aliases that the target collection should have, normally those of the source. The
+   * target keeps its current aliases if the collection is imported under a new name, or if the
+   * source does not record aliases.
+   */
+  private List<String> wantedAliases(List<String> present)
+      throws ImportException, InterruptedException {
+    var aliases =
+        source.aliases().filter(_ -> name.equals(sourceName)).map(this::ownAliases).orElse(present);
+    return aliases.stream().filter(alias -> !ImportInProgressMarker.matches(alias)).toList();
+  }
+
+  private List<String> ownAliases(Map<String, String> aliases) {
+    return aliases.keySet().stream().filter(alias -> name.equals(aliases.get(alias))).toList();
+  }
+
+  private static List<String> without(List<String> names, List<String> others) {
+    var excluded = Set.copyOf(others);
+    return names.stream().filter(alias -> !excluded.contains(alias)).toList();
+  }
+}

@@ -1,0 +1,197 @@
+package io.sampo.node.cli.importer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.importer.ImportException.Side;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A client for the Qdrant or Sampo server that is the source or target of an import. It retries
+ * transient failures. Thread-safe.
+ */
+public final class ImportRestClient extends ImportSource {
+  private static final int MAX_ACKNOWLEDGEMENT_BYTES = 1 << 20;
+
+  private final Side side;
+  private final RestClient client;
+  private final Poller poller;
+  private final Optional<String> consistency;
+
+  private ImportRestClient(
+      Side side, RestClient client, Poller poller, Optional<String> consistency) {
+    this.side = side;
+    this.client = client;
+    this.poller = poller;
+    this.consistency = consistency;
+  }
+
+  /**
+   * Connects to a server and verifies its address and API key. The check is not retried, so that a
+   * wrong setting is reported immediately.
+   *
+   * @param consistency the read consistency for points; empty for the server's default
+   */
+  public static ImportRestClient connect(
+      Side side, RestClient client, Poller poller, Optional<String> consistency)
+      throws ImportException, InterruptedException {
+    var server = new ImportRestClient(side, client, poller, consistency);
+    try {
+      client.get("/collections");
+    } catch (AdminException e) {
+      throw server.failure(e.kind(), e.getMessage());
+    }
+    return server;
+  }
+
+  @Override
+  String location() {
+    return client.base();
+  }
+
+  @Override
+  List<String> collections() throws ImportException, InterruptedException {
+    return get("/collections").path("collections").findValuesAsText("name").stream()
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  Optional<Map<String, String>> aliases() throws ImportException, InterruptedException {
+    var aliases = new TreeMap<String, String>();
+    for (var alias : get("/aliases").path("aliases")) {
+      aliases.put(alias.path("alias_name").asText(), alias.path("collection_name").asText());
+    }
+    return Optional.of(aliases);
+  }
+
+  @Override
+  CollectionDefinition describe(String collection) throws ImportException, InterruptedException {
+    return retry(() -> CollectionDefinition.read(client, collection));
+  }
+
+  @Override
+  RemotePointsClient points(CollectionDefinition collection, JsonNode shardKey) {
+    return new RemotePointsClient(this, collection, shardKey);
+  }
+
+  /**
+   * Returns true if both servers are the same process or belong to the same cluster. May miss a
+   * match if an API key does not permit reading telemetry or cluster status.
+   */
+  boolean isSameAs(ImportRestClient other) throws ImportException, InterruptedException {
+    return location().equals(other.location())
+        || agreesOn(other, "/telemetry", "id")
+        || agreesOn(other, "/cluster", "peers");
+  }
+
+  private boolean agreesOn(ImportRestClient other, String path, String field)
+      throws ImportException, InterruptedException {
+    var own = getIfAllowed(path).path(field);
+    return !own.isMissingNode() && own.equals(other.getIfAllowed(path).path(field));
+  }
+
+  boolean isStandalone() throws ImportException, InterruptedException {
+    return getIfAllowed("/cluster").path("status").asText().equals("disabled");
+  }
+
+  void create(String collection, CollectionDefinition wanted)
+      throws ImportException, InterruptedException {
+    try {
+      write("PUT", path(collection), CollectionConfigRequestBuilder.creation(wanted));
+    } catch (ImportException e) {
+      // Ignore a rejection if the collection exists. The first attempt may have created it and been
+      // retried because the response was lost.
+      if (e.kind() != Kind.REJECTED || !collections().contains(collection)) {
+        throw e;
+      }
+    }
+  }
+
+  void apply(String collection, CollectionSchemaUpdateRequest change)
+      throws ImportException, InterruptedException {
+    write(change.method(), path(collection) + change.path(), change.body());
+  }
+
+  /** Creates an alias, or points it to another collection. */
+  void putAlias(String alias, String collection) throws ImportException, InterruptedException {
+    changeAlias("create_alias", Map.of("alias_name", alias, "collection_name", collection));
+  }
+
+  void deleteAlias(String alias) throws ImportException, InterruptedException {
+    changeAlias("delete_alias", Map.of("alias_name", alias));
+  }
+
+  private void changeAlias(String action, Map<String, String> fields)
+      throws ImportException, InterruptedException {
+    var body = Map.of("actions", List.of(Map.of(action, fields)));
+    retry(() -> client.post("/collections/aliases", body));
+  }
+
+  void write(String method, String path, JsonNode body)
+      throws ImportException, InterruptedException {
+    write(method, path, PointJsonCodec.utf8(body.toString()));
+  }
+
+  void write(String method, String path, byte[] body) throws ImportException, InterruptedException {
+    retry(() -> client.exchange(method, path, body, MAX_ACKNOWLEDGEMENT_BYTES));
+  }
+
+  PointJsonCodec.Page readPoints(String path, JsonNode request, int maxBytes)
+      throws ImportException, InterruptedException {
+    var body = PointJsonCodec.utf8(request.toString());
+    var query =
+        consistency
+            .map(value -> (path.contains("?") ? "&" : "?") + "consistency=" + value)
+            .orElse("");
+    try {
+      return PointJsonCodec.readResponse(
+          retry(() -> client.exchange("POST", path + query, body, maxBytes)));
+    } catch (IOException e) {
+      throw failure(Kind.BAD_RESPONSE, "Invalid response from " + path + ": " + e.getMessage());
+    }
+  }
+
+  static String path(String collection) {
+    return "/collections/" + RestClient.segment(collection);
+  }
+
+  ImportException failure(Kind kind, String message) {
+    return new ImportException(side, kind, message, null);
+  }
+
+  private JsonNode get(String path) throws ImportException, InterruptedException {
+    return retry(() -> client.get(path));
+  }
+
+  /**
+   * Sends a GET request. Returns a JSON MissingNode if the API key lacks permission or a proxy
+   * blocks the request.
+   */
+  private JsonNode getIfAllowed(String path) throws ImportException, InterruptedException {
+    try {
+      return get(path);
+    } catch (ImportException e) {
+      if (e.kind().isTransient()) {
+        throw e;
+      }
+      return MissingNode.getInstance();
+    }
+  }
+
+  private <T> T retry(Poller.Request<T> request) throws ImportException, InterruptedException {
+    try {
+      poller.checkTimeout();
+      return poller.retry(request);
+    } catch (AdminException e) {
+      throw failure(e.kind(), e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.sampo.node.cli.importer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.backup.restore.ExtractedSnapshot;
+import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
+import io.sampo.http.json.response.CollectionConfigWriter;
+import io.sampo.http.json.response.CollectionInfoWriter;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Opens a Sampo snapshot as the source of an import. */
+final class SampoSnapshotImportReader {
+  private static final Duration READ_TIMEOUT = Duration.ofMinutes(10);
+
+  private SampoSnapshotImportReader() {}
+
+  /** Extracts a snapshot; {@code onClose} receives the actions that close its shards. */
+  static SourceCollectionsAndAliases open(Path path, Path scratch, Consumer<Runnable> onClose)
+      throws BadSnapshotException, IOException {
+    try (var archive = UnpackedSnapshot.open(path)) {
+      var snapshot = ExtractedSnapshot.extract(archive, scratch);
+      return new SourceCollectionsAndAliases(
+          snapshot.collections().stream().map(entry -> open(entry, onClose)).toList(),
+          snapshot.aliases());
+    }
+  }
+
+  private static FileBackedCollection open(
+      ExtractedSnapshot.Entry entry, Consumer<Runnable> onClose) {
+    var engines =
+        new TemporaryShardEngineFactory(
+            Runnable::run,
+            InstantSource.system(),
+            MemoryBudget.unlimited(),
+            UUID::randomUUID,
+            (_, _) -> {});
+    var shards = new TreeMap<Integer, FileBackedShard>();
+    entry
+        .shards()
+        .forEach(
+            (id, folder) -> {
+              var engine = engines.open(folder, entry.config());
+              onClose.accept(engine::close);
+              shards.put(id, new OpenShard(engine.view().stored()));
+            });
+    var indexes = new TreeMap<String, JsonNode>();
+    entry
+        .indexes()
+        .forEach(
+            (field, schema) ->
+                indexes.put(
+                    field,
+                    PointJsonCodec.tree(CollectionInfoWriter.fieldSchema(schema).toBytes())));
+    var keys = new LinkedHashMap<ShardKey, List<Integer>>();
+    entry.keys().forEach(key -> keys.put(key.key(), key.shards()));
+    return new FileBackedCollection(
+        entry.name(),
+        PointJsonCodec.tree(CollectionConfigWriter.bytes(entry.config())),
+        indexes,
+        keys,
+        shards,
+        !entry.complete());
+  }
+
+  private record OpenShard(LocalShardReader view) implements FileBackedShard {
+    @Override
+    public List<PointId> ids(@Nullable PointId first, int limit) {
+      var scroll =
+          new ShardReadRequest.Scroll(
+              first, limit, Filter.ALL, PayloadSelector.NONE, VectorSelector.NONE);
+      return view.readSync(scroll, Deadline.in("import", READ_TIMEOUT)).stream()
+          .map(PointRecord::id)
+          .toList();
+    }
+
+    @Override
+    public void read(NavigableSet<PointId> ids, Predicate<Point> visitor) {
+      var deadline = Deadline.in("import", READ_TIMEOUT);
+      for (var id : ids) {
+        var retrieve =
+            new ShardReadRequest.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.ALL);
+        for (var found : view.readSync(retrieve, deadline)) {
+          if (!visitor.test(
+              new Point(
+                  id,
+                  Objects.requireNonNullElse(found.vectors(), Map.of()),
+                  Objects.requireNonNullElse(found.payload(), Payload.EMPTY)))) {
+            return;
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.sampo.node.cli.load;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.rows.DataException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The description of a collection that an export stores beside its points.
+ *
+ * @param vectorColumns the name of the vector in each column of a Parquet file
+ */
+public record ExportHeader(CollectionDefinition collection, Map<String, String> vectorColumns) {
+  private static final int FORMAT = 1;
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  public String toJson() {
+    var json = JSON.createObjectNode().put("format", FORMAT).put("name", collection.name());
+    ObjectNode config = collection.config().deepCopy();
+    if (config.path("metadata") instanceof ObjectNode metadata) {
+      metadata.remove(LoadCheckpoint.METADATA_KEY);
+    }
+    json.set("config", config);
+    json.putObject("indexes").setAll(collection.indexes());
+    var keys = json.putArray("shard_keys");
+    collection
+        .shardKeys()
+        .forEach((key, shards) -> keys.addObject().put("shards", shards).set("key", key));
+    vectorColumns.forEach(json.putObject("vector_columns")::put);
+    return json.toString();
+  }
+
+  static ExportHeader parse(String text, String file) throws DataException {
+    JsonNode json;
+    try {
+      json = JSON.readTree(text);
+    } catch (JsonProcessingException e) {
+      json = JSON.missingNode();
+    }
+    if (json.path("format").asInt() != FORMAT || !json.at("/config/params").isObject()) {
+      throw new DataException(
+          file + " describes its collection in an unknown format",
+          "Load it with the version of Sampo that exported it.");
+    }
+    var indexes = new TreeMap<String, JsonNode>();
+    json.path("indexes").forEachEntry(indexes::put);
+    var keys = new LinkedHashMap<JsonNode, Integer>();
+    json.path("shard_keys").forEach(key -> keys.put(key.path("key"), key.path("shards").asInt()));
+    var columns = new LinkedHashMap<String, String>();
+    json.path("vector_columns").forEachEntry((column, name) -> columns.put(column, name.asText()));
+    return new ExportHeader(
+        new CollectionDefinition(
+            json.path("name").asText(), json.path("config"), indexes, keys, 0, 0, true),
+        columns);
+  }
+}

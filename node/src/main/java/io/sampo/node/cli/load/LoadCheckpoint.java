@@ -1,0 +1,52 @@
+package io.sampo.node.cli.load;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sampo.node.cli.importer.CollectionDefinition;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * How far a load has come. It is stored in the collection's metadata, so it cannot outlive the
+ * points.
+ *
+ * @param input a hash of the files and options
+ * @param rows the number of leading rows that are all written or rejected
+ * @param rejectsBytes the length of the rejects file for those rows
+ */
+record LoadCheckpoint(String input, long rows, long rejected, long rejectsBytes) {
+  static final String METADATA_KEY = "load_checkpoint";
+
+  static LoadCheckpoint start(String identity) {
+    return new LoadCheckpoint(UUID.nameUUIDFromBytes(identity.getBytes(UTF_8)).toString(), 0, 0, 0);
+  }
+
+  /** Returns the checkpoint that an earlier load of the same input has left in a collection. */
+  Optional<LoadCheckpoint> findIn(CollectionDefinition collection) {
+    var stored = collection.config().path("metadata").path(METADATA_KEY);
+    return stored.path("input").asText().equals(input)
+        ? Optional.of(
+            new LoadCheckpoint(
+                input,
+                stored.path("rows").asLong(),
+                stored.path("rejected").asLong(),
+                stored.path("rejects_bytes").asLong()))
+        : Optional.empty();
+  }
+
+  /** Returns true if a load that numbered its rows has filled the collection. */
+  static boolean hasNumberedRows(CollectionDefinition collection) {
+    return collection.config().path("metadata").path(METADATA_KEY).path("rows").asLong(-1) == 0;
+  }
+
+  JsonNode toJson() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("input", input)
+        .put("rows", rows)
+        .put("rejected", rejected)
+        .put("rejects_bytes", rejectsBytes);
+  }
+}

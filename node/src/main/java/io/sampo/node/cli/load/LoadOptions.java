@@ -1,0 +1,56 @@
+package io.sampo.node.cli.load;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The user's overrides of what a load infers. Null and empty mean infer.
+ *
+ * @param firstId numbers the rows from this id, even if they have an id column
+ * @param vectors each COLUMN or NAME=COLUMN
+ * @param texts each a column, or several with commas between them
+ * @param model the embedding model for the text, or {@link #NO_MODEL}
+ * @param types each COLUMN=TYPE
+ * @param indexes each COLUMN or COLUMN=TYPE
+ * @param merge keeps the payload keys of stored points that their rows lack
+ */
+public record LoadOptions(
+    String collection,
+    @Nullable String id,
+    @Nullable Long firstId,
+    List<String> vectors,
+    @Nullable String distance,
+    @Nullable String shardKey,
+    List<String> texts,
+    @Nullable String model,
+    @Nullable Integer dimensions,
+    @Nullable String language,
+    List<String> types,
+    @Nullable NumberStyle decimal,
+    List<String> skip,
+    List<String> indexes,
+    boolean merge) {
+  public static final String NO_MODEL = "none";
+
+  /** Returns the text that checkpoints hash. Those of 0.3.0 must still match. */
+  String identity() {
+    return ("LoadOptions[collection=%s, id=%s, firstId=%s, vectors=%s, distance=%s, shardKey=%s, text=%s, "
+            + "model=%s, dimensions=%s, language=%s, types=%s, decimal=%s, skip=%s, indexes=%s]%s")
+        .formatted(
+            collection,
+            id,
+            firstId,
+            vectors,
+            distance,
+            shardKey,
+            texts.isEmpty() ? "null" : String.join(",", texts),
+            model,
+            dimensions,
+            language,
+            types,
+            decimal,
+            skip,
+            indexes,
+            merge ? " merge" : "");
+  }
+}

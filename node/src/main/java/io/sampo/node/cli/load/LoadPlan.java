@@ -1,0 +1,132 @@
+package io.sampo.node.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.node.cli.admin.PayloadKey;
+import io.sampo.node.cli.admin.TextSearch;
+import io.sampo.node.cli.admin.TextSource;
+import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.rows.ColumnShape;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the columns of the input become points.
+ *
+ * @param collection the collection as it must be before the first point is written
+ * @param present the collection as it is, if it exists
+ * @param idColumn null if the rows are numbered from {@code firstId}
+ * @param vectors by column
+ * @param texts the vectors that the server makes from columns
+ * @param types by column. Other columns are loaded as they are, unless they are {@code skipped}.
+ * @param merge keeps the payload keys of stored points that their rows lack
+ */
+record LoadPlan(
+    Survey survey,
+    CollectionDefinition collection,
+    Optional<CollectionDefinition> present,
+    @Nullable String idColumn,
+    long firstId,
+    @Nullable String shardKeyColumn,
+    Map<String, Vector> vectors,
+    List<Text> texts,
+    Map<String, ColumnType> types,
+    Set<String> skipped,
+    StoredPayloads stored,
+    boolean merge) {
+  /** A vector of the collection. The unnamed one has the empty name. */
+  record Vector(String name, ColumnShape shape) {}
+
+  /**
+   * A vector that the server makes from text.
+   *
+   * @param document its model and options
+   * @param columns for those keys of the source that the input has
+   * @param isExported true if the input is an export with this vector. A row that lacks it is then
+   *     embedded only if it changes the text of a stored point.
+   * @param hasHashes true if {@code sampo embed} keeps the hashes of this vector's texts
+   */
+  record Text(
+      String vector,
+      JsonNode document,
+      TextSource source,
+      Map<PayloadKey, String> columns,
+      boolean isExported,
+      boolean hasHashes) {
+    String hashVector() {
+      return TextSearch.HASH_PREFIX + vector;
+    }
+
+    boolean needsModel() {
+      return !TextSearch.isBm25(document);
+    }
+  }
+
+  /** Returns true if rows may meet points that were stored before the load. */
+  boolean hasPoints() {
+    return stored.hasPoints();
+  }
+
+  /** Returns the names of the vectors that the input has a column or a text for. */
+  Set<String> filledVectors() {
+    return Stream.concat(
+            vectors.values().stream().map(Vector::name), texts.stream().map(Text::vector))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the names of the vectors that the collection had before the load. */
+  Set<String> presentVectors() {
+    return present.map(found -> ColumnShape.ofCollection(found.config()).keySet()).orElse(Set.of());
+  }
+
+  /** Describes what becomes of each column. */
+  List<LoadPreview.Column> describe() {
+    var columns = new ArrayList<LoadPreview.Column>();
+    if (idColumn == null) {
+      columns.add(new LoadPreview.Column("(row number)", "integer", "id, from " + firstId));
+    }
+    for (var name : survey.names()) {
+      var vector = vectors.get(name);
+      var type = vector != null ? vector.shape() : types.get(name);
+      columns.add(
+          new LoadPreview.Column(name, type == null ? "-" : type.toString(), use(name, vector)));
+    }
+    return columns;
+  }
+
+  private String use(String column, @Nullable Vector vector) {
+    if (skipped.contains(column)) {
+      return "skipped";
+    } else if (vector != null) {
+      return describe(vector.name());
+    }
+    var uses = new ArrayList<String>();
+    uses.add(
+        column.equals(idColumn) ? "id" : column.equals(shardKeyColumn) ? "shard key" : "payload");
+    if (collection.indexes().containsKey(survey.payloadKey(column).path())) {
+      uses.add("index");
+    }
+    for (var text : texts) {
+      if (text.columns().containsValue(column)) {
+        uses.add(
+            "vector '%s' by %s".formatted(text.vector(), text.document().path("model").asText()));
+      }
+    }
+    return String.join(", ", uses);
+  }
+
+  private String describe(String vector) {
+    var dense = collection.config().at("/params/vectors");
+    var distance =
+        (dense.path("size").isNumber() && vector.isEmpty() ? dense : dense.path(vector))
+            .path("distance")
+            .asText();
+    return (vector.isEmpty() ? "vector" : "vector '" + vector + "'")
+        + (distance.isEmpty() ? "" : ", " + distance);
+  }
+}

@@ -1,0 +1,43 @@
+package io.sampo.node.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.node.cli.admin.PayloadKey;
+import io.sampo.node.cli.rows.JsonValues;
+import io.sampo.node.cli.rows.Row;
+import io.sampo.node.cli.rows.RowVector;
+import io.sampo.storage.model.PointId;
+import java.math.BigInteger;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A row as a point. Its values have the types of {@link JsonValues}.
+ *
+ * @param shardKey a JSON null without custom sharding
+ * @param vectors by name, each a {@link RowVector} or a document
+ * @param texts the values of the embedded keys that the row sets, even to null
+ */
+record LoadPoint(
+    Row row,
+    PointId id,
+    JsonNode shardKey,
+    Map<String, Object> vectors,
+    Map<String, @Nullable Object> payload,
+    Map<PayloadKey, @Nullable Object> texts) {
+  Object jsonId() {
+    return switch (id) {
+      case PointId.Num(var number) -> number >= 0 ? (Object) number : new BigInteger(id.toString());
+      case PointId.Uuid _ -> id.toString();
+    };
+  }
+
+  /** Returns the point as in an upsert. */
+  Map<String, Object> json() {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("id", jsonId());
+    json.put("vector", vectors.size() == 1 ? vectors.getOrDefault("", vectors) : vectors);
+    json.put("payload", payload);
+    return json;
+  }
+}

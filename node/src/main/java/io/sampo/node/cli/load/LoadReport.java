@@ -1,0 +1,21 @@
+package io.sampo.node.cli.load;
+
+/**
+ * The outcome of a load, including the part that an interrupted run had done.
+ *
+ * @param rows the rows that were read: the sum of {@code points}, {@code repeated} and {@code
+ *     rejected}
+ * @param points the points that were written
+ * @param repeated the rows that were written over an earlier row with the same id
+ * @param loaded the rows that were written: the sum of {@code points} and {@code repeated}
+ * @param resumedAt the rows that this run did not have to send
+ */
+public record LoadReport(
+    String collection,
+    boolean created,
+    long rows,
+    long points,
+    long repeated,
+    long loaded,
+    long rejected,
+    long resumedAt) {}

@@ -1,0 +1,417 @@
+package io.sampo.node.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.NullNode;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.admin.Progress;
+import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.admin.TextSearch;
+import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.rows.Input;
+import io.sampo.node.cli.rows.JsonValues;
+import io.sampo.node.cli.rows.Row;
+import io.sampo.runtime.Ticker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One load: it plans and checks without changing anything, and then uploads from the last
+ * checkpoint.
+ */
+public final class Loader {
+  /**
+   * The rows that are converted before the first write, so that a general mistake changes nothing.
+   */
+  private static final long CHECKED_ROWS = 10_000;
+
+  private static final int SAMPLE_POINTS = 3;
+  private static final int MAX_BATCH_ROWS = 1000;
+
+  /** A model on a CPU embeds several such batches within the default timeout of a request. */
+  private static final int MAX_MODEL_BATCH_ROWS = 32;
+
+  private static final int PROGRESS_STEPS = 20;
+  private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(2);
+
+  /** The server, the clock and the receiver of warnings. */
+  public record Context(
+      RestClient client, Poller poller, Ticker ticker, Consumer<String> warnings) {}
+
+  /**
+   * The options that do not affect which points result.
+   *
+   * @param restart ignores the checkpoint
+   * @param limit the number of leading rows to load
+   */
+  public record Settings(
+      boolean dryRun,
+      boolean restart,
+      int parallel,
+      @Nullable Path rejects,
+      long limit,
+      Path temporaryFolder) {}
+
+  private final Input input;
+  private final LoadOptions options;
+  private final Settings settings;
+  private final Context context;
+  private final LoadTarget target;
+  private final LoadPlan plan;
+  private final PointMapper mapper;
+  private final LoadCheckpoint start;
+  private final Optional<LoadCheckpoint> stored;
+
+  /** The rows to load. */
+  private final long total;
+
+  /** True if only a part of the input is loaded, which neither resumes nor can be resumed. */
+  private final boolean isTrial;
+
+  private LoadCheckpoint reached;
+  private long savedNanos;
+  private boolean saved;
+  private boolean maySave = true;
+
+  /** Surveys the input and makes the plan. */
+  public Loader(Input input, LoadOptions options, Settings settings, Context context)
+      throws DataException, AdminException, InterruptedException {
+    this.input = input;
+    this.options = options;
+    this.settings = settings;
+    this.context = context;
+    target =
+        new LoadTarget(
+            context.client(),
+            context.poller(),
+            options.collection(),
+            settings.dryRun(),
+            context.warnings());
+    var survey =
+        new Surveyor(
+                input,
+                SurveyFocus.of(options, target.find()),
+                settings.rejects() == null ? settings.limit() : 0,
+                context.poller())
+            .run(context.warnings());
+    plan = LoadPlanner.plan(survey, options, target, context.warnings());
+    mapper = new PointMapper(plan);
+    total = Math.min(survey.rows(), settings.limit());
+    isTrial = total < survey.rows();
+    start = LoadCheckpoint.start(input.identity() + options.identity());
+    stored = plan.present().flatMap(start::findIn);
+    reached = stored.filter(_ -> !settings.restart() && !isTrial).orElse(start);
+  }
+
+  /**
+   * Converts the first rows, or all for a dry run, without sending them. A bad row is an error
+   * unless rejects are collected.
+   */
+  public LoadPreview check() throws DataException, AdminException {
+    long maxRows = settings.dryRun() ? total : Math.min(total, CHECKED_ROWS);
+    var sample = new ArrayList<JsonNode>();
+    var dropped = new DroppedKeys(plan);
+    long rejected = 0;
+    try (var cursor = input.read();
+        var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
+      for (long position = 0; position < maxRows; position++) {
+        try {
+          var point = mapper.map(next(cursor), position);
+          dropped.add(point.payload());
+          if (settings.dryRun()) {
+            count(point, repeats);
+          }
+          if (sample.size() < SAMPLE_POINTS) {
+            sample.add(toTree(point));
+          }
+        } catch (PointMapper.BadRowException e) {
+          if (settings.rejects() == null) {
+            throw e.row().error();
+          } else if (++rejected == maxRows) {
+            throw new DataException(
+                e.row().error().getMessage(),
+                "None of the first " + rejected + " rows can be loaded. Check the options.");
+          }
+        }
+        context.poller().checkTimeout();
+      }
+      dropped.report(context.warnings());
+      return new LoadPreview(
+          options.collection(),
+          plan.present().isEmpty(),
+          total,
+          rejected,
+          reportRepeats(repeats),
+          plan.describe(),
+          sample);
+    }
+  }
+
+  /** Returns a row that the survey has counted. */
+  private static Row next(Input.Cursor cursor) throws DataException {
+    var row = cursor.next();
+    if (row == null) {
+      throw changedInput();
+    }
+    return row;
+  }
+
+  private static DataException changedInput() {
+    return new DataException(
+        "The number of rows changed while the input was read",
+        "Wait until its files are complete, and run the command again.");
+  }
+
+  private void count(LoadPoint point, RepeatCounter repeats) {
+    if (plan.idColumn() != null) {
+      repeats.add(point.id(), point.shardKey());
+    }
+  }
+
+  private long reportRepeats(RepeatCounter repeats) {
+    long repeated = repeats.count();
+    if (repeated > 0) {
+      warn(
+          repeated,
+          "of the rows %s an earlier row with the same '%s'; --first-id 0 numbers the rows instead"
+              .formatted(
+                  settings.dryRun() ? "would replace" : plan.merge() ? "changed" : "replaced",
+                  plan.idColumn()));
+    }
+    return repeated;
+  }
+
+  /** Warns with a text that follows a number. */
+  private void warn(long count, String text) {
+    context.warnings().accept(String.format(Locale.ROOT, "%,d %s", count, text));
+  }
+
+  private static JsonNode toTree(LoadPoint point) {
+    try {
+      return new ObjectMapper().readTree(JsonValues.toBytes(point.json()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Returns true if row numbers would become the ids in a collection that another input has filled.
+   */
+  public boolean mayOverwrite() {
+    return plan.idColumn() == null
+        && options.firstId() == null
+        && stored.isEmpty()
+        && plan.present().filter(collection -> collection.points() > 0).isPresent();
+  }
+
+  public LoadReport run() throws DataException, AdminException, InterruptedException {
+    long resumedAt = reached.rows();
+    if (resumedAt > 0) {
+      context
+          .poller()
+          .report(
+              Progress.indeterminate(
+                  String.format(Locale.ROOT, "Resuming after row %,d", resumedAt)));
+    }
+    var updater = new PointUpdater(plan, mapper, target);
+    long repeated;
+    try (var rejects =
+            settings.rejects() == null
+                ? null
+                : new RejectsFile(settings.rejects(), reached.rejectsBytes());
+        var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
+      var collection = target.prepare(plan);
+      savedNanos = context.ticker().nanoTime();
+      if (isTrial
+          ? plan.idColumn() == null && stored.isEmpty()
+          : plan.idColumn() == null || stored.isPresent()) {
+        save(reached.toJson());
+      }
+      maySave &= !isTrial;
+      try (var uploader =
+          new Uploader(
+              target,
+              updater,
+              collection.shardKeys().keySet(),
+              settings.parallel(),
+              batchRows(collection),
+              rejects != null,
+              (written, rejected) -> {
+                written.forEach(point -> count(point, repeats));
+                advance(written.size() + rejected.size(), rejected, rejects);
+              })) {
+        upload(uploader, resumedAt, repeats);
+      } catch (DataException e) {
+        save(reached.toJson());
+        throw new DataException(
+            e.getMessage(),
+            String.format(
+                Locale.ROOT, "%s The first %,d rows are done.", e.hint(), reached.rows()));
+      }
+      repeated = reportRepeats(repeats);
+    }
+    // Numbered rows leave the hash of their input, by which mayOverwrite recognizes a repetition.
+    if (saved) {
+      save(plan.idColumn() == null ? start.toJson() : NullNode.getInstance());
+    }
+    long loaded = reached.rows() - reached.rejected();
+    warnOfMissingVectors(updater, loaded - repeated - resumedAt);
+    return new LoadReport(
+        options.collection(),
+        plan.present().isEmpty(),
+        reached.rows(),
+        loaded - repeated,
+        repeated,
+        loaded,
+        reached.rejected(),
+        resumedAt);
+  }
+
+  private void warnOfMissingVectors(PointUpdater updater, long written)
+      throws InterruptedException {
+    var kept = withoutHashes(updater.keptVectors());
+    if (!plan.merge() && !kept.isEmpty()) {
+      warn(
+          updater.updated(),
+          "of the points keep %s that the input lacks; their payloads are replaced, which --merge avoids"
+              .formatted(describe(kept)));
+    }
+    var absent = withoutHashes(plan.presentVectors());
+    absent.removeAll(plan.filledVectors());
+    if (!absent.isEmpty() && written > updater.updated()) {
+      warn(
+          written - updater.updated(),
+          "new points lack %s, for which the input has no column".formatted(describe(absent)));
+    }
+    for (var text : plan.texts()) {
+      long lacking =
+          plan.hasPoints() && !plan.presentVectors().contains(text.vector())
+              ? target.countWithout(text.vector()).orElse(0)
+              : 0;
+      if (lacking > 0) {
+        warn(
+            lacking,
+            "of the collection's points lack the new vector '%s'; load their rows too, or run 'sampo embed'"
+                .formatted(text.vector()));
+      }
+    }
+  }
+
+  /** No input is expected to have the hashes that {@code sampo embed} keeps. */
+  private static Set<String> withoutHashes(Set<String> vectors) {
+    var others = new TreeSet<>(vectors);
+    others.removeIf(name -> name.startsWith(TextSearch.HASH_PREFIX));
+    return others;
+  }
+
+  private static String describe(Set<String> vectors) {
+    return vectors.stream()
+        .map(name -> name.isEmpty() ? "the unnamed vector" : "the vector '" + name + "'")
+        .collect(Collectors.joining(" and "));
+  }
+
+  private int batchRows(CollectionDefinition collection) {
+    int usual =
+        plan.texts().stream().anyMatch(text -> text.needsModel() && !text.isExported())
+            ? MAX_MODEL_BATCH_ROWS
+            : MAX_BATCH_ROWS;
+    return Math.clamp(collection.strictLimit("upsert_max_batchsize").asLong(usual), 1, usual);
+  }
+
+  private void upload(Uploader uploader, long skipped, RepeatCounter repeats)
+      throws DataException, AdminException, InterruptedException {
+    var vectors = plan.filledVectors();
+    long incomplete = 0;
+    var firstIncomplete = "";
+    try (var cursor = input.read()) {
+      for (long position = 0; position < total; position++) {
+        var row = next(cursor);
+        try {
+          var point = mapper.map(row, position);
+          if (position < skipped) {
+            count(point, repeats);
+            continue;
+          }
+          if (!point.vectors().keySet().containsAll(vectors) && incomplete++ == 0) {
+            firstIncomplete = row.location();
+          }
+          uploader.add(point);
+        } catch (PointMapper.BadRowException e) {
+          if (position < skipped) {
+            continue;
+          } else if (settings.rejects() == null) {
+            uploader.flush();
+            throw e.row().error();
+          }
+          uploader.reject(e.row());
+        }
+      }
+      uploader.flush();
+      if (!isTrial && cursor.next() != null) {
+        throw changedInput();
+      }
+    }
+    if (incomplete > 0 && !plan.survey().points() && !plan.merge()) {
+      warn(
+          incomplete,
+          "of the rows lack a vector, because a cell is empty (first in " + firstIncomplete + ")");
+    }
+  }
+
+  private void advance(int rows, List<Row> rejected, @Nullable RejectsFile rejects)
+      throws DataException, InterruptedException {
+    for (var row : rejected) {
+      Objects.requireNonNull(rejects).add(row);
+    }
+    reached =
+        new LoadCheckpoint(
+            reached.input(),
+            reached.rows() + rows,
+            reached.rejected() + rejected.size(),
+            rejects == null ? reached.rejectsBytes() : rejects.size());
+    int step = (int) (PROGRESS_STEPS * reached.rows() / total);
+    if (reached.rows() < total) {
+      context
+          .poller()
+          .report(
+              new Progress(
+                  step,
+                  PROGRESS_STEPS,
+                  String.format(
+                      Locale.ROOT, "Loaded %d%% of %,d rows", 100 * step / PROGRESS_STEPS, total)));
+      if (context.ticker().nanoTime() - savedNanos >= CHECKPOINT_INTERVAL.toNanos()) {
+        save(reached.toJson());
+      }
+    }
+  }
+
+  /** Stores the checkpoint. A failure costs only time, since a row can be written twice. */
+  private void save(JsonNode checkpoint) throws InterruptedException {
+    try {
+      if (maySave) {
+        saved = true;
+        target.putMetadata(LoadCheckpoint.METADATA_KEY, checkpoint);
+      }
+    } catch (AdminException e) {
+      maySave = e.kind().isTransient();
+      context
+          .warnings()
+          .accept("cannot store the progress in the collection's metadata: " + e.getMessage());
+    }
+    savedNanos = context.ticker().nanoTime();
+  }
+}

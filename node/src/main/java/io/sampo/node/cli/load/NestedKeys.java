@@ -1,0 +1,73 @@
+package io.sampo.node.cli.load;
+
+import io.sampo.node.cli.admin.PayloadKey;
+import io.sampo.node.cli.rows.BadValueException;
+import io.sampo.node.cli.rows.JsonValues;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Operations on nested keys. They copy an inner object to change it, since rows share those. */
+final class NestedKeys {
+  private NestedKeys() {}
+
+  /** Returns the new value, or, if both are objects, the old one with the new one's keys merged. */
+  static @Nullable Object merge(@Nullable Object old, @Nullable Object value) {
+    var before = JsonValues.asObject(old);
+    var changes = JsonValues.asObject(value);
+    if (before == null || changes == null) {
+      return value;
+    }
+    var merged = new LinkedHashMap<String, @Nullable Object>(before);
+    changes.forEach((key, member) -> merged.put(key, merge(before.get(key), member)));
+    return merged;
+  }
+
+  /** Returns true if merging a payload sets a key, or replaces an object around it. */
+  static boolean sets(Map<String, @Nullable Object> payload, PayloadKey key) {
+    var object = payload;
+    for (var part : key.parts()) {
+      if (!object.containsKey(part)) {
+        return false;
+      }
+      object = JsonValues.asObject(object.get(part));
+      if (object == null) {
+        break;
+      }
+    }
+    return true;
+  }
+
+  /** Adds a nested key. A null gives way to a value. */
+  static void insert(
+      List<String> path, @Nullable Object value, Map<String, @Nullable Object> object)
+      throws BadValueException {
+    var old = object.get(path.getFirst());
+    var inner = JsonValues.asObject(old);
+    if (path.size() > 1 && (old == null || inner != null)) {
+      var copy = new LinkedHashMap<String, @Nullable Object>();
+      if (inner != null) {
+        copy.putAll(inner);
+      }
+      insert(path.subList(1, path.size()), value, copy);
+      object.put(path.getFirst(), copy);
+    } else if (old == null) {
+      object.put(path.getFirst(), value);
+    } else if (value != null) {
+      throw new BadValueException("another column has a value for '" + path.getFirst() + "'");
+    }
+  }
+
+  /** Removes a nested key, and the objects that held nothing else. */
+  static void remove(List<String> path, Map<String, @Nullable Object> object) {
+    var inner = JsonValues.asObject(object.get(path.getFirst()));
+    if (path.size() == 1) {
+      object.remove(path.getFirst());
+    } else if (inner != null) {
+      var copy = new LinkedHashMap<String, @Nullable Object>(inner);
+      remove(path.subList(1, path.size()), copy);
+      object.compute(path.getFirst(), (_, _) -> copy.isEmpty() ? null : copy);
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.sampo.node.cli.load;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.rows.JsonValues;
+import io.sampo.node.cli.rows.Row;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the rows that were not loaded, as JSON Lines. */
+final class RejectsFile implements AutoCloseable {
+  private final Path path;
+  private final FileChannel channel;
+  private long size;
+
+  /** Opens the file, and keeps the first bytes, which a resumed load has written before. */
+  RejectsFile(Path path, long keptBytes) throws DataException {
+    this.path = path;
+    try {
+      channel =
+          FileChannel.open(
+              path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
+      if (Files.isRegularFile(path)) {
+        size = channel.truncate(keptBytes).size();
+      }
+    } catch (IOException e) {
+      throw failure(path, e);
+    }
+  }
+
+  void add(Row row) throws DataException {
+    var fault = Objects.requireNonNull(row.fault());
+    var entry = new LinkedHashMap<String, @Nullable Object>();
+    entry.put("file", row.origin().file());
+    entry.put(row.origin().unit(), row.number());
+    entry.put("column", fault.column());
+    entry.put("error", fault.reason());
+    entry.put("data", row.values());
+    var line = ByteBuffer.wrap((JsonValues.toText(entry) + "\n").getBytes(UTF_8));
+    try {
+      while (line.hasRemaining()) {
+        size += channel.write(line);
+      }
+    } catch (IOException e) {
+      throw failure(path, e);
+    }
+  }
+
+  long size() {
+    return size;
+  }
+
+  private static DataException failure(Path path, IOException cause) {
+    return DataException.of("Cannot write " + path, cause, "Name another file with --rejects.");
+  }
+
+  @Override
+  public void close() throws DataException {
+    try {
+      channel.close();
+    } catch (IOException e) {
+      throw failure(path, e);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.sampo.node.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.PayloadKey;
+import io.sampo.node.cli.importer.CollectionDefinition;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a collection has under its payload keys, judging by a sample of its points and by its
+ * indexes. So it also describes the points that other programs wrote.
+ *
+ * @param hasPoints false only if the collection is known to be empty
+ */
+record StoredPayloads(
+    boolean hasPoints, List<Map<String, @Nullable Object>> sample, Map<String, JsonNode> indexes) {
+  static final StoredPayloads NONE = new StoredPayloads(false, List.of(), Map.of());
+
+  private static final int SAMPLE_POINTS = 100;
+
+  /** Bounds the requests for keys that the first points lack. Only the last scans all points. */
+  private static final int MAX_SEARCHES = 10;
+
+  private static final int MAX_SEARCHED_KEYS = 50;
+
+  /** Reads the first points, and further ones that have any of the {@code wanted} keys. */
+  static StoredPayloads read(
+      LoadTarget target, CollectionDefinition collection, List<String> wanted)
+      throws AdminException, InterruptedException {
+    int limit =
+        Math.clamp(
+            collection.strictLimit("max_query_limit").asLong(SAMPLE_POINTS), 1, SAMPLE_POINTS);
+    var first = target.payloads(List.of(), limit);
+    var sample = new ArrayList<>(first.orElse(List.of()));
+    var stored =
+        new StoredPayloads(first.isEmpty() || !sample.isEmpty(), sample, collection.indexes());
+    for (int i = 0; i < MAX_SEARCHES && sample.size() >= limit; i++) {
+      var missing =
+          wanted.stream()
+              .filter(key -> !key.contains("\"") && stored.kinds(PayloadKey.of(key)).isEmpty())
+              .limit(MAX_SEARCHED_KEYS)
+              .toList();
+      if (missing.isEmpty()
+          || !sample.addAll(target.payloads(missing, Math.min(limit, 10)).orElse(List.of()))) {
+        break;
+      }
+    }
+    return stored;
+  }
+
+  /** Returns the top-level keys. */
+  Set<String> keys() {
+    var keys = new TreeSet<String>();
+    sample.forEach(payload -> keys.addAll(payload.keySet()));
+    indexes.keySet().forEach(path -> keys.add(PayloadKey.parse(path).root()));
+    return keys;
+  }
+
+  /** Returns the top-level keys that hold objects. */
+  Set<String> objectKeys() {
+    var keys = new TreeSet<String>();
+    sample.stream()
+        .flatMap(payload -> payload.entrySet().stream())
+        .filter(member -> member.getValue() instanceof Map)
+        .forEach(member -> keys.add(member.getKey()));
+    indexes.keySet().stream()
+        .map(PayloadKey::parse)
+        .filter(key -> key.parts().size() > 1)
+        .forEach(key -> keys.add(key.root()));
+    return keys;
+  }
+
+  private Stream<Object> values(PayloadKey key) {
+    return sample.stream().flatMap(payload -> Stream.ofNullable(key.find(payload)));
+  }
+
+  Set<PayloadKind> kinds(PayloadKey key) {
+    var kinds = EnumSet.noneOf(PayloadKind.class);
+    values(key).forEach(value -> PayloadKind.collect(value, kinds));
+    return kinds;
+  }
+
+  /** Returns the type of a column that gives such values, unless they are mixed or unknown. */
+  Optional<ColumnType.Kind> type(PayloadKey key) {
+    if (values(key).anyMatch(value -> value instanceof List || value instanceof Map)) {
+      return Optional.of(ColumnType.Kind.JSON);
+    }
+    var kinds = kinds(key).isEmpty() ? IndexPlanner.kindsOf(index(key)) : kinds(key);
+    if (PayloadKind.families(kinds).size() != 1) {
+      return Optional.empty();
+    }
+    // Floats include integers, and text includes dates.
+    return Optional.of(
+        switch (kinds.contains(PayloadKind.FLOAT) ? PayloadKind.FLOAT : Collections.min(kinds)) {
+          case TEXT -> ColumnType.Kind.TEXT;
+          case DATE -> ColumnType.Kind.DATE;
+          case INTEGER -> ColumnType.Kind.INTEGER;
+          case FLOAT -> ColumnType.Kind.FLOAT;
+          case BOOLEAN -> ColumnType.Kind.BOOLEAN;
+          case GEO, OBJECT -> ColumnType.Kind.JSON;
+        });
+  }
+
+  /**
+   * Returns true if the key is text on purpose: it has an index for that, or codes such as 01067.
+   */
+  boolean holdsCodes(PayloadKey key) {
+    return IndexPlanner.kindsOf(index(key)).contains(PayloadKind.TEXT)
+        || values(key).anyMatch(value -> ValueKind.ofTyped(value) == ValueKind.CODE);
+  }
+
+  private String index(PayloadKey key) {
+    var schema = indexes.get(key.path());
+    return schema == null ? "" : IndexPlanner.typeOf(schema);
+  }
+}

@@ -1,0 +1,200 @@
+package io.sampo.node.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.rows.JsonValues;
+import io.sampo.node.cli.rows.Row;
+import io.sampo.storage.model.PointId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/**
+ * Sends points in parallel batches, and reports the batches as done in the order of their rows. A
+ * batch waits for earlier ones that share an id with it, so the last row with an id wins. Only one
+ * thread may use it.
+ */
+final class Uploader implements AutoCloseable {
+  /** Keeps requests below the default limit of nginx. */
+  private static final long MAX_BATCH_BYTES = 900 << 10;
+
+  /** Each rejection by the server costs several requests, and that many have a common cause. */
+  private static final int MAX_SERVER_REJECTIONS = 200;
+
+  /** Receives each batch when it and all earlier ones are done. */
+  @FunctionalInterface
+  interface Listener {
+    void onDone(List<LoadPoint> written, List<Row> rejected)
+        throws DataException, InterruptedException;
+  }
+
+  private static final class Batch {
+    final List<LoadPoint> points = new ArrayList<>();
+    final Set<PointId> ids = new HashSet<>();
+    final List<LoadPoint> written = new ArrayList<>();
+    final List<Row> rejected = new ArrayList<>();
+    int rows;
+    long bytes;
+  }
+
+  private record Upload(Batch batch, Future<?> done) {}
+
+  private final LoadTarget target;
+  private final PointUpdater updater;
+  private final int parallel;
+  private final int maxRows;
+  private final boolean collectsRejects;
+  private final Set<JsonNode> shardKeys;
+  private final Listener listener;
+  private final ExecutorService threads;
+  private final Deque<Upload> uploads = new ArrayDeque<>();
+  private final AtomicInteger serverRejections = new AtomicInteger();
+  private Batch batch = new Batch();
+
+  Uploader(
+      LoadTarget target,
+      PointUpdater updater,
+      Set<JsonNode> shardKeys,
+      int parallel,
+      int maxRows,
+      boolean collectsRejects,
+      Listener listener) {
+    this.target = target;
+    this.updater = updater;
+    this.shardKeys = new HashSet<>(shardKeys);
+    this.parallel = parallel;
+    this.maxRows = maxRows;
+    this.collectsRejects = collectsRejects;
+    this.listener = listener;
+    this.threads =
+        Executors.newFixedThreadPool(
+            parallel, Thread.ofPlatform().name("load-", 0).daemon().factory());
+  }
+
+  void add(LoadPoint point) throws DataException, AdminException, InterruptedException {
+    if (!point.shardKey().isNull() && shardKeys.add(point.shardKey())) {
+      target.createShardKey(point.shardKey());
+    }
+    reserve(JsonValues.estimateBytes(point.json()));
+    batch.points.add(point);
+    batch.ids.add(point.id());
+  }
+
+  /** Adds a row with a fault, which the listener gets with its batch. */
+  void reject(Row row) throws DataException, AdminException, InterruptedException {
+    reserve(JsonValues.estimateBytes(row.values()));
+    batch.rejected.add(row);
+  }
+
+  private void reserve(long bytes) throws DataException, AdminException, InterruptedException {
+    if (batch.rows == maxRows || batch.bytes + bytes > MAX_BATCH_BYTES) {
+      submit();
+    }
+    batch.rows++;
+    batch.bytes += bytes;
+  }
+
+  /** Returns when all rows are done. */
+  void flush() throws DataException, AdminException, InterruptedException {
+    submit();
+    while (!uploads.isEmpty()) {
+      awaitOldest();
+    }
+  }
+
+  private void submit() throws DataException, AdminException, InterruptedException {
+    var full = batch;
+    if (full.rows == 0) {
+      return;
+    }
+    batch = new Batch();
+    while (uploads.stream().anyMatch(upload -> !Collections.disjoint(upload.batch().ids, full.ids))
+        || !hasRoom(full)) {
+      awaitOldest();
+    }
+    uploads.add(new Upload(full, threads.submit(() -> send(full))));
+  }
+
+  /** A single row that is larger than a batch takes the room of several. */
+  private boolean hasRoom(Batch next) {
+    long bytes = next.bytes + uploads.stream().mapToLong(upload -> upload.batch().bytes).sum();
+    return uploads.isEmpty() || (uploads.size() < parallel && bytes <= parallel * MAX_BATCH_BYTES);
+  }
+
+  private boolean send(Batch full) throws DataException, AdminException, InterruptedException {
+    var byKey =
+        full.points.stream()
+            .collect(
+                Collectors.groupingBy(
+                    LoadPoint::shardKey, LinkedHashMap::new, Collectors.toList()));
+    for (var points : byKey.values()) {
+      send(points, full);
+    }
+    return true;
+  }
+
+  /**
+   * Sends points. If the server rejects them, halves them until it has found the rows that cause
+   * it.
+   */
+  private void send(List<LoadPoint> points, Batch from)
+      throws DataException, AdminException, InterruptedException {
+    try {
+      updater.write(points);
+      from.written.addAll(points);
+    } catch (AdminException e) {
+      if (e.kind() != AdminException.Kind.REJECTED && e.kind() != AdminException.Kind.TOO_LARGE) {
+        throw e;
+      } else if (points.size() > 1) {
+        send(points.subList(0, points.size() / 2), from);
+        send(points.subList(points.size() / 2, points.size()), from);
+        return;
+      }
+      var row =
+          points.getFirst().row().withFault(null, "the server rejected the row: " + e.getMessage());
+      if (!collectsRejects) {
+        throw row.error();
+      } else if (serverRejections.incrementAndGet() > MAX_SERVER_REJECTIONS) {
+        throw new DataException(
+            row.error().getMessage(),
+            "The server has rejected more than "
+                + MAX_SERVER_REJECTIONS
+                + " rows. Remove the cause, and run the command again.");
+      }
+      from.rejected.add(row);
+    }
+  }
+
+  private void awaitOldest() throws DataException, AdminException, InterruptedException {
+    var upload = uploads.removeFirst();
+    try {
+      upload.done().get();
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case DataException cause -> throw cause;
+        case AdminException cause -> throw cause;
+        case Error cause -> throw cause;
+        case null, default -> throw new IllegalStateException(e);
+      }
+    }
+    listener.onDone(upload.batch().written, upload.batch().rejected);
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    threads.close();
+  }
+}

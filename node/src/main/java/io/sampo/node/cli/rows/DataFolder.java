@@ -1,0 +1,136 @@
+package io.sampo.node.cli.rows;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLDecoder;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** Lists the data files below a folder. */
+final class DataFolder {
+  private static final int MAX_FILES = 100_000;
+  private static final int MAX_NAMED_FILES = 3;
+
+  /** Includes formats that cannot be read, so that they are reported and not left out. */
+  private static final Pattern DATA =
+      Pattern.compile(
+          "(?is).*\\.(csv|tsv|tab|json|jsonl|ndjson|parquet|pq|npy|npz|arrow|feather|avro|orc|[fib]vecs)"
+              + "(\\.(gz|bz2|xz|zst|lz4|zip))?");
+
+  /**
+   * A file of the input.
+   *
+   * @param partition the columns that folders such as {@code year=2024} give to all of its rows
+   */
+  record Entry(String name, Map<String, Object> partition) {}
+
+  private DataFolder() {}
+
+  /** Returns the files in natural order, without hidden ones and markers such as _SUCCESS. */
+  static List<Entry> list(Path folder, Predicate<String> excluded, Consumer<String> warnings)
+      throws DataException {
+    var data = new ArrayList<Path>();
+    var others = new ArrayList<Path>();
+    for (var file : walk(folder)) {
+      var path = "/" + folder.relativize(file);
+      if (path.matches("(?s).*/(_delta_log|\\.hoodie)/.*|.*/metadata/[^/]*\\.metadata\\.json")) {
+        throw new DataException(
+            folder + " is a Delta Lake, Hudi or Iceberg table, whose files also hold deleted rows",
+            "Export its current rows to Parquet.");
+      } else if (!path.matches("(?s).*/(\\.|_[^=/]*(/|$)).*") && !excluded.test(file.toString())) {
+        (DATA.matcher(path).matches() ? data : others).add(file);
+      } else if (!path.contains("/.")
+          && DATA.matcher(path).matches()
+          && !excluded.test(file.toString())) {
+        others.add(file); // such as _part.csv, which is no marker
+      }
+    }
+    if (data.isEmpty()) {
+      throw new DataException(
+          folder + " holds no data files",
+          "Their names end in .csv, .tsv, .json, .jsonl, .parquet or .npy. Name other files one by one.");
+    } else if (!others.isEmpty()) {
+      warnings.accept(
+          "%s of the files in %s are left out because of their names, such as %s"
+              .formatted(others.size(), folder, others.stream().limit(MAX_NAMED_FILES).toList()));
+    }
+    return withPartitions(folder, data);
+  }
+
+  private static List<Path> walk(Path folder) throws DataException {
+    try (var paths = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
+      var files = paths.filter(path -> !Files.isDirectory(path)).limit(MAX_FILES + 1).toList();
+      if (files.size() > MAX_FILES) {
+        throw new DataException(
+            folder + " holds more than 100,000 files", "Load its subfolders one by one.");
+      }
+      return files.stream()
+          .sorted(Comparator.comparing(Path::toString, FileOrder.NATURAL))
+          .toList();
+    } catch (IOException | UncheckedIOException e) {
+      throw DataException.of("Cannot list " + folder, e, "Check its permissions and its links.");
+    }
+  }
+
+  /** A partition's column holds integers if all of its folders have one. */
+  private static List<Entry> withPartitions(Path folder, List<Path> files) {
+    var entries = new ArrayList<Entry>();
+    var texts = new HashSet<String>();
+    var root = folder.toAbsolutePath().normalize();
+    var top = root;
+    // The folder may be a partition itself, whose column has the type of the whole table's.
+    while (top.getParent() != null && top.getFileName().toString().contains("=")) {
+      top = top.getParent();
+      for (var sibling : Objects.requireNonNullElse(top.toFile().list(), new String[0])) {
+        addPartition(sibling, new HashMap<>(), texts);
+      }
+    }
+    for (var file : files) {
+      var partition = new LinkedHashMap<String, Object>();
+      var path = top.relativize(root.resolve(folder.relativize(file)));
+      for (int i = 0; i < path.getNameCount() - 1; i++) {
+        addPartition(path.getName(i).toString(), partition, texts);
+      }
+      entries.add(new Entry(file.toString(), partition));
+    }
+    for (var entry : entries) {
+      entry
+          .partition()
+          .replaceAll((key, value) -> texts.contains(key) ? value : Long.valueOf((String) value));
+    }
+    return entries;
+  }
+
+  /**
+   * Adds the column that a folder's name gives, and notes it in {@code texts} if it is no integer.
+   */
+  private static void addPartition(String name, Map<String, Object> partition, Set<String> texts) {
+    var parts = name.split("=", 2);
+    if (parts.length == 2 && !parts[1].equals("__HIVE_DEFAULT_PARTITION__")) {
+      partition.put(decode(parts[0]), decode(parts[1]));
+      if (!parts[1].matches("0|-?[1-9]\\d{0,17}")) {
+        texts.add(decode(parts[0]));
+      }
+    }
+  }
+
+  private static String decode(String text) {
+    return URLDecoder.decode(
+        text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
+  }
+}

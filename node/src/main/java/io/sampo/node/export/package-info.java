@@ -1,8 +1,0 @@
-/**
- * Writes the points of a collection to a file that a load reads back. Must not know about the
- * command line or the terminal.
- */
-@NullMarked
-package io.sampo.node.export;
-
-import org.jspecify.annotations.NullMarked;

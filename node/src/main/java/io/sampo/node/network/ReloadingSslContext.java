@@ -1,0 +1,98 @@
+package io.sampo.node.network;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An {@code SSLContext} that is periodically reloaded from PEM files. Thread-safe. */
+public final class ReloadingSslContext {
+  private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslContext.class);
+
+  private final Loader loader;
+  private final Optional<Duration> reload;
+  private final LongSupplier nanoTime;
+  private SSLContext context;
+  private SSLSocketFactory socketFactory;
+  private long readNanos;
+
+  /** Builds a context from the current files. */
+  public interface Loader {
+    SSLContext load() throws IOException, GeneralSecurityException;
+
+    default String describe() {
+      return "the TLS files";
+    }
+  }
+
+  /**
+   * The PEM files of a context.
+   *
+   * @param certificate the certificate chain to present
+   * @param key its private key
+   * @param authority one or more CA certificates; empty if clients present no certificate
+   */
+  public record Files(Path certificate, Path key, Optional<Path> authority) implements Loader {
+    @Override
+    public String describe() {
+      return certificate + " and its key";
+    }
+
+    @Override
+    public SSLContext load() throws IOException, GeneralSecurityException {
+      var context = SSLContext.getInstance("TLS");
+      context.init(
+          PemKeyStores.keyManagers(certificate, key),
+          PemKeyStores.trustManagers(
+              authority.isPresent() ? PemFileReader.certificates(authority.get()) : List.of()),
+          null);
+      return context;
+    }
+  }
+
+  /**
+   * Loads the files.
+   *
+   * @param reload interval after which a new connection reloads them; empty for never. If reloading
+   *     fails, the old ones stay in use.
+   */
+  public ReloadingSslContext(Loader loader, Optional<Duration> reload, LongSupplier nanoTime)
+      throws IOException, GeneralSecurityException {
+    this.loader = loader;
+    this.reload = reload;
+    this.nanoTime = nanoTime;
+    this.context = loader.load();
+    this.socketFactory = context.getSocketFactory();
+    this.readNanos = nanoTime.getAsLong();
+  }
+
+  /** Returns the context for a new connection, reloading it if that is due. */
+  public synchronized SSLContext get() {
+    long now = nanoTime.getAsLong();
+    if (reload.isPresent() && now - readNanos >= reload.get().toNanos()) {
+      readNanos = now;
+      try {
+        context = loader.load();
+        socketFactory = context.getSocketFactory();
+        LOG.debug("Reloaded {}", loader.describe());
+      } catch (IOException | GeneralSecurityException e) {
+        LOG.warn(
+            "Cannot reload {}; keeping the previous ones: {}", loader.describe(), e.toString());
+      }
+    }
+    return context;
+  }
+
+  /** Returns the same factory until a reload, because the JDK pools connections per factory. */
+  synchronized SSLSocketFactory socketFactory() {
+    get();
+    return socketFactory;
+  }
+}

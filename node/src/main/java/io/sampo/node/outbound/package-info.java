@@ -1,8 +1,0 @@
-/**
- * Connections to servers outside the cluster: their proxy and certificates. It does not know what
- * is requested, and plays no part between peers.
- */
-@NullMarked
-package io.sampo.node.outbound;
-
-import org.jspecify.annotations.NullMarked;

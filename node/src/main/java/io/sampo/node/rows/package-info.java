@@ -1,8 +1,0 @@
-/**
- * Reads data files as rows of named values: CSV, JSON, Parquet and NumPy arrays. Must not know
- * about collections, servers or the terminal.
- */
-@NullMarked
-package io.sampo.node.rows;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package io.sampo.runtime;
+
+import java.nio.charset.StandardCharsets;
+
+/** Truncates text for error messages and logs. Such text can be long if it quotes a request. */
+public final class ErrorTextTruncator {
+  private static final String GAP = " [...] ";
+  private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
+
+  private ErrorTextTruncator() {}
+
+  /**
+   * Returns the text, shortened in the middle if its UTF-8 form exceeds {@code maxBytes}. The start
+   * and the end are kept, because the long part of an error message is usually quoted input in the
+   * middle.
+   */
+  public static String abbreviate(String text, int maxBytes) {
+    if (text.length() <= maxBytes && text.getBytes(StandardCharsets.UTF_8).length <= maxBytes) {
+      return text;
+    }
+    int retained = (maxBytes - GAP.length()) / (2 * MAX_UTF8_BYTES_PER_CHAR);
+    return text.substring(0, codePointStart(text, retained))
+        + GAP
+        + text.substring(codePointStart(text, text.length() - retained + 1));
+  }
+
+  private static int codePointStart(String text, int index) {
+    return Character.isLowSurrogate(text.charAt(index)) ? index - 1 : index;
+  }
+}

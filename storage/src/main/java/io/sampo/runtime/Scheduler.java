@@ -1,0 +1,56 @@
+package io.sampo.runtime;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs tasks in real time or in a simulation's virtual time. As an executor it runs tasks without
+ * delay, but never on the caller's thread. Thread-safe.
+ */
+public interface Scheduler extends Executor {
+  /** Returns a monotonic time with an arbitrary origin. */
+  long nanoTime();
+
+  /** Submits the task to the executor after the delay. */
+  void later(Duration delay, Executor executor, Runnable task);
+
+  /** Runs a short task after the delay. */
+  default void later(Duration delay, Runnable task) {
+    later(delay, this, task);
+  }
+
+  /** Returns a future that completes after the delay. */
+  default CompletableFuture<Void> pause(Duration time) {
+    var over = new CompletableFuture<Void>();
+    later(time, () -> over.complete(null));
+    return over;
+  }
+
+  /**
+   * Adds a timeout to a future.
+   *
+   * @return the same future, which fails with a {@code TimeoutException} if it is not done in time
+   */
+  <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future);
+
+  /**
+   * Runs the task repeatedly with a fixed delay, until the process ends. An exception is logged and
+   * does not cancel later runs.
+   */
+  default void repeat(Duration pause, Executor executor, Runnable task) {
+    later(
+        pause,
+        executor,
+        () -> {
+          try {
+            task.run();
+          } catch (RuntimeException e) {
+            LoggerFactory.getLogger(Scheduler.class).error("a repeated task failed", e);
+          } finally {
+            repeat(pause, executor, task);
+          }
+        });
+  }
+}

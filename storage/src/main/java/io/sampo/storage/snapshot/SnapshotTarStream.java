@@ -1,0 +1,114 @@
+package io.sampo.storage.snapshot;
+
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Supplier;
+
+/**
+ * Streams files as the archive that {@link SnapshotWriter} would write, generated on the fly. Opens
+ * one file at a time. Not thread-safe.
+ */
+final class SnapshotTarStream extends InputStream {
+  private static final int SKIP_BYTES = 256 << 10;
+
+  private final Queue<Supplier<InputStream>> parts = new ArrayDeque<>();
+  private final Map<String, MessageDigest> digests = new LinkedHashMap<>();
+  private InputStream part = nullInputStream();
+  private long sizeBytes;
+
+  SnapshotTarStream(Path folder, List<Tar.Entry> files) {
+    for (var file : files) {
+      var digest = Sha256.digest();
+      digests.put(file.name(), digest);
+      add(
+          file,
+          () ->
+              new DigestInputStream(read(folder.resolve(file.name()), file.lengthBytes()), digest));
+    }
+    // Checksums have a fixed length, so the size is known before any content is read.
+    add(new Tar.Entry(SnapshotWriter.SUMS, sums().length), () -> new ByteArrayInputStream(sums()));
+    add(new byte[2 * Tar.BLOCK]);
+  }
+
+  private static InputStream read(Path file, long lengthBytes) {
+    if (ImmutableFileOperations.size(file) != lengthBytes) {
+      throw new StorageException(
+          new StorageFailure.Corrupt(
+              file, 0, "it had " + lengthBytes + " bytes when the snapshot was made"));
+    }
+    return ImmutableFileOperations.read(file);
+  }
+
+  private void add(Tar.Entry entry, Supplier<InputStream> content) {
+    add(Tar.header(entry));
+    parts.add(content);
+    sizeBytes += entry.lengthBytes();
+    add(new byte[entry.padding()]);
+  }
+
+  private void add(byte[] bytes) {
+    parts.add(() -> new ByteArrayInputStream(bytes));
+    sizeBytes += bytes.length;
+  }
+
+  private byte[] sums() {
+    var text = new StringBuilder();
+    digests.forEach((name, digest) -> text.append(Sha256.line(Sha256.hex(digest), name)));
+    return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  @Override
+  public int read() throws IOException {
+    var one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+  }
+
+  @Override
+  public int read(byte[] to, int offset, int length) throws IOException {
+    int read = length == 0 ? 0 : part.read(to, offset, length);
+    while (read < 0 && !parts.isEmpty()) {
+      part.close();
+      part = parts.remove().get();
+      read = part.read(to, offset, length);
+    }
+    return read;
+  }
+
+  /** Skips by reading, because the trailing checksums cover the skipped bytes. */
+  @Override
+  public long skip(long bytes) throws IOException {
+    var buffer = new byte[Math.clamp(bytes, 0, SKIP_BYTES)];
+    long left = bytes;
+    while (left > 0) {
+      int read = read(buffer, 0, (int) Math.min(left, buffer.length));
+      if (read < 0) {
+        break;
+      }
+      left -= read;
+    }
+    return bytes - left;
+  }
+
+  @Override
+  public void close() throws IOException {
+    parts.clear();
+    part.close();
+  }
+}

@@ -1,0 +1,58 @@
+package io.sampo.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
+
+class SchedulerTest {
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** A scheduler whose tasks run only when the test triggers them. */
+  private static final class Manual implements Scheduler {
+    final ArrayDeque<Runnable> due = new ArrayDeque<>();
+
+    @Override
+    public long nanoTime() {
+      return 0;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      task.run();
+    }
+
+    @Override
+    public void later(Duration delay, Executor executor, Runnable task) {
+      due.add(() -> executor.execute(task));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
+      return future;
+    }
+  }
+
+  @Test
+  void aRunThatThrowsIsNotTheLast() {
+    var time = new Manual();
+    var runs = new int[1];
+    time.repeat(
+        PAUSE,
+        time,
+        () -> {
+          if (++runs[0] == 2) {
+            throw new IllegalStateException("as the test says");
+          }
+        });
+
+    for (int i = 0; i < 4; i++) {
+      time.due.remove().run();
+    }
+
+    assertThat(runs[0]).isEqualTo(4);
+  }
+}
