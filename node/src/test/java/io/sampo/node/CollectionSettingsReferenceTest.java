@@ -26,7 +26,6 @@ class CollectionSettingsReferenceTest {
         %s
         - Value: %s
         %s- Default: `%s`
-        - First peer protocol version: %d
         """
         .formatted(
             setting.key(),
@@ -35,7 +34,6 @@ class CollectionSettingsReferenceTest {
             setting.constraints().stream()
                 .map(constraint -> "- Must " + constraint.description() + "\n")
                 .collect(joining()),
-            new ObjectMapper().valueToTree(setting.defaultValue()).toString(),
-            setting.firstProtocolVersion());
+            new ObjectMapper().valueToTree(setting.defaultValue()).toString());
   }
 }

@@ -209,10 +209,7 @@ final class ClusterMetadataServices implements MetadataServices {
                 network,
                 cluster,
                 new MembershipChangePlanner(
-                    setup.maxVoters(),
-                    setup.failureTimeout(),
-                    readers::isUpgraded,
-                    settings.nanoTime()),
+                    setup.maxVoters(), setup.failureTimeout(), settings.nanoTime()),
                 peer -> peers().isAlive(peer),
                 care::replace,
                 readers::store),

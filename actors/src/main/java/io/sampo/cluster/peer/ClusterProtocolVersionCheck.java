@@ -3,7 +3,6 @@ package io.sampo.cluster.peer;
 import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
-import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.io.LocalDisk;
@@ -58,17 +57,6 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
         .filter(peer -> protocolOf(peer) < protocol)
         .map(peer -> "%s at %s".formatted(peer.memberId().peer(), peer.uri()))
         .findFirst();
-  }
-
-  /** Returns true if the member is registered and is known to run 0.2.0 or later. */
-  boolean isUpgraded(MemberId member) {
-    return metadata
-        .state()
-        .peers()
-        .of(member.peer())
-        .filter(peer -> peer.memberId().equals(member))
-        .filter(peer -> protocolOf(peer) >= PeerProtocolVersions.RELEASE_0_2)
-        .isPresent();
   }
 
   /** Writes the file if a version has changed. Blocks, and only warns of a failure. */

@@ -148,7 +148,7 @@ final class DataPlane {
             self,
             committed,
             plane.gateway()::declareDead,
-            new CatalogLeaderElector(plane.gateway(), settings.nanoTime()),
+            new CatalogLeaderElector(plane.gateway()),
             plane.peers(),
             registry,
             client,

@@ -11,7 +11,6 @@ import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.io.IOException;
@@ -90,21 +89,12 @@ record NetworkPeerBroadcastClient(
       PeerId peer, PeerBroadcastClient.Type<Q, A> type, Q request, Duration timeout) {
     return addressOf(peer)
         .map(address -> network.ask(address, type.service(), encode(request), timeout))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedStage(
-                    new ConnectException("it was removed or runs an earlier version")))
+        .orElseGet(() -> CompletableFuture.failedStage(new ConnectException("it was removed")))
         .thenApplyAsync(bytes -> decode(bytes, type.response()), executor);
   }
 
-  /** Returns the peer's address if its release serves these queries. */
   private Optional<PeerAddress> addressOf(PeerId peer) {
-    return metadata
-        .state()
-        .peers()
-        .of(peer)
-        .map(known -> network.at(known.uri()))
-        .filter(address -> network.protocolOf(address) >= PeerProtocolVersions.RELEASE_0_2);
+    return metadata.state().peers().of(peer).map(known -> network.at(known.uri()));
   }
 
   private static byte[] encode(Object message) {

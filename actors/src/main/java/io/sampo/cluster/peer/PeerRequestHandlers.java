@@ -10,7 +10,6 @@ import io.sampo.cluster.data.remote.server.ReplicationServer;
 import io.sampo.cluster.data.remote.server.ShardServer;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
-import io.sampo.cluster.data.transfer.TransferFormatCompatibilityCheck;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.runtime.SystemScheduler;
@@ -90,7 +89,6 @@ record PeerRequestHandlers(
         catalog,
         replication,
         new ShardServer.TransferServices(
-            new TransferFormatCompatibilityCheck(catalog, others::protocolOf, gateway::execute),
             frozen,
             fileCopy,
             new FilteredPointSender(feed, others::merge),

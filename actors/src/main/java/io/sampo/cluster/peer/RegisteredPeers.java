@@ -6,7 +6,6 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
@@ -28,10 +27,8 @@ record RegisteredPeers(PeerId self, ClusterStateHolder metadata, PeerNetwork net
   }
 
   @Override
-  public boolean isUpgraded(MemberId member) {
-    return address(member)
-        .filter(at -> network.protocolOf(at) >= PeerProtocolVersions.RELEASE_0_2)
-        .isPresent();
+  public boolean knowsProtocolOf(MemberId member) {
+    return address(member).flatMap(network::announcedProtocol).isPresent();
   }
 
   @Override

@@ -15,7 +15,6 @@ import io.sampo.cluster.standby.remote.Definition;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.cluster.standby.remote.SourceRequest;
 import io.sampo.cluster.standby.remote.SourceResponse;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.model.Origin;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -51,9 +50,6 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
   }
 
   Object respond(SourceRequest<?> request, Reservation memory) {
-    if (!site.metadata().allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
-      throw Site.unavailable("a peer runs an earlier version, or has not been reached yet");
-    }
     // A minority still accepts writes, so it passes them on, but claims nothing about the rest.
     if (!isCurrent() && !(request instanceof SourceRequest.Read)) {
       throw Site.unavailable("this peer does not reach a majority of its cluster");

@@ -216,7 +216,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private void rejectOutdated(PeerAddress sender) {
     auth.warn(
         ("Peer %1$s runs a release older than %2$s and is rejected. Upgrade all peers to %2$s"
-                + " first, then to this release")
+                + " first, or stop all peers and start them with this release")
             .formatted(sender, PeerProtocolVersions.MIN_SUPPORTED_RELEASE));
     close();
   }

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether this peer's two cluster ports require the API key. Thread-safe.
  *
- * <p>Peers on the oldest supported release (efaf6ca) cannot authenticate, so enforcement starts
- * only when all other members have authenticated, or when an authenticated member already requires
- * the key. Enforcement then lasts until the process ends.
+ * <p>A rolling restart can give a cluster its first key, so enforcement starts only when all other
+ * members have authenticated, or when an authenticated member already requires the key. Enforcement
+ * then lasts until the process ends.
  */
 public final class PeerAuthenticationPolicy {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAuthenticationPolicy.class);

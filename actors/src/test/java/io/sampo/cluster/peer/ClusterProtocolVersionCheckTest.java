@@ -66,12 +66,11 @@ class ClusterProtocolVersionCheckTest {
 
     try (var restarted = TestPeer.start()) {
       var versions = versions(restarted);
-      assertThat(versions.isUpgraded(member(2))).isTrue();
       assertThat(versions.unsupportedBy(PeerProtocolVersions.CURRENT)).isEmpty();
 
       var rejoined = MemberId.of(new PeerId(2), 1);
       announce(2, rejoined, there.uri());
-      assertThat(versions.isUpgraded(rejoined)).isFalse();
+      assertThat(versions.unsupportedBy(PeerProtocolVersions.CURRENT)).isPresent();
     }
   }
 
@@ -80,7 +79,7 @@ class ClusterProtocolVersionCheckTest {
     announce(1, member(2), there.uri());
     Files.writeString(storage.resolve("peer_protocols"), "\0\0ä\n2 99999999999\n");
 
-    assertThat(versions(here).isUpgraded(member(2))).isFalse();
+    assertThat(versions(here).unsupportedBy(PeerProtocolVersions.CURRENT)).isPresent();
   }
 
   private ClusterProtocolVersionCheck versions(TestPeer peer) {

@@ -71,12 +71,10 @@ class LargeClusterSimTest {
   @Test
   void anUpgradedClusterShrinksToFiveVoters() {
     try (var cluster = new LargeClusterSimulation(SEED, 9, 0, false)) {
-      for (var peer : cluster.running()) {
-        awaitVoters(cluster, 3, 3, 3);
-        peer.member.crash();
-        peer.start(true);
-        cluster.idle(4);
-      }
+      awaitVoters(cluster, 3, 3, 3);
+      var peers = cluster.running();
+      peers.forEach(peer -> peer.member.crash());
+      peers.forEach(peer -> peer.start(true));
 
       awaitVoters(cluster, 1, 2, 2);
       idleTraffic(cluster);

@@ -46,14 +46,13 @@ final class LargeClusterSimulation implements AutoCloseable {
   final class Peer implements HeartbeatExchange.Peers {
     final SimMember member;
     private final List<MemberId> others;
-    private boolean upgraded;
     private PeerLivenessTracker liveness;
     private HeartbeatExchange exchange;
     private MembershipChangePlanner planner;
     private long messages;
     private long bytes;
 
-    private Peer(MemberId id, List<MemberId> all, boolean upgraded) {
+    private Peer(MemberId id, List<MemberId> all, boolean limitsVoters) {
       others = all.stream().filter(other -> !other.equals(id)).toList();
       member =
           new SimMember(
@@ -67,21 +66,19 @@ final class LargeClusterSimulation implements AutoCloseable {
               raftNetwork,
               history,
               new Trace(scheduler::nowNanos, null));
-      start(upgraded);
+      start(limitsVoters);
       scheduler.after(random.nextLong(PERIOD_NANOS), this::tick);
     }
 
-    /** Starts the process. Before its upgrade, it sends heartbeats to all and promotes all. */
-    void start(boolean upgraded) {
-      this.upgraded = upgraded;
+    /** Starts the process. Without a limit on voters, it promotes all peers, as 0.1.0 did. */
+    void start(boolean limitsVoters) {
+
       liveness = new PeerLivenessTracker(FAILURE_TIMEOUT);
       exchange = new HeartbeatExchange(liveness, this);
       planner =
           new MembershipChangePlanner(
-              upgraded ? 5 : Integer.MAX_VALUE,
-              FAILURE_TIMEOUT,
-              this::isUpgraded,
-              scheduler::nowNanos);
+              limitsVoters ? 5 : Integer.MAX_VALUE, FAILURE_TIMEOUT, scheduler::nowNanos);
+
       member.start();
     }
 
@@ -108,8 +105,8 @@ final class LargeClusterSimulation implements AutoCloseable {
     }
 
     @Override
-    public boolean isUpgraded(MemberId other) {
-      return peer(other).upgraded;
+    public boolean knowsProtocolOf(MemberId other) {
+      return true;
     }
 
     @Override
@@ -132,11 +129,7 @@ final class LargeClusterSimulation implements AutoCloseable {
               view.applied(),
               Optional.of(new Heartbeat.Control("", self().value(), 1, view.votes())));
       liveness.tick(scheduler.nowNanos());
-      if (upgraded) {
-        exchange.beat(own, view, view.leader().filter(_ -> view.votes()), scheduler.nowNanos());
-      } else {
-        others.forEach(other -> send(other, own.toBytes()));
-      }
+      exchange.beat(own, view, view.leader().filter(_ -> view.votes()), scheduler.nowNanos());
       changeMembers();
     }
 
@@ -147,15 +140,13 @@ final class LargeClusterSimulation implements AutoCloseable {
     }
 
     private void receiveHeartbeat(byte[] message) {
-      if (!upgraded && message[0] != 1) {
-        history.violated("MixedVersions: %s cannot read a heartbeat".formatted(member.id()));
-      } else if (member.runs()) {
+      if (member.runs()) {
         exchange.receive(message, scheduler.nowNanos(), millis());
       }
     }
   }
 
-  LargeClusterSimulation(long seed, int size, int shards, boolean upgraded) {
+  LargeClusterSimulation(long seed, int size, int shards, boolean limitsVoters) {
     random = new SplittableRandom(seed);
     raftNetwork = network((to, message) -> to.member.receive(message));
     heartbeatNetwork = network(Peer::receiveHeartbeat);
@@ -166,7 +157,7 @@ final class LargeClusterSimulation implements AutoCloseable {
             shards,
             id -> leader().orElseThrow().hears(peer(MemberId.of(id, 0))),
             scheduler::nowNanos);
-    ids.forEach(id -> peers.put(id, new Peer(id, ids, upgraded)));
+    ids.forEach(id -> peers.put(id, new Peer(id, ids, limitsVoters)));
   }
 
   private SimNetwork network(BiConsumer<Peer, byte[]> receiver) {

@@ -90,7 +90,6 @@ final class ReshardingSimulation {
     sometime(15, FAULTS, this::reshard);
     sometime(random.nextInt(5), FAULTS, faults::strike);
     sometime(random.nextInt(4), FAULTS, this::moveReplica);
-    sometime(random.nextInt(3), FAULTS, cluster.consensus()::toggleReshardingStates);
     var rollback = new VolumeRollback(cluster, random, FAULTS);
     cluster.pass(FAULTS);
     faults.end();

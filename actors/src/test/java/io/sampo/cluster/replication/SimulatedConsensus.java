@@ -52,7 +52,6 @@ final class SimulatedConsensus {
   private Consumer<CatalogEvent> listener = _ -> {};
   private Consumer<TransferStage> stages = _ -> {};
   private int transfers;
-  private boolean supportsReshardingStates = true;
   private int looksWithout;
 
   /** Number of ticks without a coordinator before a new one is elected. */
@@ -156,11 +155,6 @@ final class SimulatedConsensus {
             .getFirst();
   }
 
-  /** Simulates that a peer of the previous release joins the cluster, or is upgraded. */
-  void toggleReshardingStates() {
-    supportsReshardingStates = !supportsReshardingStates;
-  }
-
   /** Commits the command that creates the collection, before the simulation starts. */
   void begin(CatalogCommand command) {
     agree(CatalogStateMachine.decide(latest, command, MAX_COLLECTIONS).change(new UUID(0, 0)));
@@ -253,7 +247,7 @@ final class SimulatedConsensus {
         }
       }
       var decision = CatalogStateMachine.decide(latest, command, MAX_COLLECTIONS);
-      return ReshardingReplicaStateRules.align(latest, decision, supportsReshardingStates);
+      return ReshardingReplicaStateRules.align(latest, decision);
     }
 
     private void follow() {

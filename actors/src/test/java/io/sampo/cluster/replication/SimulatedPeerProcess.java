@@ -124,7 +124,7 @@ final class SimulatedPeerProcess {
                 peer.id(),
                 committed,
                 gateway::declareDead,
-                new CatalogLeaderElector(gateway, process::nanoTime),
+                new CatalogLeaderElector(gateway),
                 view,
                 registry,
                 client,

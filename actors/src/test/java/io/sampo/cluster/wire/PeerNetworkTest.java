@@ -436,7 +436,7 @@ class PeerNetworkTest {
   @Test
   void aPeerOfTheOldestSupportedReleaseIsServed() throws Exception {
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
-    try (var socket = connectAs(9)) {
+    try (var socket = connectAs(11)) {
       var in = new DataInputStream(socket.getInputStream());
       in.skipNBytes(in.readInt()); // the echo
       assertThat(HexFormat.of().formatHex(in.readNBytes(4 + 19)))
@@ -454,7 +454,7 @@ class PeerNetworkTest {
     log.start();
     logger.addAppender(log);
     try {
-      for (int protocol : new int[] {0, 8}) {
+      for (int protocol : new int[] {0, 9, 10}) {
         try (var socket = connectAs(protocol)) {
           assertThat(socket.getInputStream().read()).isNegative();
         }
@@ -465,7 +465,10 @@ class PeerNetworkTest {
     assertThat(served).isNotDone();
     assertThat(log.list)
         .map(ILoggingEvent::getFormattedMessage)
-        .anyMatch(line -> line.matches("Peer old:6335 .* Upgrade all peers to 0.1.0 first.*"));
+        .anyMatch(
+            line ->
+                line.matches(
+                    "Peer old:6335 .* Upgrade all peers to 0.3.0 first, or stop all peers.*"));
   }
 
   /** The first release sends no echo, so its response is the first frame on the connection. */

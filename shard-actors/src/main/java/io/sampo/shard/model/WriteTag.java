@@ -26,7 +26,7 @@ public record WriteTag(
     this(epoch, receipts, null, 0, 0);
   }
 
-  /** Returns a tag with only an origin. A peer of 0.2.0 cannot read it. */
+  /** Returns a tag with only an origin. */
   public static WriteTag of(Origin origin) {
     return new WriteTag(0, List.of(), origin, 0, 0);
   }

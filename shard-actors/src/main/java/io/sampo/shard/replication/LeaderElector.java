@@ -8,9 +8,6 @@ import java.util.concurrent.CompletionStage;
 /** Commits the leaders of shards through Raft. */
 public interface LeaderElector {
 
-  /** Returns true if all peers understand epochs and receipts, which 0.2.0 does not. Cheap. */
-  boolean isAvailable();
-
   /**
    * Makes the replica on {@code peer} the leader, in a new epoch.
    *

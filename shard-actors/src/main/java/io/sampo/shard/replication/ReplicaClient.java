@@ -37,7 +37,7 @@ public interface ReplicaClient {
    * The response to a catch-up request.
    *
    * @param yours the state of the requesting peer's replica as the responding peer sees it
-   * @param index the metadata index that the responding peer had applied; 0 if it runs 0.2.0
+   * @param index the metadata index that the responding peer had applied
    */
   record DeltaResponse(WalDelta missing, Optional<ReplicaState> yours, long index) {}
 
@@ -49,7 +49,7 @@ public interface ReplicaClient {
    * A replica's version vector and latest timestamp. Any later read of that replica includes all
    * operations in the vector.
    *
-   * @param index the metadata index that its peer had applied afterwards; 0 if it runs 0.2.0
+   * @param index the metadata index that its peer had applied afterwards
    */
   record ReplicaVersion(VersionVector versionVector, long latestHlt, long index) {}
 

@@ -265,9 +265,6 @@ public final class ReplicaPointCopier {
     }
 
     private CompletionStage<?> copyReceipts(Progress now) {
-      if (now.holding().index() == 0) {
-        return CompletableFuture.completedFuture(null); // the source runs 0.2.0
-      }
       return client
           .receipts(source, id, PAGE_TIMEOUT)
           .thenCompose(

@@ -3,7 +3,6 @@ package io.sampo.shard.replication;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -91,11 +90,6 @@ public final class ShardLeadership {
                   term.getValue().isDone() && !sets.of(term.getKey()).leader().isOn(sets.self()));
       evictionThreshold = terms.size() < MIN_EVICTION_THRESHOLD ? 0 : 2 * terms.size();
     }
-  }
-
-  /** Returns false while a peer's release knows neither epochs nor receipts. */
-  boolean isAvailable(ReplicaSet set) {
-    return set.leader().epoch() > 0 || set.settings().isLinearizable() || elector.isAvailable();
   }
 
   /**

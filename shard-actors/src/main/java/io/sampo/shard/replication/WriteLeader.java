@@ -4,7 +4,6 @@ import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteId;
 import io.sampo.shard.model.WriteTerms;
@@ -56,11 +55,6 @@ public final class WriteLeader {
     this.peers = peers;
   }
 
-  /** Returns false while a peer's release knows neither epochs nor receipts. */
-  public boolean supportsFencing(ReplicaSet set) {
-    return leadership.isAvailable(set);
-  }
-
   /** Writes the update to all replicas. The local replica must be in sync. */
   public CompletionStage<UpdateResult> write(
       ReplicaId id, ReplicaHandle local, LeaderWrite write, WriteOptions options) {
@@ -97,7 +91,7 @@ public final class WriteLeader {
                     write.draft(),
                     options,
                     terms(id, local, write, epoch),
-                    write.order() == LeaderWrite.Order.EXCLUSIVE && supportsFencing(sets.of(id))));
+                    write.order() == LeaderWrite.Order.EXCLUSIVE));
   }
 
   private static boolean isRepeatedKey(ReplicaHandle local, WriteId id) {
@@ -140,9 +134,7 @@ public final class WriteLeader {
 
   /** Returns the epoch in which to lead the write, or 0 if it needs none. */
   private CompletionStage<Long> epoch(ReplicaId id, ReplicaHandle local, LeaderWrite write) {
-    if (write.order() == LeaderWrite.Order.NONE
-        || leadership.isUncontested(id)
-        || !supportsFencing(sets.of(id))) {
+    if (write.order() == LeaderWrite.Order.NONE || leadership.isUncontested(id)) {
       return CompletableFuture.completedFuture(0L);
     }
     return leadership
@@ -171,7 +163,7 @@ public final class WriteLeader {
             given.tag().withEpoch(epoch),
             given.id(),
             notBeforeMillis(id, write),
-            set.settings().isArchived() && supportsFencing(set));
+            set.settings().isArchived());
     if (epoch > 0) {
       return terms.and(() -> leadership.holds(id, local, epoch));
     }

@@ -8,9 +8,4 @@ import org.jspecify.annotations.Nullable;
  * @param after the last value of the previous page, or {@code null} for the first page
  * @param size the maximum number of values; a shorter page is the last
  */
-public record FacetPage(@Nullable FacetValue after, int size) {
-  /** Returns true if the value belongs to this page or a later one. */
-  public boolean admits(FacetValue value) {
-    return after == null || value.compareTo(after) > 0;
-  }
-}
+public record FacetPage(@Nullable FacetValue after, int size) {}

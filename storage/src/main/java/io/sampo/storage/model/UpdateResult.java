@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param operationId the position in the shard's WAL
  * @param changed how many points an update with a filter or an update mode changed; {@code null}
- *     for other updates, and while a peer runs 0.2.0
+ *     for other updates, and if the count is unknown
  */
 public record UpdateResult(@Nullable Long operationId, Status status, @Nullable Long changed) {
 

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,13 +109,6 @@ public final class QdrantShardPointReader implements AutoCloseable {
     for (int source = 0; source < segments.size(); source++) {
       segments.get(source).readIds(new Events(source, mentions));
     }
-  }
-
-  /** Counts the distinct ids, which include those of recently deleted points. */
-  public long estimatedCount() {
-    return LongStream.range(0, table.size())
-        .filter(i -> i == 0 || !table.id(i).equals(table.id(i - 1)))
-        .count();
   }
 
   /** Returns a cursor that starts at an id, inclusive, or at the first point. */

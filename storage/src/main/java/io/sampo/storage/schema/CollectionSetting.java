@@ -11,10 +11,9 @@ import java.util.function.BiPredicate;
  * The declaration of one of Sampo's own collection settings. Official clients reject unknown
  * fields, so a client sets it as a key of the collection's {@code metadata}.
  *
- * <p>To add a setting, add a constant here. Validation, storage, the check for older peers and the
- * reference page all follow from it.
+ * <p>To add a setting, add a constant here. Validation, storage and the reference page all follow
+ * from it.
  *
- * @param firstProtocolVersion the first peer protocol version that enforces the setting
  * @param documentation Markdown for the reference page
  */
 public record CollectionSetting<T>(
@@ -22,7 +21,6 @@ public record CollectionSetting<T>(
     SettingType<T> type,
     T defaultValue,
     List<Constraint<T>> constraints,
-    int firstProtocolVersion,
     String documentation) {
 
   /**
@@ -36,9 +34,6 @@ public record CollectionSetting<T>(
   /** The key of a creation request's metadata that names the source of a fork. It is no setting. */
   public static final String FORK_OF = "sampo_fork_of";
 
-  /** The peer protocol version of release 0.3.0. */
-  private static final int RELEASE_0_3 = 11;
-
   private static final List<CollectionSetting<?>> DECLARED = new ArrayList<>();
 
   public static final CollectionSetting<Integer> MIN_IN_SYNC =
@@ -51,7 +46,6 @@ public record CollectionSetting<T>(
                   new Constraint<>(
                       "not exceed `replication_factor`",
                       (replicas, config) -> replicas <= config.params().replicationFactor())),
-              RELEASE_0_3,
               """
               The number of in-sync replicas that a shard needs to accept writes, like Kafka's
               `min.insync.replicas`. With fewer, a write is rejected before it has any effect.
@@ -64,7 +58,6 @@ public record CollectionSetting<T>(
               SettingType.oneOf("eventual", "linearizable"),
               "eventual",
               List.of(),
-              RELEASE_0_3,
               """
               With `"linearizable"`, reads by id, writes and compare-and-set of a point are
               linearizable, and peers that are cut off from the majority reject them. With
@@ -78,7 +71,6 @@ public record CollectionSetting<T>(
               Expiry.TYPE,
               Map.of(),
               List.of(),
-              RELEASE_0_3,
               """
               A point [expires](../guides/expiry.md) `after_sec` seconds after the datetime in its
               payload at `field`. Reads and updates no longer see it, and it is deleted soon
@@ -92,7 +84,6 @@ public record CollectionSetting<T>(
               SettingType.zeroOrBetween(0.5, 0.999),
               0.0,
               List.of(),
-              RELEASE_0_3,
               """
               The [recall target](../guides/recall.md#set-a-target) of searches without `hnsw_ef`. Each
               peer gives them the narrowest beam that has met it. With `0`, the beam is `ef_construct`.
@@ -105,7 +96,6 @@ public record CollectionSetting<T>(
               SettingType.seconds("retain_sec", "archive"),
               Map.of(),
               List.of(),
-              RELEASE_0_3,
               """
               Enables the [change stream](../guides/changes.md). Peers retain the collection's
               operations for `retain_sec` seconds, if they have the space. With `{}`, it is off.

@@ -94,7 +94,7 @@ public sealed interface ShardReadRequest<A> {
    * tombstones. The page starts after the id {@code after}. Another replica can catch up by merging
    * all pages.
    *
-   * @param among a filter on ids only; a peer of 0.2.0 supports none
+   * @param among a filter on ids only
    */
   record ReadPointStates(@Nullable PointId after, int limit, Filter among)
       implements SingleThreaded<List<ReplicatedPoint>> {
@@ -104,7 +104,7 @@ public sealed interface ShardReadRequest<A> {
 
     /**
      * Returns a read for the write timestamps of these points. A remote replica omits their
-     * content, and the read fails as not implemented if its peer runs 0.2.0.
+     * content.
      */
     public static ReadPointStates of(Collection<PointId> ids) {
       return new ReadPointStates(
@@ -162,7 +162,7 @@ public sealed interface ShardReadRequest<A> {
    * Counts matching points per value of a field, most frequent first and ties by value. Requires an
    * index that supports facets.
    *
-   * @param page if set, selects the values instead of {@code limit}; peers of 0.2.0 ignore it
+   * @param page if set, selects the values instead of {@code limit}
    */
   record Facet(JsonPath key, Filter filter, int limit, @Nullable FacetPage page)
       implements SingleThreaded<List<FacetHit>> {

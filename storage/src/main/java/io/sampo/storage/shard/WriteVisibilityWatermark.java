@@ -13,13 +13,6 @@ public record WriteVisibilityWatermark(long applied, long visible) {
   public static final WriteVisibilityWatermark ALL = new WriteVisibilityWatermark(0, 0);
 
   /**
-   * Placeholder for a remote replica that has applied writes which clients cannot see yet, when the
-   * exact operation numbers are unknown.
-   */
-  public static final WriteVisibilityWatermark UNKNOWN =
-      new WriteVisibilityWatermark(Long.MAX_VALUE, 0);
-
-  /**
    * Returns true if clients now see every write that had been applied when the watermark {@code
    * earlier} was taken.
    */

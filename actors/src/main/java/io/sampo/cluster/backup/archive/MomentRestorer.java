@@ -68,11 +68,6 @@ record MomentRestorer(
                   .formatted(name)));
     }
     RestorePlan.checkTarget(new SnapshotScope.OfCollection(name), state);
-    if (!restores.isDurable()) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "A peer runs an earlier version or has not been reached yet. Upgrade or start it first"));
-    }
   }
 
   private record Selection(StoredRange range, BackupRequest.RestoreMoment request) {}

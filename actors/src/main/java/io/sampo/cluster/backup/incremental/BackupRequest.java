@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(name = "upload", value = BackupRequest.Upload.class),
   @JsonSubTypes.Type(name = "read_chunk", value = BackupRequest.ReadChunk.class),
   @JsonSubTypes.Type(name = "stage", value = BackupRequest.Stage.class),
-  @JsonSubTypes.Type(name = "hosts", value = BackupRequest.Hosts.class),
   @JsonSubTypes.Type(name = "install", value = BackupRequest.Install.class),
   @JsonSubTypes.Type(name = "run_step", value = BackupRequest.RunStep.class),
   @JsonSubTypes.Type(name = "fork", value = BackupRequest.Fork.class),
@@ -124,7 +123,9 @@ public sealed interface BackupRequest<R> {
   /** Deletes a backup that is past its retention, unless a restore still needs it. */
   record Expire(String backup) implements BooleanRequest {}
 
-  /** Asks whether the peer is leading a restore, in a cluster with peers of 0.2.0. */
+  /**
+   * Asks whether the peer leads a restore. Sent by a 0.3.0 peer that has not reached all others.
+   */
   record IsRestoring(boolean snapshotsToo) implements BooleanRequest {}
 
   /** Requests the index of the peer's catalog. */
@@ -159,11 +160,6 @@ public sealed interface BackupRequest<R> {
   }
 
   /**
-   * Asks for a peer of 0.2.0 whether this one still has a replica, once its catalog has the index.
-   */
-  record Hosts(UUID collection, ShardId shard, long catalogIndex) implements BooleanRequest {}
-
-  /**
    * Replaces the files of a shard's only replica with a staged shard; false if that is not
    * possible.
    */
@@ -191,7 +187,7 @@ public sealed interface BackupRequest<R> {
    */
   record Vacuum(UUID collection, ShardId shard) implements BooleanRequest {}
 
-  /** A request for a peer's part in the archives of operations. A peer of 0.2.0 fails it. */
+  /** A request for a peer's part in the archives of operations. */
   sealed interface OfArchive<R> extends BackupRequest<R> {}
 
   /**

@@ -167,14 +167,7 @@ public final class BackupService implements BackupsApi {
   }
 
   CompletionStage<Backup> create(StoredBackupSchedule stored) {
-    return exclusively(
-        () -> {
-          if (!restores.get().isDurable()) {
-            // A backup of half-restored collections could expire the backup being restored.
-            requireNoRestoreOutsideCatalog();
-          }
-          return creator.create(stored.schedule().collections(), Optional.of(stored));
-        });
+    return exclusively(() -> creator.create(stored.schedule().collections(), Optional.of(stored)));
   }
 
   @Override
@@ -326,17 +319,7 @@ public final class BackupService implements BackupsApi {
   private void restoreHere(String backup, List<String> collections) {
     var source = source(node.ids().get(), new RestoreEntry.Source.Backup(backup, collections));
     source.check();
-    if (!restores.get().isDurable()) {
-      requireNoRestoreOutsideCatalog();
-    }
     restores.get().restore(source);
-  }
-
-  private void requireNoRestoreOutsideCatalog() {
-    if (restores.get().isBusy()
-        || peers.askOthers(new BackupRequest.IsRestoring(false)).byPeer().containsValue(true)) {
-      throw new RejectedException(new Rejection.Precondition("a backup is being restored"));
-    }
   }
 
   private Verification verifyHere(String backup) {
@@ -413,11 +396,7 @@ public final class BackupService implements BackupsApi {
   public BackupSchedules schedules() {
     var gateway = node.cluster().gateway();
     return new BackupSchedules(
-        node.catalog(),
-        command -> gateway.execute(command, null),
-        gateway::olderPeer,
-        node.clock(),
-        node.ids());
+        node.catalog(), command -> gateway.execute(command, null), node.clock(), node.ids());
   }
 
   private <R> CompletionStage<R> route(String backup, BackupRequest<R> request) {
@@ -439,7 +418,7 @@ public final class BackupService implements BackupsApi {
                     ? BackupRepository.notFound(backup)
                     : new RejectedException(
                         new Rejection.NotFound(
-                            "Backup %s not found; the peers %s are down or run an earlier version"
+                            "Backup %s not found; the peers %s are down"
                                 .formatted(backup, responses.missing()))));
   }
 
@@ -463,9 +442,6 @@ public final class BackupService implements BackupsApi {
       case BackupRequest.ReadChunk chunk -> shortTask(() -> staging.read(chunk));
       case BackupRequest.Stage(var shard, var retain) ->
           downloads.take(staging.folder(shard), () -> fileTask(() -> staging.stage(shard, retain)));
-      case BackupRequest.Hosts(var collection, var shard, var index) ->
-          atCatalog(
-              index, () -> node.replicas().find(new ReplicaId(collection, shard)).isPresent());
       case BackupRequest.Install(var shard, var collection, var target, var index, var keepsKeys) ->
           atCatalog(
               index,

@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
 record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
   private static final Logger LOG = LoggerFactory.getLogger(RestorePreparer.class);
   private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(10);
 
   /** Blocks. */
   void prepare() {
@@ -115,8 +114,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
         shard,
         entry.name());
     var id = entry.replica(shard);
-    var renewal =
-        run.isDurable() ? new CatalogCommand.ReviveShard.Renewal.Recreate(setAside) : null;
+    var renewal = new CatalogCommand.ReviveShard.Renewal.Recreate(setAside);
     node.commit(new CatalogCommand.ReviveShard(entry.uuid(), shard, node.self(), renewal));
     await(
         shard,
@@ -131,17 +129,6 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
         "its new replica does not serve",
         OPEN_TIMEOUT,
         _ -> isLocal(id, ReplicaHandle::leads));
-    if (renewal == null) {
-      // Without incarnations, Dead replicas resend their old writes, which the restore must follow.
-      await(
-          shard,
-          "its Dead replicas are not back yet",
-          RECOVERY_TIMEOUT,
-          now ->
-              node.members().alive().stream()
-                  .flatMap(peer -> now.stateAt(peer, shard).stream())
-                  .allMatch(ReplicaState::isHealthy));
-    }
   }
 
   private void alignIndexes(

@@ -11,18 +11,8 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.function.Predicate;
 
-/**
- * One attempt at a step of a restore, on the peer that has the source.
- *
- * @param isDurable false beside peers of an earlier release, when {@code restore} is not in the
- *     catalog and a crash ends it
- */
-record RestoreRun(
-    Catalog catalog,
-    UUID collection,
-    RestoreEntry restore,
-    RestoreSource source,
-    boolean isDurable) {
+/** One attempt at a step of a restore, on the peer that has the source. */
+record RestoreRun(Catalog catalog, UUID collection, RestoreEntry restore, RestoreSource source) {
   private static final Duration POLL = Duration.ofMillis(20);
 
   RestorePlan plan() {
@@ -39,16 +29,8 @@ record RestoreRun(
                 () ->
                     new RejectedException(
                         new Rejection.NotFound("A collection was deleted during its restore")));
-    if (isDurable
-        && entry.runningRestore().filter(now -> now.since() == restore.since()).isEmpty()) {
+    if (entry.runningRestore().filter(now -> now.since() == restore.since()).isEmpty()) {
       throw new RejectedException(new Rejection.Precondition("this step of the restore is over"));
-    }
-    // The catalog rejects such a resharding if it knows the restore.
-    if (entry.lastResharding() > restore.started()) {
-      throw new RejectedException(
-          new Rejection.Precondition(
-              "a resharding of collection %s started during its restore, which may have left points in the wrong shards"
-                  .formatted(entry.name())));
     }
     return entry;
   }

@@ -13,7 +13,6 @@ import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.port.EngineFactory;
@@ -87,8 +86,6 @@ public final class RestoreService {
   /** Orders the steps of each job, and the release of its source. */
   private final PerKeyTaskQueue<UUID> turns = new PerKeyTaskQueue<>();
 
-  private final Object withoutCatalogLock = new Object();
-
   /** Set once this peer has opened its shards. */
   private volatile @Nullable RestoreClient client;
 
@@ -108,11 +105,6 @@ public final class RestoreService {
     SystemScheduler.INSTANCE.repeat(SWEEP_INTERVAL, node.steps(), this::sweep);
   }
 
-  /** Returns true if all peers can apply a restore's events, so that it outlasts a crash. */
-  public boolean isDurable() {
-    return node.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_3);
-  }
-
   /** Returns true if a caller on this peer is waiting for a restore. */
   public boolean isBusy() {
     return !awaited.isEmpty();
@@ -129,13 +121,7 @@ public final class RestoreService {
         return;
       }
       var job = new RestoreEntry.Job(id, source.origin(), 0, source.plans().size());
-      if (isDurable()) {
-        startAndAwait(job, source);
-      } else {
-        synchronized (withoutCatalogLock) {
-          runWithoutCatalog(job, source);
-        }
-      }
+      startAndAwait(job, source);
       node.members()
           .awaitCatalog(node.catalog().state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
           .exceptionally(_ -> null) // a slow peer fails nothing
@@ -257,35 +243,6 @@ public final class RestoreService {
     return new CatalogCommand.StartRestore(creation.uuid(), creation, job, step, previous);
   }
 
-  /** Runs the same steps without committing them, because some peer could not apply that. */
-  private void runWithoutCatalog(RestoreEntry.Job first, RestoreSource source) {
-    int validated = 0;
-    while (validated < source.shardsToValidate()) {
-      validated = source.validate(validated);
-    }
-    for (var job = first; job != null; job = job.next().orElse(null)) {
-      var start = startCommand(job, source, null);
-      if (start.creation() != null) {
-        node.commit(start.creation());
-      }
-      long index = node.catalog().state().index();
-      var step =
-          new RestoreEntry.Step(
-              node.self(),
-              RestoreStage.PREPARING,
-              0,
-              source.plans().get(job.position()).shards().size());
-      while (step.stage().isRunning()) {
-        var restore = new RestoreEntry(job, step, index, index, false, true, null);
-        step =
-            new RestoreStepRunner(
-                    node,
-                    new RestoreRun(node.catalog(), start.collection(), restore, source, false))
-                .next();
-      }
-    }
-  }
-
   /**
    * Runs the step that began at catalog index {@code since} and commits the next, unless it is
    * over.
@@ -341,7 +298,7 @@ public final class RestoreService {
       source = reopen.apply(job);
       sources.put(job.id(), source);
     }
-    var run = new RestoreRun(node.catalog(), collection, restore, source, true);
+    var run = new RestoreRun(node.catalog(), collection, restore, source);
     var next = new RestoreStepRunner(node, run).next();
     var advance = new CatalogCommand.AdvanceRestore(collection, restore.since(), next, null);
     boolean isFinished = next.stage() == RestoreStage.FINISHED;

@@ -94,11 +94,9 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
     }
     var holders = holders(entry, target);
     boolean isSole = replicas(entry, target).size() == 1;
-    // Without incarnations, the other replicas would merge their points into the new files.
     boolean takesFiles =
         !isKept
             && !holders.isEmpty()
-            && (isSole || run.isDurable())
             && !plan.content().foreignPoints()
             && entry.indexes().equals(plan.content().indexes())
             && VectorShape.of(entry.config().params())

@@ -20,12 +20,10 @@ import java.util.function.Supplier;
  * Thread-safe.
  *
  * @param propose commits a change of the cluster metadata
- * @param olderPeer describes a peer of an earlier release, which would not run schedules
  */
 public record BackupSchedules(
     Catalog catalog,
     Function<CatalogCommand, CompletionStage<Boolean>> propose,
-    Supplier<Optional<String>> olderPeer,
     InstantSource clock,
     Supplier<UUID> ids) {
   /** The coordinator checks all schedules several times per second. */
@@ -57,7 +55,8 @@ public record BackupSchedules(
     return propose.apply(StoredBackupSchedule.setDefinition(name, definition));
   }
 
-  private Optional<Rejection> rejection(CatalogState state, String name, BackupSchedule schedule) {
+  private static Optional<Rejection> rejection(
+      CatalogState state, String name, BackupSchedule schedule) {
     if (!StoredBackupSchedule.isValidName(name)) {
       return Optional.of(
           new Rejection.BadInput("A schedule name has 1 to 64 ASCII letters, digits, `-` or `_`"));
@@ -72,14 +71,7 @@ public record BackupSchedules(
       return Optional.of(
           new Rejection.BadRequest("There can be at most " + MAX_SCHEDULES + " backup schedules"));
     }
-    return olderPeer
-        .get()
-        .map(
-            peer ->
-                new Rejection.BadRequest(
-                    ("Backup schedules are not supported by peer %s, which runs an earlier version or has"
-                            + " not been reached yet. Upgrade or start that peer, and try again")
-                        .formatted(peer)));
+    return Optional.empty();
   }
 
   /** Deletes a schedule. Its backups remain, and no longer expire. */

@@ -211,7 +211,7 @@ public sealed interface CatalogCommand {
       this(collection, uuid, up, key, peers, null);
     }
 
-    /** Creates a command that peers of every release can apply. */
+    /** Creates a command whose new shards get no incarnation. */
     public StartResharding(
         UUID collection,
         UUID uuid,

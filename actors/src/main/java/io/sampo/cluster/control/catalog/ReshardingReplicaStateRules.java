@@ -20,14 +20,8 @@ import java.util.TreeSet;
 public final class ReshardingReplicaStateRules {
   private ReshardingReplicaStateRules() {}
 
-  /**
-   * Returns the decision plus events that move replicas into or out of the resharding states.
-   *
-   * @param supported true if all peers treat those states as in sync; otherwise replicas stay
-   *     Active
-   */
-  public static CatalogCommandDecision align(
-      CatalogState state, CatalogCommandDecision decision, boolean supported) {
+  /** Returns the decision plus events that move replicas into or out of the resharding states. */
+  public static CatalogCommandDecision align(CatalogState state, CatalogCommandDecision decision) {
     var collection =
         decision.events().stream()
             .flatMap(event -> ReplicaStateTransitionValidator.collection(event).stream())
@@ -42,7 +36,7 @@ public final class ReshardingReplicaStateRules {
     var entry = CatalogStateMachine.entry(after, collection.get());
     var events = new ArrayList<>(decision.events());
     for (int shard : candidates(entry)) {
-      var wanted = supported ? completeState(entry, shard) : ReplicaState.ACTIVE;
+      var wanted = completeState(entry, shard);
       for (var replica : entry.shards().getOrDefault(shard, Map.of()).entrySet()) {
         if (replica.getValue().isActive() && replica.getValue() != wanted) {
           events.add(

@@ -266,13 +266,12 @@ public final class Coordinator
 
   private CatalogChange decide(CatalogState state, CoordinatorRequest request) {
     var decision = CatalogStateMachine.decide(state, request.command(), maxCollections);
-    boolean allUpgraded = readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_2).isEmpty();
     var change =
         VectorVersionRules.record(
             state,
-            ReshardingReplicaStateRules.align(state, decision, allUpgraded).change(request.id()),
+            ReshardingReplicaStateRules.align(state, decision).change(request.id()),
             readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_4).isEmpty());
-    return MetadataChangeLimits.rejection(state, request.command(), change, readers)
+    return MetadataChangeLimits.rejection(state, request.command(), change)
         .map(
             rejection ->
                 new CatalogChange(request.id(), List.of(), new CommandOutcome(false, rejection)))

@@ -7,7 +7,6 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.raft.RaftGroup;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.Rejection;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -41,46 +40,18 @@ final class MetadataChangeLimits {
 
   private MetadataChangeLimits() {}
 
-  /** Returns an error if the command is too large, or some peer could not parse it. */
-  static Optional<Rejection> rejection(CatalogCommand command, ProtocolVersionCheck readers) {
-    var unknown =
-        addedInRelease03(command)
-            .flatMap(
-                content ->
-                    readers
-                        .unsupportedBy(PeerProtocolVersions.RELEASE_0_3)
-                        .map(peer -> unreadable(command, peer, content)));
-    if (unknown.isPresent()) {
-      return unknown;
-    }
+  /** Returns an error if the command is too large, or has a value that cannot be stored. */
+  static Optional<Rejection> rejection(CatalogCommand command) {
     var json = CatalogCodec.write(command, CatalogCommand.class);
     if (json.length > MAX_COMMAND_BYTES) {
       return Optional.of(tooLarge(command, "%d bytes", json.length, MAX_COMMAND_BYTES));
     }
-    return unreadableValues(command, json, readers);
-  }
-
-  private static Optional<String> addedInRelease03(CatalogCommand command) {
-    if (command instanceof CatalogCommand.Batch) {
-      return Optional.of("a batch of commands");
-    }
-    if (command instanceof CatalogCommand.ChangeStandby) {
-      return Optional.of("the state of a standby");
-    }
-    if (command instanceof CatalogCommand.StartFork) {
-      return Optional.of("a fork");
-    }
-    return command instanceof CatalogCommand.StartRestore
-        ? Optional.of("a restore")
-        : Optional.empty();
+    return invalidValues(command, json);
   }
 
   /** Returns the error if the command's resulting change must not enter the Raft log. */
   static Optional<Rejection> rejection(
-      CatalogState state,
-      CatalogCommand command,
-      CatalogChange change,
-      ProtocolVersionCheck readers) {
+      CatalogState state, CatalogCommand command, CatalogChange change) {
     var error = change.outcome().refusal();
     if (error != null && error.text().codePoints().count() > MAX_ERROR_CHARS) {
       var text = error.text();
@@ -96,53 +67,11 @@ final class MetadataChangeLimits {
     if (packedBytes > MAX_PACKED_BYTES) {
       return Optional.of(tooLarge(command, "%d bytes when packed", packedBytes, MAX_PACKED_BYTES));
     }
-    return unreadableValues(command, json, readers).or(() -> dryRun(state, command, json));
+    return invalidValues(command, json).or(() -> dryRun(state, command, json));
   }
 
-  private static Optional<Rejection> unreadableValues(
-      CatalogCommand command, byte[] json, ProtocolVersionCheck readers) {
-    return MetadataJsonValidator.fault(json)
-        .map(fault -> invalid(command, fault))
-        .or(
-            () ->
-                readers
-                    .unsupportedBy(PeerProtocolVersions.RELEASE_0_2)
-                    .flatMap(peer -> unreadableBy(peer, command, json)))
-        .or(() -> unsupportedSetting(command, readers));
-  }
-
-  private static Optional<Rejection> unsupportedSetting(
-      CatalogCommand command, ProtocolVersionCheck readers) {
-    return VersionGatedSettingsDetector.declaredIn(command).stream()
-        .flatMap(
-            setting ->
-                readers
-                    .unsupportedBy(setting.firstProtocolVersion())
-                    .map(peer -> unreadable(command, peer, "the setting `" + setting.key() + "`"))
-                    .stream())
-        .findFirst();
-  }
-
-  private static Optional<Rejection> unreadableBy(
-      String olderPeer, CatalogCommand command, byte[] json) {
-    var content =
-        MetadataJsonValidator.isReadableByOlderReleases(json)
-            ? newFeature(command)
-            : Optional.of("an integer above 2^63 - 1 or a very long key");
-    return content.map(found -> unreadable(command, olderPeer, found));
-  }
-
-  private static Rejection unreadable(CatalogCommand command, String olderPeer, String content) {
-    return new Rejection.Precondition(
-        ("%s not readable by peer %s, which runs an earlier version or has not been"
-                + " reached yet: it contains %s. Upgrade or start that peer, and try again")
-            .formatted(errorSubject(command), olderPeer, content));
-  }
-
-  private static Optional<String> newFeature(CatalogCommand command) {
-    return command instanceof CatalogCommand.StartResharding start && start.changedShards() > 1
-        ? Optional.of("a resharding by more than one shard")
-        : VersionGatedSettingsDetector.in(command).map(name -> "the setting `" + name + "`");
+  private static Optional<Rejection> invalidValues(CatalogCommand command, byte[] json) {
+    return MetadataJsonValidator.fault(json).map(fault -> invalid(command, fault));
   }
 
   /**

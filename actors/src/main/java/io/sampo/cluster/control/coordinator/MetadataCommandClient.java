@@ -3,7 +3,6 @@ package io.sampo.cluster.control.coordinator;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.raft.RaftGroup;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -14,7 +13,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -88,7 +86,7 @@ public final class MetadataCommandClient {
    * @param timeout null means {@link #DEFAULT_TIMEOUT}
    */
   public CompletionStage<Boolean> execute(CatalogCommand command, @Nullable Duration timeout) {
-    var tooLarge = MetadataChangeLimits.rejection(command, readers);
+    var tooLarge = MetadataChangeLimits.rejection(command);
     if (tooLarge.isPresent()) {
       return CompletableFuture.failedStage(new RejectedException(tooLarge.get()));
     }
@@ -106,10 +104,10 @@ public final class MetadataCommandClient {
     return call.result;
   }
 
-  /** Lets a resharding give its new shards an incarnation, if all peers can apply that. */
-  private CatalogCommand withFencing(CatalogCommand command) {
+  /** Lets a resharding give its new shards an incarnation. */
+  private static CatalogCommand withFencing(CatalogCommand command) {
     return command instanceof CatalogCommand.StartResharding start
-        ? start.withFencing(allPeersSupport(PeerProtocolVersions.RELEASE_0_3))
+        ? start.withFencing(true)
         : command;
   }
 
@@ -127,11 +125,6 @@ public final class MetadataCommandClient {
   /** Returns true if all peers are known to have this protocol version or a later one. */
   public boolean allPeersSupport(int protocol) {
     return readers.unsupportedBy(protocol).isEmpty();
-  }
-
-  /** Describes a peer that runs 0.1.0 or has not been reached yet, if there is one. */
-  public Optional<String> olderPeer() {
-    return readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_2);
   }
 
   /** One command in flight, with its retries. */

@@ -1,8 +1,6 @@
 package io.sampo.cluster.control.coordinator;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import io.sampo.storage.payload.Payloads;
 import java.io.IOException;
@@ -17,10 +15,7 @@ final class MetadataJsonValidator {
    */
   private static final int MAX_DEPTH = Payloads.MAX_DEPTH + 16;
 
-  /** A JSON parser factory with the same limits that older releases use to read the Raft log. */
-  private static final JsonFactory LEGACY_PARSERS = new JsonFactory();
-
-  private static final JsonFactory CURRENT =
+  private static final JsonFactory PARSERS =
       Payloads.JSON
           .rebuild()
           .streamReadConstraints(
@@ -34,7 +29,7 @@ final class MetadataJsonValidator {
    * such values themselves, but an uploaded snapshot's settings may contain them.
    */
   static Optional<String> fault(byte[] json) {
-    try (var parser = CURRENT.createParser(new String(json, StandardCharsets.UTF_8))) {
+    try (var parser = PARSERS.createParser(new String(json, StandardCharsets.UTF_8))) {
       for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
         boolean isText = token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING;
         if (isText && parser.getText().codePoints().anyMatch(MetadataJsonValidator::isSurrogate)) {
@@ -49,34 +44,5 @@ final class MetadataJsonValidator {
 
   private static boolean isSurrogate(int codePoint) {
     return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
-  }
-
-  /** Returns whether peers of the oldest supported release can read the JSON. */
-  static boolean isReadableByOlderReleases(byte[] json) {
-    try (var parser = LEGACY_PARSERS.createParser(json)) {
-      for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
-        if (token == JsonToken.VALUE_NUMBER_INT
-            && parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
-            && isInMetadata(parser.getParsingContext())) {
-          return false;
-        }
-      }
-      return true;
-    } catch (IOException _) {
-      return false;
-    }
-  }
-
-  /**
-   * Returns true if the parser is inside a {@code metadata} object. Only there are large numbers a
-   * compatibility problem. Elsewhere they are shard keys, which all releases can read.
-   */
-  private static boolean isInMetadata(JsonStreamContext context) {
-    for (var at = context; at != null; at = at.getParent()) {
-      if ("metadata".equals(at.getCurrentName())) {
-        return true;
-      }
-    }
-    return false;
   }
 }

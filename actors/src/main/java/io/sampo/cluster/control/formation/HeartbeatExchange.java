@@ -53,8 +53,8 @@ public final class HeartbeatExchange {
     /** Returns the registered members except this peer, in a stable order. */
     List<MemberId> others();
 
-    /** Returns true if the member is known to use the current peer protocol. */
-    boolean isUpgraded(MemberId member);
+    /** Returns true if the member has announced its protocol version to this process. */
+    boolean knowsProtocolOf(MemberId member);
 
     /** Sends a message, which may be lost. */
     void send(MemberId to, byte[] message);
@@ -112,7 +112,7 @@ public final class HeartbeatExchange {
       send(others, own.toBytes());
       return;
     }
-    var voters = others.stream().filter(raft.voters()::contains).filter(peers::isUpgraded).toList();
+    var voters = others.stream().filter(raft.voters()::contains).toList();
     var relays = raft.votes() ? voters : relays(own, voters, nowNanos);
     var subscribers = others.stream().filter(this::subscribes).toList();
     send(
@@ -145,13 +145,13 @@ public final class HeartbeatExchange {
   }
 
   /**
-   * Returns true for a member that relays cannot serve. It may run an earlier release; if its
-   * release is only unknown, connecting reveals it. Or it lags so far that it needs a heartbeat to
-   * learn the leader's address.
+   * Returns true for a member that relays cannot serve. Its protocol version is unknown, and only a
+   * connection reveals it. Or it lags so far that it needs a heartbeat to learn the leader's
+   * address.
    */
   private boolean needsDirect(MemberId member, RaftMemberStatus raft, long nowNanos) {
     return (raft.leads() && !raft.steady().contains(member))
-        || (!peers.isUpgraded(member)
+        || (!peers.knowsProtocolOf(member)
             && (raft.voters().contains(member) || liveness.isAlive(member, nowNanos)));
   }
 

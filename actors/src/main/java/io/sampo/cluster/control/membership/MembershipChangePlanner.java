@@ -26,15 +26,12 @@ public final class MembershipChangePlanner {
 
   private final int maxVoters;
   private final Duration lossTimeout;
-  private final Predicate<MemberId> upgraded;
   private final ConditionDurationTracker<MemberId> unresponsive;
 
-  /** Creates a planner; {@code upgraded} tests whether a member uses the current peer protocol. */
-  public MembershipChangePlanner(
-      int maxVoters, Duration failureTimeout, Predicate<MemberId> upgraded, LongSupplier nanoTime) {
+  public MembershipChangePlanner(int maxVoters, Duration failureTimeout, LongSupplier nanoTime) {
     this.maxVoters = maxVoters;
     this.lossTimeout = failureTimeout.multipliedBy(TIMEOUTS_UNTIL_LOST);
-    this.upgraded = upgraded;
+
     this.unresponsive = new ConditionDurationTracker<>(nanoTime);
   }
 
@@ -58,11 +55,7 @@ public final class MembershipChangePlanner {
     var zones = BalancerState.zones(catalog);
     var voters =
         new VoterSelector(
-            view,
-            maxVoters,
-            unresponsive.lasting(lossTimeout),
-            zones.compose(MemberId::peer),
-            upgraded);
+            view, maxVoters, unresponsive.lasting(lossTimeout), zones.compose(MemberId::peer));
     return removal(view, wanted, silent).or(voters::next).or(() -> addition(view, wanted));
   }
 

@@ -25,15 +25,10 @@ public final class MembershipMessages {
    *
    * @param member its previous Raft member id, or null if it has no log
    * @param token an idempotency key, equal in all retries of one request
-   * @param protocol the peer's protocol version; null from 0.2.0 and earlier
+   * @param protocol the peer's protocol version
    */
   record JoinRequest(
-      long peer,
-      String uri,
-      String version,
-      @Nullable Long member,
-      UUID token,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer protocol) {}
+      long peer, String uri, String version, @Nullable Long member, UUID token, int protocol) {}
 
   /**
    * The response to a join request.

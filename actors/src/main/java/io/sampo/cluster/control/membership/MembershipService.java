@@ -14,7 +14,6 @@ import io.sampo.cluster.raft.MembershipChange;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -195,8 +194,7 @@ public final class MembershipService implements AutoCloseable {
       // The joining peer needs this leader's address, which is not in the peer registry yet.
       throw new IllegalStateException("this peer is still joining the cluster");
     }
-    if (Objects.requireNonNullElse(request.protocol(), PeerProtocolVersions.RELEASE_0_2)
-        < dependencies.metadata().state().journal().protocol()) {
+    if (request.protocol() < dependencies.metadata().state().journal().protocol()) {
       return JoinReply.reject(
           "peer %s runs an earlier release of Sampo, which cannot read this cluster's metadata; upgrade it before it joins"
               .formatted(peer));

@@ -45,7 +45,7 @@ public interface PeerBroadcastClient {
 
   /**
    * The responses to a broadcast, by peer. {@code missing} lists the peers without a response:
-   * those that are down, failed, timed out or run an older release.
+   * those that are down, failed or timed out.
    */
   record Responses<A>(Map<PeerId, A> byPeer, List<PeerId> missing) {}
 

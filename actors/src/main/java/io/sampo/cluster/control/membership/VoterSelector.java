@@ -16,15 +16,9 @@ import java.util.stream.Stream;
  *
  * @param lost the voters that have been unresponsive for too long
  * @param zone a member's zone; empty text if it has none
- * @param upgraded true for members known to run a release that can be demoted. An earlier release
- *     would go on counting its own vote.
  */
 record VoterSelector(
-    RaftMemberStatus view,
-    int maxVoters,
-    Set<MemberId> lost,
-    Function<MemberId, String> zone,
-    Predicate<MemberId> upgraded) {
+    RaftMemberStatus view, int maxVoters, Set<MemberId> lost, Function<MemberId, String> zone) {
   /** Fewer voters tolerate no failure, so shrinking further gains nothing. */
   private static final int MIN_VOTERS = 3;
 
@@ -58,13 +52,12 @@ record VoterSelector(
    * learners without a zone, because a new peer publishes its zone only after joining.
    */
   private Optional<MembershipChange> spreadOverZones() {
-    if (!view.voters().stream().allMatch(upgraded.and(this::responds))) {
+    if (!view.voters().stream().allMatch(this::responds)) {
       return Optional.empty();
     }
     long fullest = view.voters().stream().mapToLong(this::votersInZoneOf).max().orElse(0);
     return promote(
-        upgraded.and(
-            learner -> !zone.apply(learner).isEmpty() && fullest - votersInZoneOf(learner) > 1));
+        learner -> !zone.apply(learner).isEmpty() && fullest - votersInZoneOf(learner) > 1);
   }
 
   /** Promotes only a stable learner: in a group of two, a new voter that stalls blocks commits. */
@@ -78,15 +71,11 @@ record VoterSelector(
         .map(MembershipChange.Promote::new);
   }
 
-  /** None while a voter runs an earlier release, which as leader would promote every learner. */
   private Stream<MemberId> demotable() {
     var responsive = view.voters().stream().filter(this::responds).toList();
-    if (!responsive.stream().allMatch(upgraded)) {
-      return Stream.empty();
-    }
     int remaining = view.voters().size() - 1;
     return view.voters().stream()
-        .filter(voter -> !voter.equals(view.self()) && upgraded.test(voter))
+        .filter(voter -> !voter.equals(view.self()))
         .filter(voter -> responsive.size() - (responds(voter) ? 1 : 0) > remaining / 2)
         .sorted();
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param writer the id of the writer of the last append, or null if there has been none
  * @param previous the sequence number before the last append
  * @param protocol the peer protocol version that a reader of all changes so far needs, or 0 if that
- *     of 0.2.0 is enough
+ *     of 0.3.0 is enough
  */
 public record CoordinatorJournalState(
     long epoch,

@@ -1,27 +1,18 @@
 package io.sampo.cluster.control.metadata;
 
 import io.sampo.cluster.control.catalog.CatalogEvent;
-import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.schema.CollectionSetting;
 
 /** Tells which catalog events an older peer cannot read, or would read without obeying them. */
 final class EventProtocols {
   private EventProtocols() {}
 
-  /** Returns the peer protocol version that an event needs, or 0 if that of 0.2.0 is enough. */
+  /** Returns the peer protocol version that an event needs, or 0 if that of 0.3.0 is enough. */
   static int neededBy(CatalogEvent event) {
     return switch (event) {
-      case CatalogEvent.LeaderElected _,
-          CatalogEvent.IncarnationRaised _,
-          CatalogEvent.RestoreChanged _,
-          CatalogEvent.CollectionForked _ ->
-          PeerProtocolVersions.RELEASE_0_3;
       case CatalogEvent.CollectionCreated(_, var entry) -> neededBy(entry.config());
       case CatalogEvent.CollectionReconfigured(_, _, var config) -> neededBy(config);
-      case CatalogEvent.KeySet(_, var key, _) ->
-          key.equals(StandbyKey.LINK.name()) ? PeerProtocolVersions.RELEASE_0_3 : 0;
       case CatalogEvent.CollectionDeleted _,
           CatalogEvent.IndexCreated _,
           CatalogEvent.IndexDropped _,
@@ -38,19 +29,17 @@ final class EventProtocols {
           CatalogEvent.ReshardingAdvanced _,
           CatalogEvent.ReshardingEnded _,
           CatalogEvent.PeerRemoved _,
+          CatalogEvent.LeaderElected _,
+          CatalogEvent.IncarnationRaised _,
+          CatalogEvent.RestoreChanged _,
+          CatalogEvent.CollectionForked _,
+          CatalogEvent.KeySet _,
           CatalogEvent.KeyRemoved _ ->
           0;
     };
   }
 
   private static int neededBy(CollectionConfig config) {
-    if (config.versions().hasChanges()) {
-      return PeerProtocolVersions.RELEASE_0_4;
-    }
-    return CollectionSetting.all().stream()
-        .filter(setting -> config.settings().values().containsKey(setting.key()))
-        .mapToInt(CollectionSetting::firstProtocolVersion)
-        .max()
-        .orElse(0);
+    return config.versions().hasChanges() ? PeerProtocolVersions.RELEASE_0_4 : 0;
   }
 }

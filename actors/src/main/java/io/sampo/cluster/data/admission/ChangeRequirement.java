@@ -1,38 +1,21 @@
 package io.sampo.cluster.data.admission;
 
-import io.sampo.cluster.api.points.WriteHeaders;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
  * Enforces {@link WriteOptions#requireChange}: a conditional update that changed no point fails.
  * Its other errors have other types, so that a client never takes them for a failed condition.
- *
- * @param peersCountChanges whether every peer reports {@link UpdateResult#changed}
  */
-record ChangeRequirement(BooleanSupplier peersCountChanges) {
-
-  /** Rejects a request whose outcome could not be checked. Call it before anything is written. */
-  void checkSupported(List<UpdateRequest> updates, WriteOptions options) {
-    if (options.requireChange()
-        && updates.stream().anyMatch(UpdateRequest::hasCondition)
-        && !peersCountChanges.getAsBoolean()) {
-      throw new RejectedException(
-          new Rejection.BadRequest(
-              "the header "
-                  + WriteHeaders.REQUIRE_CHANGE
-                  + " needs version 0.3.0 on all peers, but one runs an earlier version or has not"
-                  + " been reached yet. Nothing was written"));
-    }
-  }
+final class ChangeRequirement {
+  private ChangeRequirement() {}
 
   /** Returns the result of the update at {@code index}, or throws if it missed the requirement. */
-  UpdateResult check(
+  static UpdateResult check(
       List<UpdateRequest> updates, int index, WriteOptions options, UpdateResult result) {
     if (!options.requireChange() || !updates.get(index).hasCondition()) {
       return result;

@@ -26,7 +26,6 @@ import io.sampo.cluster.data.write.RepetitionFinder;
 import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.cluster.data.write.UpdateSemaphore;
 import io.sampo.cluster.data.write.WriteVisibilityWaiter;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -172,7 +171,6 @@ public record CollectionAndPointApis(
             repetitions,
             dependencies.replicas().backlog(),
             dependencies.peers(),
-            () -> dependencies.gateway().allPeersSupport(PeerProtocolVersions.RELEASE_0_3),
             () -> dependencies.uuids().get().getLeastSignificantBits(),
             dependencies.reads(),
             dependencies.searchTimeout());

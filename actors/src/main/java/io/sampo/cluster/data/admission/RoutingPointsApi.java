@@ -51,7 +51,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -66,7 +65,6 @@ final class RoutingPointsApi implements PointsApi {
   private final RepetitionFinder repetitions;
   private final WriteBackpressure backlog;
   private final ShardUpdateDispatcher updates;
-  private final ChangeRequirement requirement;
   private final ReshardingReadRetrier reshardingRetrier;
   private final RetrieveAndScrollExecutor records;
   private final EditedPointsCheck edited;
@@ -78,7 +76,6 @@ final class RoutingPointsApi implements PointsApi {
   /**
    * Creates the API over a routing table.
    *
-   * @param peersCountChanges whether every peer reports how many points an update changed
    * @param seeds supplies seeds for random sampling
    * @param reads the executor for vector scoring outside of shards
    */
@@ -87,7 +84,6 @@ final class RoutingPointsApi implements PointsApi {
       RepetitionFinder repetitions,
       WriteBackpressure backlog,
       ClusterMembershipView peers,
-      BooleanSupplier peersCountChanges,
       LongSupplier seeds,
       Executor reads,
       Duration searchTimeout) {
@@ -95,7 +91,6 @@ final class RoutingPointsApi implements PointsApi {
     this.repetitions = repetitions;
     this.backlog = backlog;
     this.updates = new ShardUpdateDispatcher(routes, SystemScheduler.INSTANCE);
-    this.requirement = new ChangeRequirement(peersCountChanges);
     this.reshardingRetrier = new ReshardingReadRetrier(routes, peers, SystemScheduler.INSTANCE);
     this.records = new RetrieveAndScrollExecutor(routes, reshardingRetrier);
     this.edited = new EditedPointsCheck(routes, reshardingRetrier);
@@ -109,21 +104,19 @@ final class RoutingPointsApi implements PointsApi {
   public CompletionStage<UpdateResult> update(
       String collection, UpdateRequest request, WriteOptions options) {
     var requests = List.of(request);
-    return admit(collection, requests, options)
+    return admit(collection, options)
         .thenCompose(_ -> write(collection, request, options))
-        .thenApply(result -> requirement.check(requests, 0, options, result));
+        .thenApply(result -> ChangeRequirement.check(requests, 0, options, result));
   }
 
   /**
    * Waits until write backpressure allows the request. The check runs once for a whole batch, so
    * that backpressure never rejects a partly written batch.
    */
-  private CompletionStage<Void> admit(
-      String collection, List<UpdateRequest> requests, WriteOptions options) {
+  private CompletionStage<Void> admit(String collection, WriteOptions options) {
     return catchingRejection(
         () -> {
           var uuid = routes.of(collection).entry().uuid();
-          requirement.checkSupported(requests, options);
           return backlog.admit(uuid, options.timeout());
         });
   }
@@ -180,7 +173,7 @@ final class RoutingPointsApi implements PointsApi {
     CompletionStage<List<UpdateResult>> done =
         requests.isEmpty()
             ? CompletableFuture.completedStage(List.of())
-            : admit(collection, requests, options)
+            : admit(collection, options)
                 .thenCompose(_ -> claimKey(collection, requests, options))
                 .thenApply(_ -> new ArrayList<>());
     for (int i = 0; i < requests.size(); i++) {
@@ -191,7 +184,7 @@ final class RoutingPointsApi implements PointsApi {
                   write(collection, requests.get(index), WriteHeaders.forOperation(options, index))
                       .thenApply(
                           result -> {
-                            results.add(requirement.check(requests, index, options, result));
+                            results.add(ChangeRequirement.check(requests, index, options, result));
                             return results;
                           }));
     }

@@ -9,7 +9,6 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.routing.RoutingTable;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -43,13 +42,13 @@ public record ShardIncarnations(
    * Starts an incarnation before a restore changes the shard, so that no replica that misses the
    * restore can undo it. Blocks.
    *
-   * @return the incarnation, or 0 if none is needed or some peer does not support them
+   * @return the incarnation, or 0 if none is needed
    */
   public long beginRestore(ReplicaId id) {
     // The readers of a change stream learn of the restore by its incarnation.
     boolean isUnobserved =
         peers.known().size() == 1 && entry(id).config().settings().changeRetention().isEmpty();
-    if (isUnobserved || !commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
+    if (isUnobserved) {
       return 0;
     }
     requireUsableReplica(entry(id), id.shard());
@@ -77,11 +76,10 @@ public record ShardIncarnations(
 
   /**
    * Returns the other peers that have set aside their in-sync replica of a shard, which a
-   * re-creation may give up. Empty if some peer does not support incarnations. Blocks.
+   * re-creation may give up. Blocks.
    */
   public List<PeerId> setAsideElsewhere(CollectionEntry entry, ShardId shard) {
-    if (!entry.hasInSyncReplicaElsewhere(self, shard)
-        || !commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
+    if (!entry.hasInSyncReplicaElsewhere(self, shard)) {
       return List.of();
     }
     return join(replicas(entry, shard)).stream()
@@ -174,10 +172,6 @@ public record ShardIncarnations(
     if (!chosen.isOpen()) {
       throw rejected(
           "The replica of shard %s on peer %s is down or set aside".formatted(shard, peer));
-    }
-    if (!commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
-      throw rejected(
-          "A peer runs an earlier version or has not been reached yet. Upgrade or remove it first");
     }
     if (!peers.isUpToDate()) {
       // A peer that has just started, or is cut off, takes healthy peers for lost.

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class FacetMerger {
   private static final int MIN_PAGE_SIZE = 64;
 
-  /** Reads a page of a shard's values. A peer of 0.2.0 returns all of them, in another order. */
+  /** Reads a page of a shard's values, in any order. */
   interface Source {
     CompletionStage<List<FacetHit>> read(FacetPage page, Reservation memory);
   }
@@ -84,7 +84,6 @@ final class FacetMerger {
             hits -> {
               var sorted =
                   hits.stream()
-                      .filter(hit -> page.admits(hit.value()))
                       .sorted(Comparator.comparing(FacetHit::value))
                       .collect(Collectors.toCollection(ArrayDeque::new));
               return new Cursor(source, sorted, hits.size() == page.size(), memory);

@@ -10,13 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param giver the forwarding peer, whose clock defines the deadline
  * @param endMillis the deadline in epoch milliseconds
  * @param epoch the shard's epoch on the sender, which has chosen the receiver as the leader; {@code
- *     null} while a peer runs 0.2.0, and the receiver then routes the write itself
+ *     null} from a 0.3.0 peer that has not reached all others, and the receiver then routes the
+ *     write itself
  * @param previous the leader of an earlier attempt that may have started, or {@code null}
  */
 public record Handover(
-    PeerId giver, long endMillis, @Nullable Long epoch, @Nullable PeerId previous) {
-
-  public Handover(PeerId giver, long endMillis) {
-    this(giver, endMillis, null, null);
-  }
-}
+    PeerId giver, long endMillis, @Nullable Long epoch, @Nullable PeerId previous) {}

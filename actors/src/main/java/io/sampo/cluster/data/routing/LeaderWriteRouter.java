@@ -114,11 +114,6 @@ final class LeaderWriteRouter {
 
   /** Routes the write to its leader replica and returns the result for the client. */
   CompletionStage<UpdateResult> run() {
-    if (write instanceof ShardWriteRequest.Receipts
-        && !dependencies.lead().supportsFencing(dependencies.sets().of(id))) {
-      // A peer of 0.2.0 could not read them, and no receipt is looked up beside one.
-      return CompletableFuture.completedFuture(new UpdateResult(0L, UpdateResult.Status.COMPLETED));
-    }
     return attempt()
         .exceptionallyCompose(
             failure ->
@@ -245,21 +240,14 @@ final class LeaderWriteRouter {
     var usual = patient ? leaderWaitTimeout() : START_TIMEOUT;
     var startTimeout = extendedTimeout.orElse(usual);
     deadlineNanos = dependencies.scheduler().nanoTime() + startTimeout.toNanos();
-    var terms = handover.orElseGet(() -> newHandover(set, startTimeout));
-    // A 0.2.0 peer would send a strongly ordered write back to the highest peer.
-    var sent =
-        options.ordering() == Ordering.STRONG
-                && terms.epoch() == null
-                && !leader.equals(set.states().lastKey())
-            ? new WriteOptions(options.await(), Ordering.MEDIUM, options.timeout())
-            : options;
+    var terms = handover.orElseGet(() -> newHandover(startTimeout));
     return dependencies
         .others()
         .write(
             leader,
             id,
-            terms.epoch() == null ? localWrite.withoutIdentity() : write,
-            sent,
+            write,
+            options,
             hops - 1,
             Optional.of(terms),
             FORWARD_TIMEOUT,
@@ -268,12 +256,10 @@ final class LeaderWriteRouter {
             failure -> onRemoteError(leaders, terms, startTimeout, Futures.cause(failure)));
   }
 
-  private Handover newHandover(ReplicaSet set, Duration startTimeout) {
+  private Handover newHandover(Duration startTimeout) {
     var self = dependencies.sets().self();
     long endMillis = dependencies.peers().now().plus(startTimeout).toEpochMilli();
-    return dependencies.lead().supportsFencing(set)
-        ? new Handover(self, endMillis, seenEpoch, previous)
-        : new Handover(self, endMillis);
+    return new Handover(self, endMillis, seenEpoch, previous);
   }
 
   /**

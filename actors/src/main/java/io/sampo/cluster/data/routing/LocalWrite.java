@@ -30,13 +30,6 @@ record LocalWrite(
     ShardWriteRequest write,
     WriteOptions options) {
 
-  /** Returns the write without what a 0.2.0 peer cannot read. */
-  ShardWriteRequest withoutIdentity() {
-    return write instanceof ShardWriteRequest.Points(var part, var ring, _, _)
-        ? new ShardWriteRequest.Points(part, ring)
-        : write;
-  }
-
   /** Returns how the write is ordered against the others of its shard. */
   LeaderWrite.Order order(ReplicaSet set) {
     if (set.settings().isLinearizable() || options.ordering() == Ordering.STRONG) {
@@ -151,7 +144,6 @@ record LocalWrite(
                 || set.settings().isLinearizable()
                 // The only replica may be the source or the target of a move that is ending.
                 || dependencies.peers().known().size() > 1)
-            && dependencies.lead().supportsFencing(set)
         ? writeId
         : null;
   }

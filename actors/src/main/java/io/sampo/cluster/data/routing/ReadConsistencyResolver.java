@@ -9,7 +9,6 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.PointConflictResolver;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the responses of replicas to one read, and picks the newest version of the points on
@@ -40,10 +38,9 @@ final class ReadConsistencyResolver {
    * One replica's response for disputed points.
    *
    * @param stamps their write timestamps, read before the items so that the items are at least as
-   *     new; {@code null} if the replica's peer runs 0.2.0
+   *     new
    */
-  record StampedResponse(
-      @Nullable Map<PointId, PointWriteTimestamps> stamps, List<ScoredPoint> items) {}
+  record StampedResponse(Map<PointId, PointWriteTimestamps> stamps, List<ScoredPoint> items) {}
 
   private record Version(PointWriteTimestamps stamps, List<ScoredPoint> items) {}
 
@@ -71,22 +68,18 @@ final class ReadConsistencyResolver {
   /**
    * Returns the newest version of each point, unless that is deleted or does not match the read.
    */
-  static List<ScoredPoint> newest(List<StampedResponse> responses, ReadQuorum need) {
-    var stamps = responses.stream().map(StampedResponse::stamps).filter(Objects::nonNull).toList();
+  static List<ScoredPoint> newest(List<StampedResponse> responses) {
     var resolved = new ArrayList<ScoredPoint>();
     versionsById(responses.stream().map(StampedResponse::items).toList())
         .forEach(
             (id, items) -> {
-              if (stamps.size() < responses.size()) {
-                resolved.addAll(mostCommon(stripUnloaded(items), need));
-                return;
-              }
               var versions = new ArrayList<Version>();
               for (int i = 0; i < items.size(); i++) {
-                var stamp = stamps.get(i).getOrDefault(id, PointWriteTimestamps.UNKNOWN);
+                var stamp =
+                    responses.get(i).stamps().getOrDefault(id, PointWriteTimestamps.UNKNOWN);
                 versions.add(new Version(stamp, items.get(i)));
               }
-              resolved.addAll(newest(versions));
+              resolved.addAll(mergeNewest(versions));
             });
     return resolved;
   }
@@ -95,7 +88,7 @@ final class ReadConsistencyResolver {
    * Merges the versions that no other one supersedes. There are several if each replica has a write
    * to a payload key or vector that the other lacks.
    */
-  private static List<ScoredPoint> newest(List<Version> versions) {
+  private static List<ScoredPoint> mergeNewest(List<Version> versions) {
     var all =
         versions.stream().map(Version::stamps).reduce(PointWriteTimestamps::joined).orElseThrow();
     return versions.stream()
@@ -142,14 +135,6 @@ final class ReadConsistencyResolver {
   private static ReplicatedPoint state(Version version) {
     var item = version.items().getFirst();
     return new ReplicatedPoint(item.id(), version.stamps(), payload(item), vectors(item));
-  }
-
-  /** Without timestamps, a point counts if enough replicas have any version of it. */
-  private static List<ScoredPoint> mostCommon(List<List<ScoredPoint>> versions, ReadQuorum need) {
-    var present = versions.stream().filter(version -> !version.isEmpty()).toList();
-    return present.size() < need.threshold(versions.size())
-        ? List.of()
-        : present.stream().max(Comparator.comparingLong(one -> votes(one, present))).orElseThrow();
   }
 
   /** Returns each point's version in each response, in the order in which points first appear. */

@@ -27,9 +27,4 @@ public record ReadQuorum(int responses, boolean majority) {
           };
     };
   }
-
-  /** Returns how many of {@code came} responses must have a point whose timestamps are unknown. */
-  public int threshold(int came) {
-    return majority ? came / 2 + 1 : came;
-  }
 }

@@ -1,11 +1,8 @@
 package io.sampo.cluster.data.routing;
 
 import io.sampo.cluster.data.routing.ReadConsistencyResolver.StampedResponse;
-import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -115,7 +112,7 @@ record ReconcilingRead(QuorumShardReader quorum, Deadline deadline) {
         .thenApply(
             responses ->
                 new Settled(
-                    ReadConsistencyResolver.newest(responses, quorum.need()),
+                    ReadConsistencyResolver.newest(responses),
                     read.horizon(responses.stream().map(StampedResponse::items).toList()).stream()
                         .toList()));
   }
@@ -131,17 +128,8 @@ record ReconcilingRead(QuorumShardReader quorum, Deadline deadline) {
               .thenAccept(
                   states -> states.forEach(state -> stamps.put(state.id(), state.stamps())));
     }
-    return done.thenApply(_ -> true)
-        .exceptionallyCompose(
-            failure ->
-                Futures.cause(failure) instanceof RejectedException rejected
-                        && rejected.rejection() instanceof Rejection.NotImplemented
-                    ? CompletableFuture.completedStage(false)
-                    : CompletableFuture.failedStage(failure))
-        .thenCompose(
-            hasStamps ->
-                read.run(replica, deadline)
-                    .thenApply(items -> new StampedResponse(hasStamps ? stamps : null, items)));
+    return done.thenCompose(_ -> read.run(replica, deadline))
+        .thenApply(items -> new StampedResponse(stamps, items));
   }
 
   private static List<ScoredPoint> upTo(

@@ -23,19 +23,8 @@ public interface RemoteShardClient {
   /** Fetches the statistics of a peer's replica. */
   CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica);
 
-  /**
-   * Fetches the sequence number up to which a replica's writes are visible to reads. The default
-   * implementation approximates it from the replica's statistics, which show only whether any
-   * points are still hidden pending indexing.
-   */
-  default CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica) {
-    return stats(peer, replica)
-        .thenApply(
-            stats ->
-                stats.deferred() == 0
-                    ? WriteVisibilityWatermark.ALL
-                    : WriteVisibilityWatermark.UNKNOWN);
-  }
+  /** Fetches the sequence number up to which a replica's writes are visible to reads. */
+  CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica);
 
   /**
    * Fetches a peer's {@link SchemaProgress} once it has the catalog index. A peer of 0.3.0 counts
@@ -81,6 +70,11 @@ public interface RemoteShardClient {
     return new RemoteShardClient() {
       @Override
       public CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica) {
+        return CompletableFuture.failedFuture(elsewhere(peer, replica));
+      }
+
+      @Override
+      public CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica) {
         return CompletableFuture.failedFuture(elsewhere(peer, replica));
       }
 

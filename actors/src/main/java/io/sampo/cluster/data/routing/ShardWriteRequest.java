@@ -18,7 +18,8 @@ public sealed interface ShardWriteRequest {
    *
    * @param ring the hash ring version used to split the update, see {@link
    *     io.sampo.cluster.control.catalog.CollectionEntry#ring}; {@code null} means 0
-   * @param id the identity that all attempts share; {@code null} if the sender runs 0.2.0
+   * @param id the identity that all attempts share; {@code null} from a 0.3.0 peer that has not
+   *     reached all others
    * @param target the shard key that the client named, if this shard belongs to its fallback
    */
   record Points(

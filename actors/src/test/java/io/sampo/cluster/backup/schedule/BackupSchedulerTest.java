@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,15 +31,10 @@ class BackupSchedulerTest implements BackupScheduler.Steps {
   private final List<CompletableFuture<String>> runs = new ArrayList<>();
   private final List<String> expiredAfter = new ArrayList<>();
   private Instant now = Instant.parse("2026-01-01T12:00:00Z");
-  private Optional<String> olderPeer = Optional.empty();
   private boolean hasQuorum = true;
   private final BackupSchedules schedules =
       new BackupSchedules(
-          catalog,
-          this::propose,
-          () -> olderPeer,
-          () -> now,
-          () -> new UUID(0, catalog.state().index()));
+          catalog, this::propose, () -> now, () -> new UUID(0, catalog.state().index()));
   private final BackupScheduler scheduler = new BackupScheduler(schedules, this);
 
   @BeforeEach
@@ -129,9 +123,6 @@ class BackupSchedulerTest implements BackupScheduler.Steps {
     assertThatThrownBy(
             () -> schedules.put("a", new BackupSchedule(List.of("absent"), 1, 0, 1, false)))
         .hasMessageContaining("`absent`");
-    olderPeer = Optional.of("7");
-    assertThatThrownBy(() -> schedules.put("a", DAILY_AT_THREE))
-        .hasMessageContaining("peer 7, which runs an earlier version");
     propose(new CatalogCommand.SetKey("sampo/backups/schedules/a", "{}"));
 
     assertThat(schedules.list()).map(ScheduleStatus::name).containsExactly("nightly");

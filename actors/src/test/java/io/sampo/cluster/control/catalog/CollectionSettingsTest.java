@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.metadata.MetadataFixtures;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
@@ -246,13 +245,10 @@ class CollectionSettingsTest {
 
   @Test
   void declarationsAreConsistent() {
-    assertThat(CollectionSetting.MIN_IN_SYNC.firstProtocolVersion())
-        .isEqualTo(PeerProtocolVersions.RELEASE_0_3);
     assertThat(CollectionSetting.all()).extracting(CollectionSetting::key).doesNotHaveDuplicates();
     for (var setting : CollectionSetting.all()) {
       assertThat(setting.key()).startsWith("sampo_");
       assertThat(setting.type().parser().apply(setting.defaultValue())).isPresent();
-      assertThat(setting.firstProtocolVersion()).isLessThanOrEqualTo(PeerProtocolVersions.CURRENT);
     }
   }
 }

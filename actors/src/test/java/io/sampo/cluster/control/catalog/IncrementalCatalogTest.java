@@ -250,7 +250,7 @@ class IncrementalCatalogTest {
   private static CatalogState commit(CatalogState state, CatalogCommand command) {
     var decision = CatalogStateMachine.decide(state, command, Long.MAX_VALUE);
     assertThat(decision.events()).isNotEmpty();
-    var change = ReshardingReplicaStateRules.align(state, decision, true).change(new UUID(0, 0));
+    var change = ReshardingReplicaStateRules.align(state, decision).change(new UUID(0, 0));
     var catalog = new Catalog(state);
     catalog.listenToCollections(next -> next.changesSince(state).forEach(CollectionChange::shards));
     catalog.publish(CatalogStateMachine.evolve(state, change));

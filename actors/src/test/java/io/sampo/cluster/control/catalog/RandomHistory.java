@@ -45,7 +45,7 @@ public final class RandomHistory {
         commands > 0;
         commands--) {
       var decision = CatalogStateMachine.decide(state, command(), Long.MAX_VALUE);
-      var change = ReshardingReplicaStateRules.align(state, decision, true).change(uuid());
+      var change = ReshardingReplicaStateRules.align(state, decision).change(uuid());
       events.addAll(change.events());
       state = CatalogStateMachine.evolve(state, change);
     }

@@ -6,7 +6,6 @@ import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static io.sampo.shard.model.ReplicaState.DEAD;
 import static io.sampo.shard.model.ReplicaState.PARTIAL;
 import static io.sampo.shard.model.ReplicaState.RECOVERY;
-import static io.sampo.shard.model.ReplicaState.RESHARDING;
 import static io.sampo.shard.model.ReplicaState.RESHARDING_SCALE_DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,12 +38,11 @@ class ReshardingReplicaStateRulesTest {
   private CatalogState state =
       CatalogFixtures.with(
           List.of(Map.of(1L, ACTIVE, 2L, ACTIVE), Map.of(1L, ACTIVE, 2L, ACTIVE)), List.of());
-  private boolean supported = true;
 
   private CatalogCommandDecision execute(CatalogCommand command) {
     var decision =
         ReshardingReplicaStateRules.align(
-            state, CatalogStateMachine.decide(state, command, Long.MAX_VALUE), supported);
+            state, CatalogStateMachine.decide(state, command, Long.MAX_VALUE));
     assertThat(ReplicaStateTransitionValidator.illegal(state, decision.events())).isEmpty();
     state = CatalogStateMachine.evolve(state, decision.change(new UUID(0, state.index())));
     return decision;
@@ -104,21 +102,6 @@ class ReshardingReplicaStateRulesTest {
     execute(new OpenTransfer(COLLECTION_ID, transfer));
     execute(new FinishTransfer(COLLECTION_ID, transfer));
     assertThat(states(shard)).containsExactly(migrating, migrating);
-  }
-
-  @Test
-  void replicasAreActiveWhileAPeerRunsThePreviousRelease() {
-    supported = false;
-    start(true);
-    assertThat(states(2)).containsExactly(ACTIVE, ACTIVE);
-
-    supported = true;
-    execute(new DeclareDead(COLLECTION_ID, new ShardId(0), TWO, ACTIVE, ONE));
-    assertThat(states(2)).containsExactly(RESHARDING, RESHARDING);
-
-    supported = false;
-    execute(new DeclareDead(COLLECTION_ID, new ShardId(1), TWO, ACTIVE, ONE));
-    assertThat(states(2)).containsExactly(ACTIVE, ACTIVE);
   }
 
   @Test

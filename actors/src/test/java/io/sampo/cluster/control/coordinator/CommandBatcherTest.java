@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogCommand.Batch;
 import io.sampo.cluster.control.catalog.CatalogCommand.OpenTransfer;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -93,16 +91,5 @@ class CommandBatcherTest {
     batcher.submit(other);
 
     assertThat(sent).containsExactly(open(0), other);
-  }
-
-  @Test
-  void aBatchIsRejectedWhileAPeerRunsAnEarlierRelease() {
-    var batch = new Batch(List.of(open(1)));
-    ProtocolVersionCheck older =
-        protocol -> Optional.of("7").filter(_ -> protocol > PeerProtocolVersions.RELEASE_0_2);
-
-    assertThat(MetadataChangeLimits.rejection(batch, older))
-        .containsInstanceOf(Rejection.Precondition.class);
-    assertThat(MetadataChangeLimits.rejection(batch, ProtocolVersionCheck.alone())).isEmpty();
   }
 }

@@ -88,7 +88,7 @@ class MembershipChangePlannerTest {
   }
 
   private static Optional<MembershipChange> next(RaftMemberStatus view, PeerRegistry peers) {
-    return new MembershipChangePlanner(5, Duration.ofSeconds(1), _ -> true, () -> 0)
+    return new MembershipChangePlanner(5, Duration.ofSeconds(1), () -> 0)
         .next(view, peers, CatalogState.EMPTY);
   }
 

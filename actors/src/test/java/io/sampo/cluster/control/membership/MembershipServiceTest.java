@@ -35,12 +35,14 @@ import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftGroup.Applied;
 import io.sampo.cluster.raft.RaftListener;
 import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.VectorVersions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -62,8 +64,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a joining peer and an admitting peer over the network, with a single-member Raft log. */
 @Timeout(60)
@@ -131,7 +131,7 @@ class MembershipServiceTest {
         metadata,
         network.network(),
         CLUSTER,
-        new MembershipChangePlanner(5, Duration.ofSeconds(2), _ -> true, () -> 0),
+        new MembershipChangePlanner(5, Duration.ofSeconds(2), () -> 0),
         alive::contains,
         gone -> {
           replaced.add(gone);
@@ -210,10 +210,11 @@ class MembershipServiceTest {
     assertThat(metadata.state().peers()).isEqualTo(admitted.peers());
   }
 
-  /** Sends the request of 0.2.0, which names no protocol version, and returns the error. */
+  /** Sends the request of 0.3.0 and returns the error. */
   private @Nullable String joinAsEarlierRelease(long peer, String uri) {
     var request =
-        new MembershipMessages.JoinRequest(peer, uri, "1.19.0", null, new UUID(7, peer), null);
+        new MembershipMessages.JoinRequest(
+            peer, uri, "1.19.0", null, new UUID(7, peer), PeerProtocolVersions.MIN_SUPPORTED);
     var reply =
         there
             .network()
@@ -223,23 +224,16 @@ class MembershipServiceTest {
         .refusal();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anEarlierReleaseCannotJoinOnceTheLogHasHeldWhatItCannotRead(boolean isSetting)
-      throws Exception {
+  @Test
+  void anEarlierReleaseCannotJoinOnceTheLogHasHeldWhatItCannotRead() throws Exception {
     letIn();
     var catalog = CatalogFixtures.withShards(1);
     append(new CatalogEvent.CollectionCreated(1, CatalogFixtures.entry(catalog)));
     assertThat(joinAsEarlierRelease(4, "http://127.0.0.1:4")).isNull();
 
     var config =
-        CatalogFixtures.entry(catalog)
-            .config()
-            .withSettingsFrom(Map.of("sampo_consistency", "linearizable"));
-    append(
-        isSetting
-            ? new CatalogEvent.CollectionReconfigured(2, "c", config)
-            : new CatalogEvent.LeaderElected(2, "c", 0, 1));
+        CatalogFixtures.entry(catalog).config().withVersions(new VectorVersions(2, 2, Map.of()));
+    append(new CatalogEvent.CollectionReconfigured(2, "c", config));
     execute(new CatalogCommand.DeleteCollection("c"));
 
     assertThat(joinAsEarlierRelease(COMER.value(), there.uri()))

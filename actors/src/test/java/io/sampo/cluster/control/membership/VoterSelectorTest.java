@@ -17,30 +17,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 class VoterSelectorTest {
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    // case, zones, voters, silent, lost, earlier release, changes
-    "small and healthy, aaaab, 12345, '', '', '', ''",
-    "grows across zones, aaabbbccc, 1, '', '', '', +4+7+2+5",
-    "shrinks across zones, aaaabbc, 1234567, '', '', '', -2-3",
-    "shrinks by the silent voter, aaabbc, 123456, 6, '', '', -6",
-    "waits for a silent voter, aaaaab, 12345, 5, '', '', ''",
-    "replaces a lost zone, aabbccab, 12356, 56, 56, '', -5-6+4+7",
-    "a zone returns, aaabbcc, 12345, '', '', '', +6-2",
-    "an unpublished zone, aabbc., 12345, '', '', '', ''",
-    "no learner to promote, ....., 12345, 45, 45, '', -4-5",
-    "three voters stay, ..., 123, 3, 3, '', ''",
-    "promotes before falling below three, ...., 123, 3, 3, '', +4-3",
-    "no responsive majority, ......, 123456, 3456, 6, '', ''",
-    "an earlier release votes, aaaaaab, 123456, '', '', 6, ''",
-    "a lost voter of unknown release, ......, 12345, 5, 5, 5, ''"
+    // case, zones, voters, silent, lost, changes
+    "small and healthy, aaaab, 12345, '', '', ''",
+    "grows across zones, aaabbbccc, 1, '', '', +4+7+2+5",
+    "shrinks across zones, aaaabbc, 1234567, '', '', -2-3",
+    "shrinks by the silent voter, aaabbc, 123456, 6, '', -6",
+    "waits for a silent voter, aaaaab, 12345, 5, '', ''",
+    "replaces a lost zone, aabbccab, 12356, 56, 56, -5-6+4+7",
+    "a zone returns, aaabbcc, 12345, '', '', +6-2",
+    "an unpublished zone, aabbc., 12345, '', '', ''",
+    "no learner to promote, ....., 12345, 45, 45, -4-5",
+    "three voters stay, ..., 123, 3, 3, ''",
+    "promotes before falling below three, ...., 123, 3, 3, +4-3",
+    "no responsive majority, ......, 123456, 3456, 6, ''"
   })
   void votersConverge(
-      String name,
-      String zones,
-      String initial,
-      String silent,
-      String lost,
-      String earlier,
-      String expected) {
+      String name, String zones, String initial, String silent, String lost, String expected) {
+
     var members = members("123456789".substring(0, zones.length()));
     var voters = members(initial);
     var changes = new StringBuilder();
@@ -49,8 +42,7 @@ class VoterSelectorTest {
               view(members, voters, members(silent)),
               5,
               members(lost),
-              member -> String.valueOf(zones.charAt((int) member.value() - 1)).replace(".", ""),
-              member -> !members(earlier).contains(member))
+              member -> String.valueOf(zones.charAt((int) member.value() - 1)).replace(".", ""))
           .next()
           .ifPresent(
               change -> {

@@ -1,7 +1,6 @@
 package io.sampo.cluster.data.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.sampo.storage.model.Filter;
@@ -25,8 +24,6 @@ class ChangeRequirementTest {
       new UpdateRequest.Delete(new PointSelector.Ids(List.of(PointId.num(1))), null);
   private static final List<UpdateRequest> BATCH = List.of(BY_ID, BY_FILTER);
 
-  private final ChangeRequirement upgraded = new ChangeRequirement(() -> true);
-
   private static UpdateResult changed(@Nullable Long points) {
     return new UpdateResult(7L, UpdateResult.Status.COMPLETED, points);
   }
@@ -42,11 +39,12 @@ class ChangeRequirementTest {
 
   @Test
   void onlyAConditionalUpdateWithoutChangesFails() {
-    assertThat(upgraded.check(BATCH, 0, REQUIRED, changed(null))).isEqualTo(changed(null));
-    assertThat(upgraded.check(BATCH, 1, REQUIRED, changed(1L))).isEqualTo(changed(1L));
-    assertThat(upgraded.check(BATCH, 1, WriteOptions.WAIT, changed(0L))).isEqualTo(changed(0L));
+    assertThat(ChangeRequirement.check(BATCH, 0, REQUIRED, changed(null))).isEqualTo(changed(null));
+    assertThat(ChangeRequirement.check(BATCH, 1, REQUIRED, changed(1L))).isEqualTo(changed(1L));
+    assertThat(ChangeRequirement.check(BATCH, 1, WriteOptions.WAIT, changed(0L)))
+        .isEqualTo(changed(0L));
     assertRejected(
-        () -> upgraded.check(BATCH, 1, REQUIRED, changed(0L)),
+        () -> ChangeRequirement.check(BATCH, 1, REQUIRED, changed(0L)),
         Rejection.ConditionNotMet.class,
         "operations[1] changed no point");
   }
@@ -54,23 +52,8 @@ class ChangeRequirementTest {
   @Test
   void unknownCountIsNeitherSuccessNorAFailedCondition() {
     assertRejected(
-        () -> upgraded.check(BATCH, 1, REQUIRED, changed(null)),
+        () -> ChangeRequirement.check(BATCH, 1, REQUIRED, changed(null)),
         Rejection.Internal.class,
         "unknown");
-  }
-
-  @Test
-  void olderPeerRejectsOnlyRequestsThatNeedACount() {
-    var mixed = new ChangeRequirement(() -> false);
-
-    assertRejected(
-        () -> mixed.checkSupported(BATCH, REQUIRED), Rejection.BadRequest.class, "earlier version");
-    assertThatCode(
-            () -> {
-              mixed.checkSupported(BATCH, WriteOptions.WAIT);
-              mixed.checkSupported(List.of(BY_ID), REQUIRED);
-              upgraded.checkSupported(BATCH, REQUIRED);
-            })
-        .doesNotThrowAnyException();
   }
 }

@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class FacetMergerTest {
   private static final int VALUES = 10_000;
@@ -34,7 +32,10 @@ class FacetMergerTest {
     return (page, memory) -> {
       memory.grow(page.size() * 1_000L);
       return CompletableFuture.completedFuture(
-          hits.stream().filter(hit -> page.admits(hit.value())).limit(page.size()).toList());
+          hits.stream()
+              .filter(hit -> page.after() == null || hit.value().compareTo(page.after()) > 0)
+              .limit(page.size())
+              .toList());
     };
   }
 
@@ -48,16 +49,6 @@ class FacetMergerTest {
   void countsExactlyWhileHoldingOnePagePerShard() {
     assertThat(merge(paged(createShard(2))))
         .isCompletedWithValue(List.of(hit(COMMON, 6), hit(0, 3)));
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {199, 200, 201})
-  void mergesPeerThatIgnoresPages(int values) {
-    var hits = LongStream.range(0, values).mapToObj(i -> hit(COMMON - i, 1)).toList();
-    assertThat(merge((_, _) -> CompletableFuture.completedFuture(hits)).join())
-        .startsWith(hit(COMMON, 5))
-        .extracting(FacetHit::count)
-        .containsExactly(5L, 4L);
   }
 
   @Test

@@ -79,7 +79,6 @@ class HedgedReadTest {
     assertThat(ReadQuorum.of(level(Consistency.Name.ALL), 3)).isEqualTo(new ReadQuorum(3, false));
     var majority = ReadQuorum.of(level(Consistency.Name.MAJORITY), 3);
     assertThat(majority).isEqualTo(new ReadQuorum(3, true));
-    assertThat(majority.threshold(3)).isEqualTo(2);
   }
 
   private static Consistency level(Consistency.Name name) {

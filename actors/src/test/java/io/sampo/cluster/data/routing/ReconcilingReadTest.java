@@ -345,15 +345,4 @@ class ReconcilingReadTest {
 
     assertNewest(quorum(left.view(), failing, complete.view()), retrieve(1));
   }
-
-  @Test
-  void besideAnOlderPeerAScrollHasThePointsThatAllReplicasHave() {
-    write(upsert(1, 100), left);
-    write(new UpdateOperation.DeletePoints(ids(3, 20)), right);
-    var older = withoutStamps(right, new Rejection.NotImplemented("timestamps"));
-
-    assertThat(read(quorum(left.view(), older), scroll(4, Filter.ALL)))
-        .extracting(PointRecord::id)
-        .containsExactly(PointId.num(0), PointId.num(1), PointId.num(2), PointId.num(20));
-  }
 }

@@ -28,6 +28,7 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,6 +128,11 @@ class ShardRouterTest {
   private final class StubRemoteReplicas implements RemoteShardClient {
     @Override
     public CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica) {
       throw new UnsupportedOperationException();
     }
 

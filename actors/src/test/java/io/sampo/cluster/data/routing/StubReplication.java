@@ -4,16 +4,12 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
-import io.sampo.shard.replication.LeaderElector;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.model.PeerId;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
 /** The replication of a peer that reaches neither other replicas nor the coordinator. */
@@ -31,7 +27,7 @@ public final class StubReplication {
             committed,
             (_, _, _, _, _) ->
                 CompletableFuture.failedFuture(new TimeoutException("no coordinator")),
-            new NoElections(),
+            (_, _, _, _) -> CompletableFuture.failedFuture(new TimeoutException("no coordinator")),
             peers,
             new ReplicaRegistry(SystemScheduler.INSTANCE),
             ReplicaClient.none(),
@@ -39,18 +35,5 @@ public final class StubReplication {
             () -> {},
             SystemScheduler.INSTANCE,
             Runnable::run));
-  }
-
-  private static final class NoElections implements LeaderElector {
-    @Override
-    public boolean isAvailable() {
-      return true;
-    }
-
-    @Override
-    public CompletionStage<Boolean> claim(
-        ReplicaId replica, PeerId peer, long epoch, Duration limit) {
-      return CompletableFuture.failedFuture(new TimeoutException("no coordinator"));
-    }
   }
 }

@@ -86,7 +86,7 @@ class WriteVisibilityPollerTest {
 
   @Test
   void waitsUntilAPeerOfAnEarlierBuildDefersNothing() {
-    replicas.put(B, WriteVisibilityWatermark.UNKNOWN);
+    replicas.put(B, new WriteVisibilityWatermark(Long.MAX_VALUE, 0));
     var visible = start();
     assertThat(visible).isNotDone();
 

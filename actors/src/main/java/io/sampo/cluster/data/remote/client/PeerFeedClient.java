@@ -3,15 +3,12 @@ package io.sampo.cluster.data.remote.client;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.codec.FeedRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.actor.HistorySearch;
 import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
@@ -22,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Reads the feed from another peer. */
@@ -98,12 +94,6 @@ public record PeerFeedClient(PeerShardRequestClient requests, PeerId peer) imple
   }
 
   private <R> CompletionStage<R> ask(ReplicaId id, FeedRequest<R> request, Duration timeout) {
-    if (requests.protocolOf(peer) < PeerProtocolVersions.RELEASE_0_3) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              new Rejection.ShardUnavailable(
-                  "peer " + peer + " runs an earlier version or has not been reached yet")));
-    }
     return requests.ask(peer, id, request, "Changes", timeout.plus(MARGIN));
   }
 }

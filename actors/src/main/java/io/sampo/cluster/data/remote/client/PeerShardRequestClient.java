@@ -80,9 +80,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   @Override
   public CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica) {
-    return protocolOf(peer) < PeerProtocolVersions.RELEASE_0_2
-        ? RemoteShardClient.super.visibility(peer, replica)
-        : ask(peer, replica, new ReadRequest.GetVisibility(), "Update", STATS_TIMEOUT);
+    return ask(peer, replica, new ReadRequest.GetVisibility(), "Update", STATS_TIMEOUT);
   }
 
   @Override
@@ -99,9 +97,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   @Override
   public CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, RequestId of) {
-    return protocolOf(peer) < PeerProtocolVersions.RELEASE_0_3
-        ? CompletableFuture.completedFuture(List.of())
-        : ask(peer, replica, new ReplicationRequest.GetReceipts(of), "Update", RECEIPTS_TIMEOUT);
+    return ask(peer, replica, new ReplicationRequest.GetReceipts(of), "Update", RECEIPTS_TIMEOUT);
   }
 
   @Override
@@ -202,7 +198,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   }
 
   /** Returns a peer's protocol version, or this node's own version if the peer is unknown. */
-  public int protocolOf(PeerId peer) {
+  private int protocolOf(PeerId peer) {
     return metadata
         .state()
         .peers()
@@ -220,8 +216,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     memory.grow(body.length);
     var step = limits.profile().begin("remote").set(ProfileDetail.TO_PEER, peer.value());
     // Reserve memory asynchronously, because this code may run on a network event loop.
-    return step.endAfter(
-            exchange(peer, body, at -> transmit.apply(at, askForProfile(at, body, step))))
+    return step.endAfter(exchange(peer, body, at -> transmit.apply(at, askForProfile(body, step))))
         .thenCompose(
             response ->
                 memory
@@ -239,15 +234,8 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
             });
   }
 
-  private byte[] askForProfile(PeerAddress peer, byte[] body, ProfileStep step) {
-    if (!step.isRecorded()) {
-      return body;
-    }
-    if (network.protocolOf(peer) < PeerProtocolVersions.RELEASE_0_3) {
-      step.put(ProfileDetail.OLDER_PEER, true);
-      return body;
-    }
-    return ProfileCodec.writeRequest(body, step.level());
+  private static byte[] askForProfile(byte[] body, ProfileStep step) {
+    return step.isRecorded() ? ProfileCodec.writeRequest(body, step.level()) : body;
   }
 
   /** Sends an encoded request; fails with a {@code RejectedException} that names the peer. */

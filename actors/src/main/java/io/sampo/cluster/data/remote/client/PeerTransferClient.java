@@ -8,7 +8,6 @@ import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.ReceiptCodec;
 import io.sampo.shard.model.ReplicaId;
@@ -115,9 +114,6 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
 
   @Override
   public CompletionStage<Void> copyReceipts(Transfer transfer) {
-    if (!gateway.get().allPeersSupport(PeerProtocolVersions.RELEASE_0_3)) {
-      return CompletableFuture.completedFuture(null);
-    }
     var target = target(transfer);
     return ask(transfer.from(), transfer, new ReplicationRequest.GetReceipts(null))
         .thenCompose(

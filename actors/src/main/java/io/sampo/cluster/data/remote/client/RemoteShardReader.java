@@ -5,7 +5,6 @@ import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
@@ -55,16 +54,7 @@ record RemoteShardReader(Sender sender) implements ShardReader {
                     return result.answer();
                   });
     }
-    return response.thenApply(wire -> request.respond(decode(call, wire)));
-  }
-
-  private static Object decode(ReadRequest<?> call, ShardResponse wire) {
-    if (call instanceof ReadRequest.States states
-        && states.stampsOf() != null
-        && states.responseType().decode(wire).isEmpty()) {
-      throw new RejectedException(new Rejection.NotImplemented("reading timestamps by id"));
-    }
-    return call.responseType().decode(wire);
+    return response.thenApply(wire -> request.respond(call.responseType().decode(wire)));
   }
 
   private static ReadRequest<?> states(ShardReadRequest.ReadPointStates read) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The prefixes with which a shard request asks for a profile, and its response carries one. Their
- * first bytes differ from those of all other shard messages. Peers of 0.2.0 cannot read them.
+ * first bytes differ from those of all other shard messages.
  */
 public final class ProfileCodec {
   private static final byte REQUEST = 9;

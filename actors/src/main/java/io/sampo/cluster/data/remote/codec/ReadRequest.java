@@ -68,7 +68,6 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
   record Complete(List<ScoredPoint> hits, PayloadSelector payload, VectorSelector vectors)
       implements ForHits {}
 
-  /** Release 0.2.0 ignores {@code mayDraw}, and never sets it. */
   record Sample(
       long seed,
       Filter filter,
@@ -117,8 +116,7 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
   /**
    * Requests a page of points with their version stamps, including tombstones.
    *
-   * @param stampsOf if set, requests one state without content for each of these ids instead. A
-   *     peer of 0.2.0 ignores it, and returns no state for a limit of 0.
+   * @param stampsOf if set, requests one state without content for each of these ids instead.
    */
   record States(
       @Nullable PointId after,

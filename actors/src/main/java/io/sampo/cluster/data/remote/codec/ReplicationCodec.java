@@ -23,7 +23,7 @@ import java.util.UUID;
 public final class ReplicationCodec {
   private static final byte VERSION = 1;
 
-  /** The version of a batch in which each operation follows its tag. 0.2.0 cannot read it. */
+  /** The version of a batch in which each operation follows its tag. */
   private static final byte TAGGED = 2;
 
   private static final int HEAD_BYTES = 1 + 16 + 4 + 8 + 8 + 1 + 4;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param limitMillis the request timeout
  * @param ask the request
  * @param maxContentBytes the limit on payload and vector bytes in the response; {@code null} means
- *     none. Older peers (release efaf6ca) ignore it.
+ *     none.
  */
 public record RequestEnvelope(
     UUID collection,

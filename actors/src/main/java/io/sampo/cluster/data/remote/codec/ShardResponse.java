@@ -59,7 +59,7 @@ public sealed interface ShardResponse {
    *     them
    * @param more whether the size limit left operations out
    * @param yours the state of the requesting replica, as the responding peer sees it
-   * @param index the catalog index that the responding peer had applied; 0 from 0.2.0
+   * @param index the catalog index that the responding peer had applied
    */
   record WalDelta(
       byte @Nullable [] parcel,
@@ -83,7 +83,7 @@ public sealed interface ShardResponse {
   /**
    * A replica's encoded version vector and its latest hybrid logical timestamp.
    *
-   * @param index the catalog index that its peer had applied; 0 from 0.2.0
+   * @param index the catalog index that its peer had applied
    */
   record Versions(
       byte[] knowledge, long latestHlt, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long index)

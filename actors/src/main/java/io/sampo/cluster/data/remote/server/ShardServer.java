@@ -16,7 +16,6 @@ import io.sampo.cluster.data.remote.codec.WriteCodec;
 import io.sampo.cluster.data.routing.PointsMovedException;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
-import io.sampo.cluster.data.transfer.TransferFormatCompatibilityCheck;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
@@ -66,7 +65,6 @@ public final class ShardServer {
    *     behind them
    */
   public record TransferServices(
-      TransferFormatCompatibilityCheck formats,
       ReplicaFileSnapshotStore frozen,
       ReplicaFileCopier fileCopy,
       FilteredPointSender points,

@@ -26,12 +26,7 @@ record TransferHandler(LocalReplicaLookup replicas, ShardServer.TransferServices
                   .thenCompose(_ -> moves.fileCopy().from(new PeerId(r.source()), id, r.transfer()))
                   .thenApply(ShardResponseMapper::step));
       case TransferRequest.GetProgress r -> r.respondNow(moves.fileCopy().progress(id));
-      case TransferRequest.Freeze r ->
-          r.respond(
-              moves
-                  .formats()
-                  .check(id, r.transfer())
-                  .thenCompose(_ -> moves.frozen().freeze(id, r.transfer())));
+      case TransferRequest.Freeze r -> r.respond(moves.frozen().freeze(id, r.transfer()));
       case TransferRequest.Release r -> r.respond(moves.frozen().release(r.transfer()));
       case TransferRequest.SendChosen r ->
           r.respond(send(id, r).thenApply(ShardResponseMapper::step));

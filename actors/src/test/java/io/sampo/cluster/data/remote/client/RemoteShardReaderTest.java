@@ -10,7 +10,6 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.shard.Deadline;
@@ -51,19 +50,12 @@ class RemoteShardReaderTest {
   }
 
   @Test
-  void timestampsAreRequestedByIdWithALimitThatAnOlderPeerFillsWithNothing() {
+  void timestampsAreRequestedById() {
     var states = List.of(ReplicatedPoint.of(IDS.getFirst(), PointWriteTimestamps.UNKNOWN));
 
     assertThat(readTimestamps(states).join())
         .extracting(ReplicatedPoint::stamps)
         .containsExactly(PointWriteTimestamps.UNKNOWN);
-    assertThat(readTimestamps(List.of()))
-        .failsWithin(Duration.ZERO)
-        .withThrowableThat()
-        .havingCause()
-        .isInstanceOfSatisfying(
-            RejectedException.class,
-            e -> assertThat(e.rejection()).isInstanceOf(Rejection.NotImplemented.class));
   }
 
   private static CompletableFuture<List<ReplicatedPoint>> readTimestamps(

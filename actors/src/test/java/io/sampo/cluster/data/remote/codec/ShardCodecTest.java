@@ -111,7 +111,7 @@ class ShardCodecTest {
             WriteOptions.Ordering.STRONG,
             1500L,
             2,
-            new Handover(new PeerId(5), 1_700_000_000_000L)),
+            new Handover(new PeerId(5), 1_700_000_000_000L, null, null)),
         new ReplicationRequest.Write(
             new ShardWriteRequest.Points(
                 new UpdateRequest.Delete(new PointSelector.Matching(FILTER), null)),
@@ -171,7 +171,8 @@ class ShardCodecTest {
             1,
             null),
         upsert(true, WriteOptions.Ordering.MEDIUM, null, null),
-        upsert(false, WriteOptions.Ordering.WEAK, 1500L, new Handover(new PeerId(5), -1)));
+        upsert(
+            false, WriteOptions.Ordering.WEAK, 1500L, new Handover(new PeerId(5), -1, null, null)));
   }
 
   @Test
@@ -196,7 +197,9 @@ class ShardCodecTest {
 
   @Test
   void aWriteThatEndsTooSoonIsRejected() {
-    var ask = upsert(false, WriteOptions.Ordering.WEAK, 1500L, new Handover(new PeerId(5), -1));
+    var ask =
+        upsert(
+            false, WriteOptions.Ordering.WEAK, 1500L, new Handover(new PeerId(5), -1, null, null));
     var bytes =
         ShardCodec.write(
             new RequestEnvelope(new UUID(1, 2), 3, "Update", 4_000, ask), RequestEnvelope.class);
