@@ -68,6 +68,12 @@ def positive(text: str) -> float:
     return value
 
 
+def positive_count(text: str) -> int:
+    if (count := int(text)) < 1:
+        raise argparse.ArgumentTypeError(f"{text} is not a positive number")
+    return count
+
+
 def tenant_count(text: str) -> int:
     if (count := int(text)) < 10:
         raise argparse.ArgumentTypeError("there must be at least 10 tenants")
@@ -88,8 +94,10 @@ def make_parser() -> argparse.ArgumentParser:
     add("--only", type=kind_words, metavar="WORD,...", help="selects kinds of request by name")
     add("--skip", type=parts, metavar="PART,...", help=f"any of {', '.join(PARTS)}")
     add("--settings", type=json_object, metavar="JSON", help="more settings of the collection")
-    add("--tenants", type=tenant_count, metavar="N", help="the size of `keys` and `many`")
-    add("--time-scale", type=positive, metavar="FACTOR", help="scales rests and timed phases")
+    add("--tenants", type=tenant_count, metavar="N", help="the number of collections or keys")
+    add("--points", type=positive_count, metavar="N", help="the number of random points")
+    add("--peers", type=positive_count, metavar="N", help="for `fork` and each site of `standby`")
+    add("--time-scale", type=positive, metavar="FACTOR", help="scales rests, phases and repeats")
     add(
         "--time-limit", type=positive, default=60, metavar="MINUTES", help="per server and scenario"
     )

@@ -3,16 +3,16 @@
 import random
 import signal
 import time
-from contextlib import closing
+from contextlib import suppress
 from functools import cache
 from statistics import median
 
 import numpy as np
 
 from .data import Dataset, normalized, rounded
-from .peers import crash, form, is_leader, move_shard
-from .phases import cpu_seconds, idle
-from .rest import Connection, Request
+from .peers import RECOVERY_TIMEOUT_SECONDS, crash, form, is_leader, move_shard
+from .phases import cpu_seconds, idle, spread
+from .rest import Request, RequestError
 from .scenario import Options, Steps
 from .server import Server, wait_until
 from .traffic import Traffic, upsert
@@ -31,6 +31,7 @@ from .wrk import Wrk
 POINTS = 60_000
 BATCH = 500
 IDLE_AFTER_SECONDS = 60
+REJOIN_SECONDS = 5  # A restarted peer is ready before it is in the control cluster.
 POINTS_PER_KEY = 20
 EDITED_POINTS = 10_000
 
@@ -50,7 +51,7 @@ def cluster(server: Server, data: Dataset, options: Options) -> Steps:
     yield "formation: s", time.monotonic() - began
     cpu, began = cpu_seconds(peers), time.monotonic()
     create(first, data, **{"shard_number": 3, "replication_factor": 2} | options.settings)
-    with closing(Connection(first.rest_port)) as connection:
+    with first.connection() as connection:
         for request in requests:
             connection.send(request, REQUEST_TIMEOUT_SECONDS)
     time.sleep(GREEN_SECONDS)
@@ -89,6 +90,32 @@ def failover(server: Server, data: Dataset, options: Options) -> Steps:
     yield "leader killed: slowest search ms", slowest
 
 
+def election(server: Server, _: Dataset, options: Options) -> Steps:
+    """Kills the Raft leader again and again, and waits for the next write of metadata."""
+    peers = form(server)
+
+    def await_write(peer: Server) -> float:
+        def writes() -> bool:
+            peer.check_alive()
+            with suppress(OSError, RequestError):
+                peer.send(Request.of("PUT", "/cluster/metadata/keys/k?wait=true", 1), timeout=10)
+                return True
+            return False
+
+        return wait_until(writes, 0.05, RECOVERY_TIMEOUT_SECONDS)
+
+    seconds = []
+    for _round in range(options.repeats(20)):
+        time.sleep(options.scaled(REJOIN_SECONDS))
+        for peer in peers:
+            await_write(peer)
+        follower, *_others, leader = sorted(peers, key=is_leader)
+        leader.stop(signal.SIGKILL)
+        seconds.append(await_write(follower))
+        leader.start()
+    yield from spread("leader killed: s until the next write", seconds)
+
+
 def edits(server: Server, _: Dataset, options: Options) -> Steps:
     """32 clients each set a field of one point and wait, in one shard with three replicas."""
     peers = form(server, QDRANT__STORAGE__WARM_UP="false")
@@ -116,7 +143,7 @@ def keys(server: Server, data: Dataset, options: Options) -> Steps:
     custom = {"sharding_method": "custom", "shard_number": 1, "replication_factor": 2}
     create(server, data, **custom | options.settings)
     latencies_ms = []
-    with closing(Connection(server.rest_port)) as connection:
+    with server.connection() as connection:
         for number in range(options.tenants or 1_000):
             requests = create_and_fill_key(data, number)
             began = time.perf_counter()

@@ -1,161 +1,187 @@
-"""Times `sampo load` of one Parquet row group, beside the Python client's `upload_collection`.
+"""`sampo load` and `sampo import`, beside plain uploads. The server's executable runs them."""
 
-pip install -r tests/requirements.txt
-
-Needs Linux. All write the same ids and vectors to a collection of one node that builds no index.
-Then a load is killed halfway and run again, and an export is compared with the file.
-"""
-
-import argparse
-import json
 import os
+import random
+import re
 import resource
+import signal
 import subprocess
-import tempfile
 import time
 from collections.abc import Callable
+from contextlib import closing
+from functools import partial
 from pathlib import Path
-from typing import NamedTuple
 
 import numpy as np
-import pyarrow as pa
-import pyarrow.parquet as pq
-from qdrant_client import QdrantClient, models
+from qdrant_client import QdrantClient
 
-import node
+from .data import Dataset, Matrix, normalized, rounded
+from .rest import Json
+from .scenario import Options, Problem, Steps
+from .server import Server, wait_until
+from .traffic import repeating, upsert
+from .workload import BATCH, NAME, PATH, REQUEST_TIMEOUT_SECONDS, await_index, count, create
 
-HEAP = "-Xmx256m"
 WARM_UP_ROWS = 20_000
+EXIT_DIFFERENT = 9
+HALFWAY = r"([5-9]\d|100)%"  # The progress of a small run skips steps.
+FLUSH_SECONDS = 8  # Longer than the flush interval.
 
 
-class Result(NamedTuple):
-    rows: int
-    seconds: float
-    client_cpu: float
-    server_cpu: float
+def run(server: Server, *arguments: object, status: int = 0, kill_at: str | None = None) -> str:
+    """Runs a command with a small heap, and returns its output. `kill_at` is a pattern."""
+    lines = []
+    with subprocess.Popen(
+        [server.executable, *map(str, arguments), "--url", server.url],
+        env=os.environ | {"SAMPO_CLI_OPTS": "-Xmx256m"},
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+    ) as process:
+        for line in process.stdout or ():
+            lines.append(line)
+            if kill_at and re.search(kill_at, line):
+                process.kill()
+    if process.returncode != (-signal.SIGKILL if kill_at else status):
+        raise RuntimeError(f"{arguments[0]} exited with {process.returncode}: {lines[-5:]}")
+    return "".join(lines)
 
 
-def write(path: Path, vectors: np.ndarray) -> None:
+def commands_cpu_seconds() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+def load_command(server: Server, _: Dataset, options: Options) -> Steps:
+    """Loads one Parquet row group without indexing, and compares with `upload_collection`."""
+    data = Dataset.random(options.points or 1_000_000, 256)
+    vectors, file = normalized(data.vectors), server.folder / "points.parquet"
+    load = partial(run, server, "load", file, "--collection", NAME, "--json")
+
+    def recreate() -> None:
+        server.call("DELETE", PATH)
+        unindexed = {"indexing_threshold": 0}
+        create(server, data, vectors={"distance": "Dot"}, optimizers_config=unindexed)
+
+    def upload(rows: int, prefer_grpc: bool) -> None:
+        client = QdrantClient(
+            server.url, grpc_port=server.grpc_port, prefer_grpc=prefer_grpc, timeout=300
+        )
+        with closing(client):
+            client.upload_collection(NAME, vectors[:rows], ids=range(rows))
+
+    def clocks() -> list[float]:
+        client = time.process_time() + commands_cpu_seconds()
+        return [time.monotonic(), client, server.cpu_seconds()]
+
+    def measure(label: str, rows: int, fill: Callable[[int], object]) -> Steps:
+        recreate()
+        before = clocks()
+        fill(rows)
+        wait_until(lambda: count(server) == rows, 0.05, 300)
+        seconds, client_cpu, server_cpu = np.subtract(clocks(), before).tolist()
+        yield f"{label}: points per second", rows / seconds
+        yield f"{label}: client CPU µs per point", 1e6 * client_cpu / rows
+        yield f"{label}: server CPU µs per point", 1e6 * server_cpu / rows
+
+    server.start()
+    few = min(WARM_UP_ROWS, len(vectors))
+    write_parquet(file, vectors[:few])
+    yield from measure("warming up, gRPC", few, partial(upload, prefer_grpc=True))
+    yield from measure("warming up, sampo load", few, lambda _rows: load())
+    write_parquet(file, vectors)
+    tenth = max(1, len(vectors) // 10)
+    yield from measure("upload_collection, REST", tenth, partial(upload, prefer_grpc=False))
+    yield from measure("upload_collection, gRPC", len(vectors), partial(upload, prefer_grpc=True))
+    yield from measure("sampo load", len(vectors), lambda _rows: load())
+
+    recreate()
+    load(kill_at=f"Loaded {HALFWAY}")
+    yield "killed halfway: resumed at row", int(re.findall(r'"resumed_at"\D+(\d+)', load())[0])
+    run(server, "export", NAME, export := server.folder / "export.parquet")
+    if not holds(export, vectors):
+        yield Problem("the export differs from the loaded file")
+
+
+def write_parquet(file: Path, vectors: Matrix) -> None:
+    import pyarrow as pa  # Only this scenario needs it.
+    import pyarrow.parquet as pq
+
     lists = pa.FixedSizeListArray.from_arrays(vectors.ravel(), vectors.shape[1])
     table = pa.table({"id": np.arange(len(vectors)), "vector": lists})
-    pq.write_table(table, path, row_group_size=len(vectors))
-    assert pq.ParquetFile(path).num_row_groups == 1
+    pq.write_table(table, file, row_group_size=len(vectors))
 
 
-class Bench:
-    """Fills the collection `c` of one node in several ways."""
+def holds(file: Path, vectors: Matrix) -> bool:
+    import pyarrow.parquet as pq
 
-    def __init__(self, pid: int, http: int, grpc: int, dimensions: int) -> None:
-        self.pid = pid
-        self.url = f"http://127.0.0.1:{http}"
-        self.clients = {
-            name: QdrantClient(self.url, grpc_port=grpc, prefer_grpc=name == "gRPC", timeout=300)
-            for name in ("REST", "gRPC")
+    table = pq.read_table(file)
+    numbers = table["vector"].combine_chunks().flatten().to_numpy()
+    has_ids = np.array_equal(table["id"].to_numpy(), np.arange(len(vectors)))
+    return has_ids and np.array_equal(numbers, vectors.ravel())
+
+
+def import_command(source: Server, data: Dataset, options: Options) -> Steps:
+    """Imports from a server under writes, and compares the target's CPU with a plain upload."""
+    target, rows, numbers = source.add_peer(), range(len(data.vectors)), random.Random(1)
+    for server in (source, target):
+        # The warm-up would add the same to both figures, and so hide their difference.
+        server.environment |= {"SAMPO_JAVA_OPTS": "-Xmx512m", "QDRANT__STORAGE__WARM_UP": "false"}
+
+    def cpu_until_indexed(server: Server, since: float) -> float:
+        await_index(server, green_seconds=options.scaled(FLUSH_SECONDS))
+        return server.cpu_seconds() - since
+
+    def write(number: int) -> None:
+        """Deletes, inserts and overwrites random points in turn."""
+        row = numbers.choice(rows)
+        if number % 3 == 0:
+            source.call("POST", f"{PATH}/points/delete?wait=true", {"points": [row]})
+            return
+        point = {
+            "id": len(rows) + number if number % 3 == 1 else numbers.choice(rows),
+            "vector": rounded(data.vectors[row]),
+            "payload": data.payloads[row] if data.payloads else {},
         }
-        self.dimensions = dimensions
+        source.call("PUT", f"{PATH}/points?wait=true", {"points": [point]})
 
-    def recreate(self) -> None:
-        self.clients["REST"].delete_collection("c")
-        self.clients["REST"].create_collection(
-            "c",
-            models.VectorParams(size=self.dimensions, distance=models.Distance.DOT),
-            optimizers_config=models.OptimizersConfigDiff(indexing_threshold=0),
-        )
+    def measure(label: str, command: Callable[[], object]) -> Steps:
+        began, cpu, source_cpu = time.monotonic(), commands_cpu_seconds(), source.cpu_seconds()
+        command()
+        yield f"{label}: s", time.monotonic() - began
+        yield f"{label}: CPU s of the command", commands_cpu_seconds() - cpu
+        yield f"{label}: CPU s of the source", source.cpu_seconds() - source_cpu
 
-    def start(self, *arguments: object) -> subprocess.Popen:
-        return subprocess.Popen(
-            [node.HOME / "bin/sampo", *map(str, arguments), "--json", "--url", self.url],
-            env=dict(os.environ, SAMPO_CLI_OPTS=HEAP),
-            stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
-            text=True,
-        )
+    batches = (list(rows[first : first + BATCH]) for first in rows[::BATCH])
+    requests = [upsert(data, batch, data.vectors[batch]) for batch in batches]
+    source.start()
+    cpu, began = source.cpu_seconds(), time.monotonic()
+    create(source, data)
+    with source.connection() as connection:
+        for request in requests:
+            connection.send(request, REQUEST_TIMEOUT_SECONDS)
+    yield "plain upload: s", time.monotonic() - began
+    yield "plain upload: CPU s", (upload_cpu := cpu_until_indexed(source, cpu))
 
-    def command(self, *arguments: object) -> dict:
-        process = self.start(*arguments)
-        output, errors = process.communicate()
-        assert process.returncode == 0, errors
-        return json.loads(output)
-
-    def measure(self, fill: Callable[[], object], rows: int) -> Result:
-        """Measures until all points are visible."""
-        self.recreate()
-        before = self.clocks()
-        fill()
-        deadline = time.monotonic() + 300
-        while self.clients["REST"].count("c").count < rows:
-            assert time.monotonic() < deadline, "points are missing"
-            time.sleep(0.05)
-        return Result(rows, *np.subtract(self.clocks(), before))
-
-    def clocks(self) -> tuple[float, float, float]:
-        usages = map(resource.getrusage, (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
-        client = sum(usage.ru_utime + usage.ru_stime for usage in usages)
-        ticks = Path(f"/proc/{self.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
-        return time.monotonic(), client, sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
-
-    def upload(self, protocol: str, vectors: np.ndarray) -> Result:
-        client, rows = self.clients[protocol], len(vectors)
-        return self.measure(lambda: client.upload_collection("c", vectors, ids=range(rows)), rows)
-
-    def load(self, path: Path, rows: int) -> Result:
-        return self.measure(lambda: self.command("load", path, "--collection", "c"), rows)
-
-    def kill_and_resume(self, path: Path) -> int:
-        self.recreate()
-        with self.start("load", path, "--collection", "c") as process:
-            halfway = any("Loaded 50%" in line for line in process.stderr)
-            process.kill()
-        assert halfway, "the load ended before it could be killed"
-        return self.command("load", path, "--collection", "c")["resumed_at"]
-
-    def assert_equal(self, path: Path, vectors: np.ndarray) -> None:
-        assert self.command("export", "c", path)["points"] == len(vectors)
-        first = 0
-        for batch in pq.ParquetFile(path).iter_batches():
-            end = first + len(batch)
-            assert np.array_equal(batch["id"].to_numpy(), np.arange(first, end))
-            assert np.array_equal(batch["vector"].flatten().to_numpy(), vectors[first:end].ravel())
-            first = end
+    target.start()
+    cpu, copy = target.cpu_seconds(), partial(run, target, "import", source.url)
+    with repeating(write, pause=0.05) as writes:
+        yield from measure("killed halfway", lambda: copy(kill_at=f"Pass 1: {HALFWAY}"))
+        yield from measure("resumed under writes", lambda: copy(status=EXIT_DIFFERENT))
+    yield "failed writes to the source", len(writes.errors)
+    yield from measure("after the writes", lambda: copy("--yes"))
+    yield "all three runs: CPU s of the target", (import_cpu := cpu_until_indexed(target, cpu))
+    yield "import / plain upload", import_cpu / upload_cpu
+    if not have_equal_points(source, target):
+        yield Problem("the target differs from the source")
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(prog="./dev bench load", description=__doc__)
-    parser.add_argument("--rows", type=int, default=1_000_000)
-    parser.add_argument("--dimensions", type=int, default=256)
-    parser.add_argument("--rest-rows", type=int, help="fewer rows for the slow upload over REST")
-    options = parser.parse_args()
-    rows = options.rows
-    vectors = np.random.default_rng(1).standard_normal((rows, options.dimensions), dtype=np.float32)
-    vectors /= np.linalg.norm(vectors, axis=1, keepdims=True)
-
-    with tempfile.TemporaryDirectory() as folder, node.started(folder) as (server, http, grpc):
-        path = Path(folder, "points.parquet")
-        bench = Bench(server.pid, http, grpc, options.dimensions)
-        few = vectors[:WARM_UP_ROWS]
-        write(path, few)
-        bench.upload("gRPC", few)
-        bench.load(path, len(few))
-
-        write(path, vectors)
-        runs = {
-            "upload_collection, REST": lambda: bench.upload("REST", vectors[: options.rest_rows]),
-            "upload_collection, gRPC": lambda: bench.upload("gRPC", vectors),
-            f"sampo load, {HEAP}": lambda: bench.load(path, rows),
-        }
-        print(f"{'':24}   points  seconds  points/s  client CPU-s  server CPU-s  load average")
-        for name, run in runs.items():
-            count, seconds, client_cpu, server_cpu = run()
-            print(
-                f"{name:24}{count:9,}{seconds:9.1f}{count / seconds:10,.0f}"
-                f"{client_cpu:14.1f}{server_cpu:14.1f}{os.getloadavg()[0]:14.1f}",
-                flush=True,
-            )
-
-        resumed_at = bench.kill_and_resume(path)
-        bench.assert_equal(Path(folder, "export.parquet"), vectors)
-        print(f"killed at 50%, resumed after row {resumed_at:,}, and equal to the file")
-
-
-if __name__ == "__main__":
-    main()
+def have_equal_points(source: Server, target: Server) -> bool:
+    scroll: Json = {"limit": BATCH, "with_vector": True, "offset": 0}
+    while scroll["offset"] is not None:
+        page = source.call("POST", f"{PATH}/points/scroll", scroll)
+        if page != target.call("POST", f"{PATH}/points/scroll", scroll):
+            return False
+        scroll["offset"] = page["next_page_offset"]
+    return True

@@ -54,6 +54,12 @@ class Dataset:
             texts,
         )
 
+    @classmethod
+    def random(cls, points: int, dimensions: int) -> "Dataset":
+        random = np.random.default_rng(1)
+        vectors = random.standard_normal((points, dimensions), np.float32)
+        return cls(vectors, normalized(random.standard_normal((QUERIES, dimensions))))
+
     def head(self, points: int) -> "Dataset":
         return Dataset(self.vectors[:points], self.queries)
 

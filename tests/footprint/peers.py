@@ -1,4 +1,4 @@
-"""Forms a cluster of three peers, and changes it."""
+"""Forms a cluster, and changes it."""
 
 import signal
 import time
@@ -13,9 +13,9 @@ from .workload import PATH
 RECOVERY_TIMEOUT_SECONDS = 120
 
 
-def form(first: Server, **environment: str) -> list[Server]:
-    """Starts the server and two more, and waits until all are voters with the same log."""
-    peers = [first, first.add_peer(), first.add_peer()]
+def form(first: Server, size: int = 3, /, **environment: str) -> list[Server]:
+    """Starts the server and its peers, and waits until all are voters with the same log."""
+    peers = [first, *(first.add_peer() for _ in range(size - 1))]
     bootstrap: list[str] = []
     for peer in peers:
         port = free_port()
@@ -71,6 +71,15 @@ def move_shard(source: Server, target: Server) -> float:
     }
     source.call("POST", f"{PATH}/cluster", {"move_shard": move})
     return await_active(source)
+
+
+def change_shard_number(peer: Server, number: int) -> None:
+    direction = "up" if number > layout(peer)["shard_count"] else "down"
+    change = {"direction": direction, "shard_number": number}
+    peer.call("POST", f"{PATH}/cluster", {"start_resharding": change})
+    wait_until(lambda: "resharding_operations" not in layout(peer), 0.1)
+    if layout(peer)["shard_count"] != number:
+        raise RuntimeError("the resharding was aborted")
 
 
 def crash(victim: Server, observer: Server, down_seconds: float) -> float:

@@ -49,14 +49,20 @@ def rest(server: Server, options: Options) -> Steps:
         yield "at rest: disk MB", server.disk_mb()
 
 
-def idle(servers: list[Server], seconds: float) -> Steps:
+def idle(servers: list[Server], seconds: float, label: str = "idle") -> Steps:
     cpu = cpu_seconds(servers)
     time.sleep(seconds)
-    yield "idle: % of a core", 100 * (cpu_seconds(servers) - cpu) / seconds
-    yield "idle: anonymous memory MB", sum(server.anonymous_mb() for server in servers)
-    yield "idle: threads", sum(server.threads() for server in servers)
-    yield "idle: open files", sum(server.open_files() for server in servers)
-    yield "idle: mappings", sum(server.mappings() for server in servers)
+    yield f"{label}: % of a core", 100 * (cpu_seconds(servers) - cpu) / seconds
+    yield f"{label}: anonymous memory MB", sum(server.anonymous_mb() for server in servers)
+    yield f"{label}: threads", sum(server.threads() for server in servers)
+    yield f"{label}: open files", sum(server.open_files() for server in servers)
+    yield f"{label}: mappings", sum(server.mappings() for server in servers)
+
+
+def spread(label: str, values: list[float]) -> Steps:
+    yield f"{label}, median", float(np.median(values))
+    yield f"{label}, least", min(values)
+    yield f"{label}, most", max(values)
 
 
 def percentiles(label: str, latencies_ms: list[float]) -> Steps:

@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 Json = dict[str, Any]
 
 HOST = "127.0.0.1"
+TIMEOUT_SECONDS = 3_600
 
 
 class RequestError(Exception):
@@ -37,6 +38,9 @@ class Connection:
             if not reused:
                 raise
         return self._exchange(request, timeout)
+
+    def call(self, method: str, path: str, body: object = None) -> Any:
+        return json.loads(self.send(Request.of(method, path, body), TIMEOUT_SECONDS))["result"]
 
     def close(self) -> None:
         self._http.close()

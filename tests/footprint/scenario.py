@@ -4,6 +4,7 @@ It yields named figures. Where it yields a `Turn`, the same scenario continues w
 so it must yield as many turns for each. Without any, the servers run one after the other.
 """
 
+import math
 from collections.abc import Callable, Generator
 from dataclasses import dataclass, field
 
@@ -11,7 +12,10 @@ from .data import Dataset
 from .rest import Json
 from .server import Server
 
-PARTS = ("warm", "throughput", "curve", "rest", "restart", "recall", "idle")
+PARTS = (
+    *("warm", "throughput", "curve", "rest", "restart", "recall", "idle"),
+    *("lag", "switchovers", "cut"),
+)
 
 
 @dataclass(frozen=True)
@@ -20,6 +24,8 @@ class Options:
     skip: tuple[str, ...] = ()
     settings: Json = field(default_factory=dict)
     tenants: int | None = None
+    points: int | None = None
+    peers: int | None = None
     time_scale: float = 1
 
     def includes(self, part: str) -> bool:
@@ -28,6 +34,9 @@ class Options:
 
     def scaled(self, seconds: float) -> float:
         return seconds * self.time_scale
+
+    def repeats(self, count: int) -> int:
+        return math.ceil(count * self.time_scale)
 
 
 @dataclass(frozen=True)

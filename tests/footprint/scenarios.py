@@ -7,15 +7,22 @@ from typing import Any
 import numpy as np
 from qdrant_client import grpc as api
 
-from .cluster import cluster, edits, failover, keys
+from .cluster import cluster, edits, election, failover, keys
+from .commands import import_command, load_command
+from .copies import archive, fork
 from .data import Dataset
+from .expiry import expiry, expiry_disk
 from .kinds import growth, kinds
 from .life import life, throughput, wide
 from .multivectors import multivectors
 from .narrow import narrow
 from .phases import REST_SECONDS, SETTLE_SECONDS, cost, idle, load, memory, rest
+from .recall import recall
+from .reshard import reshard
 from .scenario import Options, Scenario, Steps, Turn
 from .server import Server
+from .standby import standby
+from .tenants import reopen, tenant_collections, tenant_keys
 from .traffic import Traffic
 from .workload import (
     NAME,
@@ -235,6 +242,8 @@ SCENARIOS: dict[str, Scenario] = {
     for scenario in (
         *(life, kinds, growth, mixed, build, ingest, inline, wide, ondisk, small_heap),
         *(many, fields, filters, narrow, churn, multivectors),
-        *(cluster, failover, edits, keys),
+        *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
+        *(load_command, import_command),
+        *(cluster, failover, election, edits, keys, reshard, standby),
     )
 }

@@ -12,10 +12,9 @@ from typing import Any
 
 from node import free_port
 
-from .rest import HOST, Connection, Json, Request, RequestError
+from .rest import HOST, TIMEOUT_SECONDS, Connection, Json, Request, RequestError
 
 MB = 1e6
-TIMEOUT_SECONDS = 3_600
 START_TIMEOUT_SECONDS = 600  # The first start of a source tree builds it.
 STOP_TIMEOUT_SECONDS = 120
 
@@ -82,10 +81,13 @@ class Server:
         self.identity = self.identity or json.loads(self.send(Request("GET", "/")))
         return seconds
 
-    def _is_ready(self) -> bool:
+    def check_alive(self) -> None:
         if self.aborted or self._process is None or self._process.poll() is not None:
             log = (self.folder / "log").read_text(errors="replace")
             raise RuntimeError(f"the server exited, and its log ends with: {log[-600:]}")
+
+    def _is_ready(self) -> bool:
+        self.check_alive()
         with suppress(OSError, RequestError):
             self.send(Request("GET", "/readyz"), timeout=5)
             return True
@@ -112,17 +114,39 @@ class Server:
                     os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
         return self.start()
 
+    def connection(self) -> closing[Connection]:
+        return closing(Connection(self.rest_port))
+
     def send(self, request: Request, timeout: float = TIMEOUT_SECONDS) -> bytes:
-        with closing(Connection(self.rest_port)) as connection:
+        with self.connection() as connection:
             return connection.send(request, timeout)
 
     def call(self, method: str, path: str, body: object = None) -> Any:
-        return json.loads(self.send(Request.of(method, path, body)))["result"]
+        with self.connection() as connection:
+            return connection.call(method, path, body)
 
     def cpu_seconds(self) -> float:
         assert self._process is not None
         # The id that clock_getcpuclockid(3) returns. /proc counts only in steps of 10 ms.
         return time.clock_gettime(~self._process.pid << 3 | 2)
+
+    def thread_cpu_seconds(self, *prefixes: str) -> float:
+        """The CPU time of the live threads with such names, which Linux cuts to 15 characters."""
+        nanos = 0
+        for thread in self._proc("task").iterdir():
+            with suppress(FileNotFoundError, ProcessLookupError):  # It has just ended.
+                if (thread / "comm").read_text().startswith(prefixes):
+                    nanos += int((thread / "schedstat").read_text().split()[0])
+        return nanos / 1e9
+
+    def live_heap_mb(self) -> float:
+        """The size of a JVM's objects after a full collection."""
+        jcmd = self._proc("exe").resolve().with_name("jcmd")
+        histogram = subprocess.check_output([jcmd, self._proc(".").name, "GC.class_histogram"])
+        return int(histogram.split()[-1]) / MB
+
+    def has_open_shards(self) -> bool:
+        return str(self.folder / "storage/collections") in self._proc("maps").read_text()
 
     def anonymous_mb(self) -> float:
         return self._field("status", "RssAnon") * 1024 / MB

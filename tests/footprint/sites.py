@@ -23,7 +23,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from node import HOME
+from .server import Server, wait_until
 
 CLONE_NEWNET = 0x40000000
 TUNSETIFF = 0x400454CA
@@ -39,12 +39,8 @@ DEFAULTS = {
 }
 
 
-def until(condition: Callable[[], object], what: str, seconds: int = START_SECONDS) -> None:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"no {what} after {seconds} s")
-        time.sleep(0.1)
+def until(condition: Callable[[], object]) -> None:
+    wait_until(lambda: bool(condition()), 0.1, START_SECONDS)
 
 
 def certify(folder: Path) -> None:
@@ -60,14 +56,13 @@ def certify(folder: Path) -> None:
 class Site:
     """A cluster whose processes and sockets are created by a thread in its namespace."""
 
-    def __init__(self, name: str, folder: Path, peers: int, settings: dict[str, int]) -> None:
+    def __init__(self, name: str, folder: Path, servers: list[Server]) -> None:
         self.name = name
         self.other = next(site for site in ADDRESSES if site != name)
         self.address = ADDRESSES[name]
         self.folder = folder
-        self.peers = peers
-        self.settings = settings
-        self.processes = []
+        self.servers = servers
+        self.peers = len(servers)
         self.tls = ssl.create_default_context(cafile=folder / "cert.pem")
         self.inside = ThreadPoolExecutor(1)
         self.connections = threading.local()
@@ -86,13 +81,13 @@ class Site:
             subprocess.run(["ip", *command.split()], check=True)
         return tunnel
 
-    def launch(self) -> None:
-        for peer in range(self.peers):
-            self.processes.append(self.inside.submit(self._launch, peer).result())
+    def start(self, settings: dict[str, int]) -> None:
+        for peer, server in enumerate(self.servers):
+            self._configure(peer, settings)
+            self.inside.submit(server.launch).result()
+        until(lambda: all(self.send("GET", "/readyz", peer=p)[0] == 200 for p in range(self.peers)))
 
-    def _launch(self, peer: int) -> subprocess.Popen[bytes]:
-        folder = self.folder / f"{self.name}-{peer}"
-        folder.mkdir()
+    def _configure(self, peer: int, more: dict[str, int]) -> None:
         urls = (f"https://{ADDRESSES[self.other]}:{7000 + other}" for other in range(self.peers))
         settings = {
             "SERVICE__HOST": self.address,
@@ -108,26 +103,19 @@ class Site:
             "CLUSTER__CONSENSUS__BOOTSTRAP_TIMEOUT_SEC": START_SECONDS,
             f"REMOTES__{self.other.upper()}__URLS": ",".join(urls),
             f"REMOTES__{self.other.upper()}__API_KEY": KEY,
-            **self.settings,
+            **more,
         }
-        environment = {f"QDRANT__{key}": str(value) for key, value in settings.items()}
-        command = [HOME / "bin/sampo", "--uri", f"http://{self.address}:{7200 + 2 * peer}"]
+        server = self.servers[peer]
+        server.environment |= {key: os.environ.get(key, value) for key, value in DEFAULTS.items()}
+        server.environment |= {f"QDRANT__{key}": str(value) for key, value in settings.items()}
+        server.environment["no_proxy"] = "*"
+        server.arguments = ["--uri", f"http://{self.address}:{7200 + 2 * peer}"]
         if peer:
-            command += ["--bootstrap", f"http://{self.address}:7200"]
-        environment = {**DEFAULTS, **os.environ, **environment, "no_proxy": "*"}
-        with (folder / "log").open("w") as log:
-            return subprocess.Popen(command, cwd=folder, env=environment, stdout=log, stderr=log)
-
-    def await_ready(self) -> None:
-        def is_ready() -> bool:
-            if any(process.poll() is not None for process in self.processes):
-                raise RuntimeError(f"a peer of {self.name} has exited; see {self.folder}")
-            return all(self.send("GET", "/readyz", peer=p)[0] == 200 for p in range(self.peers))
-
-        until(is_ready, f"cluster {self.name}")
+            server.arguments += ["--bootstrap", f"http://{self.address}:7200"]
 
     def send(self, method: str, path: str, body: object = None, peer: int = 0) -> tuple[int, bytes]:
         """Returns the status, which is 0 without a response, and the response."""
+        self.servers[peer].check_alive()
         connections = vars(self.connections)
         data = body if body is None or isinstance(body, str) else json.dumps(body)
         try:
@@ -163,9 +151,8 @@ class Site:
         return json.loads(text)["result"]
 
     def close(self) -> None:
-        for process in self.processes:
-            process.kill()
-            process.wait()
+        self.inside.shutdown()
+        os.close(self.tunnel)
 
 
 class Link:
@@ -185,7 +172,7 @@ class Link:
     def _relay(self, targets: dict[int, int], delay: float) -> None:
         with suppress(PermissionError):
             os.nice(-10)  # a real link does not wait for a processor
-        packets = deque()
+        packets: deque[tuple[float, int, bytes]] = deque()
         while True:
             timeout = max(0, packets[0][0] - time.monotonic()) if packets else None
             for tunnel in select.select(list(targets), [], [], timeout)[0]:

@@ -1,19 +1,14 @@
 """Measures a standby's lag, switchovers under writes, and the repair after a long cut.
 
-It fails if a write is lost, a deleted point returns, or the cut needs a full copy or none. Times
-are only printed.
+It fails if a write is lost, a deleted point returns, or the cut needs a full copy or none.
 """
 
-import argparse
 import itertools
 import json
 import os
 import queue
 import random
-import shutil
 import statistics
-import sys
-import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
@@ -22,9 +17,12 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
 
-from bench.sites import Link, Site, certify, until
+from .data import Dataset
+from .phases import spread
+from .scenario import Options, Problem, Steps
+from .server import MB, Server
+from .sites import Link, Site, certify, until
 
-PARTS = ("lag", "switchovers", "cut")
 ROUND_TRIP = 0.08
 DIMENSIONS = 128
 BATCH = 50
@@ -61,9 +59,9 @@ def copy(site: Site) -> dict[str, Any]:
 
 
 def await_equal(standby: Site) -> None:
-    until(lambda: copy(standby).get("state") == "following", "follower")
+    until(lambda: copy(standby).get("state") == "following")
     path = "/collections/c/standby/digests"
-    until(lambda: (standby.attempt("GET", path) or {}).get("equal"), "equal digests")
+    until(lambda: (standby.attempt("GET", path) or {}).get("equal"))
 
 
 @contextmanager
@@ -122,41 +120,40 @@ def watch(standby: Site, acknowledged: queue.SimpleQueue, start: float, end: flo
                 at = waiting.pop(first)
                 lags[at] = time.monotonic() - at
         if time.monotonic() > end + MAX_LAG_SECONDS:
-            sys.exit(f"the standby is more than {MAX_LAG_SECONDS} s behind")
+            raise TimeoutError(f"the standby is more than {MAX_LAG_SECONDS} s behind")
         time.sleep(0.02)
     return [lag for at, lag in sorted(lags.items()) if at >= start]
 
 
-def measure_lag(primary: Site, standby: Site, seconds: int) -> None:
+def measure_lag(primary: Site, standby: Site, options: Options) -> Steps:
     """The lag of a batch runs from its acknowledgement until the standby shows its probes."""
-    acknowledged = queue.SimpleQueue()
+    acknowledged, seconds = queue.SimpleQueue(), options.scaled(60)
     with writing([primary], acknowledged.put):
-        watch(standby, acknowledged, 0, time.monotonic() + WARM_UP_SECONDS)
+        watch(standby, acknowledged, 0, time.monotonic() + options.scaled(WARM_UP_SECONDS))
         start, idle = time.monotonic(), idle_seconds()
         lags = watch(standby, acknowledged, start, start + seconds)
         idle = (idle_seconds() - idle) / (time.monotonic() - start)
     if len(lags) < 3:
-        sys.exit("the primary has acknowledged almost none of the batches")
+        raise RuntimeError("the primary has acknowledged almost none of the batches")
     p99 = statistics.quantiles(lags, n=100, method="inclusive")[98]
     third = len(lags) // 3
-    print(
-        f"lag at {len(lags) * BATCH / seconds:,.0f} points/s: median "
-        f"{1e3 * statistics.median(lags):.0f} ms, p99 {1e3 * p99:.0f} ms "
-        f"({p99 / ROUND_TRIP:.1f} round trips); median of the first third "
-        f"{1e3 * statistics.median(lags[:third]):.0f} ms, of the last "
-        f"{1e3 * statistics.median(lags[-third:]):.0f} ms; processors {idle:.0%} idle",
-        flush=True,
-    )
+    yield "lag: points per second", len(lags) * BATCH / seconds
+    yield "lag: p50 ms", 1000 * statistics.median(lags)
+    yield "lag: p99 ms", 1000 * p99
+    yield "lag: p99 in round trips", p99 / ROUND_TRIP
+    yield "lag: p50 ms of the first third", 1000 * statistics.median(lags[:third])
+    yield "lag: p50 ms of the last third", 1000 * statistics.median(lags[-third:])
+    yield "lag: % of the processors idle", 100 * idle
     await_equal(standby)
 
 
-def switch_over(primary: Site, standby: Site, rounds: int) -> tuple[Site, Site]:
+def switch_over(primary: Site, standby: Site, rounds: int) -> Steps:
     acknowledged, times = [], []
     with writing([primary, standby], acknowledged.append):
         for _ in range(rounds):
             written = len(acknowledged)
-            until(lambda least=written + 10: len(acknowledged) > least, "writes")
-            until(lambda site=standby: copy(site).get("state") == "following", "follower")
+            until(lambda least=written + 10: len(acknowledged) > least)
+            until(lambda site=standby: copy(site).get("state") == "following")
             start = time.monotonic()
             standby.call("POST", "/standby/switchover")
             times.append(time.monotonic() - start)
@@ -165,16 +162,13 @@ def switch_over(primary: Site, standby: Site, rounds: int) -> tuple[Site, Site]:
     await_equal(standby)
     ids = [n for first, _ in acknowledged for n in range(first, first + BATCH)]
     lost = len(ids) - count(primary, ids)
-    print(
-        f"{rounds} switchovers: median {statistics.median(times):.1f} s, longest "
-        f"{max(times):.1f} s; {lost} of {len(ids):,} acknowledged points lost"
-    )
+    yield from spread("switchovers: s", times)
+    yield "switchovers: acknowledged points", len(ids)
     if lost:
-        sys.exit("acknowledged writes were lost")
-    return primary, standby
+        yield Problem(f"{lost} acknowledged points were lost")
 
 
-def survive_cut(primary: Site, standby: Site, link: Link, seconds: int) -> None:
+def survive_cut(primary: Site, standby: Site, link: Link, seconds: float) -> Steps:
     firsts = [next(_firsts) for _ in range(100)]
     for first in firsts:
         primary.call("PUT", f"{POINTS}?wait=true", batch(first))
@@ -193,70 +187,53 @@ def survive_cut(primary: Site, standby: Site, link: Link, seconds: int) -> None:
         time.sleep(seconds / 400)
     primary.call("POST", f"{POINTS}/payload/delete?wait=true", {**filler, "keys": ["filler"]})
     link.cut.value, sent, start = False, link.bytes.value, time.monotonic()
-    until(lambda: copy(standby).get("lag_sec", seconds) < seconds / 2, "follower")
+    until(lambda: copy(standby).get("lag_sec", seconds) < seconds / 2)
     took, sent = time.monotonic() - start, link.bytes.value - sent
     await_equal(standby)
     copied = copy(standby)["copied_points"] - copied
     total = primary.call("POST", f"{POINTS}/count", {})["count"]
     returned = count(standby, deleted) + count(primary, deleted)
-    print(
-        f"cut of {seconds} s: equal digests {took:.1f} s later, with {copied:,} of {total:,} "
-        f"points copied and {sent / 1e6:.1f} MB sent; {returned} deleted points returned"
-    )
-    if returned or not 0 < copied < total / 10:
-        sys.exit("deleted points returned, or the cut needed a full copy or none")
+    yield "cut: s until equal digests", took
+    yield "cut: points", total
+    yield "cut: points copied", copied
+    yield "cut: MB sent", sent / MB
+    if returned:
+        yield Problem(f"{returned} deleted points returned")
+    if not 0 < copied < total / 10:
+        yield Problem("the cut needed a full copy or none")
 
 
-def run(options: argparse.Namespace, folder: Path) -> None:
-    certify(folder)
-    settings = {"STORAGE__WAL__HISTORY_MB": 1, "STORAGE__WAL__CHANGES_MB": 32}
+def standby(server: Server, _data: Dataset, options: Options) -> Steps:
+    peers = options.peers or 2
+    servers = [server, *(server.add_peer() for _ in range(2 * peers - 1))]
+    certify(server.folder)
     with (
-        closing(Site("east", folder, options.peers, settings)) as primary,
-        closing(Site("west", folder, options.peers, settings)) as standby,
-        closing(Link(primary, standby, ROUND_TRIP)) as link,
+        closing(Site("east", server.folder, servers[:peers])) as east,
+        closing(Site("west", server.folder, servers[peers:])) as west,
+        closing(Link(east, west, ROUND_TRIP)) as link,
     ):
-        primary.launch()
-        primary.await_ready()
-        standby.launch()
-        standby.await_ready()
+        sites = [east, west]
+        for site in sites:
+            site.start({"STORAGE__WAL__HISTORY_MB": 1, "STORAGE__WAL__CHANGES_MB": 32})
+        server.identity = json.loads(east.send("GET", "/")[1])
         collection = {
             "vectors": {"size": DIMENSIONS, "distance": "Cosine"},
             "shard_number": 2,
-            "replication_factor": min(2, options.peers),
+            "replication_factor": min(2, peers),
             "optimizers_config": {"indexing_threshold": 0},
             "metadata": {"sampo_changes": {"retain_sec": 10}},
         }
-        primary.call("PUT", "/collections/c", collection)
-        standby.call("PUT", "/standby", {"remote": "east"})
-        await_equal(standby)
-        sites = primary, standby
-        if "lag" in options.parts:
-            measure_lag(*sites, options.seconds)
-        if "switchovers" in options.parts:
-            sites = switch_over(*sites, options.switchovers)
-        if "cut" in options.parts:
-            default = 40 if options.peers == 1 else TOMBSTONE_SECONDS + 60
-            survive_cut(*sites, link, options.cut or default)
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(prog="./dev bench standby", description=__doc__)
-    parser.add_argument("parts", nargs="*", metavar="PART", help=f"of {PARTS}; default: all")
-    parser.add_argument("--peers", type=int, default=2, help="in each cluster")
-    parser.add_argument("--seconds", type=int, default=60, help="of measuring the lag")
-    parser.add_argument("--switchovers", type=int, default=10)
-    parser.add_argument(
-        "--cut", type=int, help="seconds; default: longer than such a cluster keeps tombstones"
-    )
-    options = parser.parse_args()
-    options.parts = options.parts or PARTS
-    if not set(options.parts) <= set(PARTS):
-        parser.error(f"the parts are {', '.join(PARTS)}")
-    folder = Path(tempfile.mkdtemp(prefix="sampo-standby"))
-    print(f"Logs are in {folder} until the run has succeeded.", flush=True)
-    run(options, folder)
-    shutil.rmtree(folder)
-
-
-if __name__ == "__main__":
-    main()
+        east.call("PUT", "/collections/c", collection)
+        west.call("PUT", "/standby", {"remote": "east"})
+        await_equal(west)
+        if options.includes("lag"):
+            yield from measure_lag(east, west, options)
+        if options.includes("switchovers"):
+            rounds = options.repeats(10)
+            yield from switch_over(east, west, rounds)
+            if rounds % 2:
+                sites.reverse()
+        if options.includes("cut"):
+            # It must outlast the tombstones, so it is not scaled.
+            seconds = 40 if peers == 1 else TOMBSTONE_SECONDS + 60
+            yield from survive_cut(sites[0], sites[1], link, seconds)

@@ -1,13 +1,15 @@
-"""Searches and writes at fixed rates, whether or not the server keeps up."""
+"""Requests in the background: at fixed rates, or from clients that wait for each response."""
 
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import closing, contextmanager
+from dataclasses import dataclass, field
 from http.client import HTTPException
 from typing import NamedTuple
 
+import grpc
 import numpy as np
 
 from .data import HITS, Dataset, Matrix, normalized, rounded
@@ -33,6 +35,39 @@ def upsert(data: Dataset, rows: list[int], vectors: Matrix) -> Request:
         for row, vector in zip(rows, vectors, strict=True)
     ]
     return Request.of("PUT", f"{PATH}/points?wait=true", {"points": points})
+
+
+@dataclass
+class Repeats:
+    latencies_ms: list[float] = field(default_factory=list)
+    errors: list[Exception] = field(default_factory=list)
+
+
+@contextmanager
+def repeating(
+    send: Callable[[int], object], pause: float = 0, period: float = 0
+) -> Iterator[Repeats]:
+    """Calls `send` with 0, 1, 2 and so on, at most once per period and with a pause after each."""
+    repeats, stopped = Repeats(), threading.Event()
+
+    def repeat() -> None:
+        while not stopped.is_set():
+            began = time.perf_counter()
+            try:
+                send(len(repeats.latencies_ms))
+            except (OSError, HTTPException, RequestError, grpc.RpcError) as error:
+                repeats.errors.append(error)
+            took = time.perf_counter() - began
+            repeats.latencies_ms.append(1000 * took)
+            stopped.wait(max(pause, period - took))
+
+    with ThreadPoolExecutor(1) as pool:
+        running = pool.submit(repeat)
+        try:
+            yield repeats
+        finally:
+            stopped.set()
+        running.result()
 
 
 class Planned(NamedTuple):

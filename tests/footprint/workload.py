@@ -10,8 +10,8 @@ import grpc
 from qdrant_client import grpc as api
 
 from .data import HITS, Dataset, Matrix, normalized
-from .rest import HOST, Json
-from .server import TIMEOUT_SECONDS, Server, wait_until
+from .rest import HOST, TIMEOUT_SECONDS, Json
+from .server import Server, wait_until
 
 NAME = "bench"
 PATH = f"/collections/{NAME}"
@@ -35,32 +35,38 @@ def index_field(server: Server, field: str, schema: str | Json, name: str = NAME
     server.call("PUT", f"/collections/{name}/index?wait=true", index)
 
 
-def upload(
-    server: Server, data: Dataset, name: str = NAME, fill: Callable[[Any, int], None] | None = None
-) -> None:
-    """Upserts all points in two streams, and waits for each batch to be applied.
+def upsert_points(
+    data: Dataset, rows: slice, name: str = NAME, fill: Callable[[Any, int], None] | None = None
+) -> Any:
+    """Returns a request that waits until it is applied.
 
     `fill` adds to the gRPC point of a row, and may add named vectors.
     """
-    payloads = data.encoded_payloads
     # A serialized vector ends with its little-endian floats. Parsing that is much cheaper than
     # setting the numbers one by one.
     dimensions = data.vectors.shape[1]
     header = api.DenseVector(data=[0] * dimensions).SerializeToString()[: -4 * dimensions]
+    request = api.UpsertPoints(collection_name=name, wait=True)
+    for row, vector in enumerate(normalized(data.vectors[rows]).astype("<f4"), rows.start):
+        point = request.points.add()
+        point.id.num = row
+        if data.encoded_payloads:
+            point.MergeFromString(data.encoded_payloads[row])
+        if fill:
+            fill(point, row)
+        named = point.HasField("vectors")
+        default = point.vectors.vectors.vectors[""] if named else point.vectors.vector
+        default.dense.MergeFromString(header + vector.tobytes())
+    return request
+
+
+def upload(
+    server: Server, data: Dataset, name: str = NAME, fill: Callable[[Any, int], None] | None = None
+) -> None:
+    """Upserts all points in two streams."""
 
     def send(first: int) -> None:
-        request = api.UpsertPoints(collection_name=name, wait=True)
-        vectors = normalized(data.vectors[first : first + BATCH]).astype("<f4")
-        for row, vector in enumerate(vectors, first):
-            point = request.points.add()
-            point.id.num = row
-            if payloads:
-                point.MergeFromString(payloads[row])
-            if fill:
-                fill(point, row)
-            named = point.HasField("vectors")
-            default = point.vectors.vectors.vectors[""] if named else point.vectors.vector
-            default.dense.MergeFromString(header + vector.tobytes())
+        request = upsert_points(data, slice(first, first + BATCH), name, fill)
         points.Upsert(request, timeout=TIMEOUT_SECONDS)
 
     with connect(server) as channel, ThreadPoolExecutor(2) as pool:
@@ -75,17 +81,21 @@ def is_green(server: Server, name: str = NAME) -> bool:
     return bool(info["status"] == "green")
 
 
-def await_index(server: Server, name: str = NAME) -> None:
-    """Waits until the collection has been green for three seconds."""
+def await_index(server: Server, name: str = NAME, green_seconds: float = GREEN_SECONDS) -> None:
+    """Waits until the collection has been green for that long."""
     busy_at = time.monotonic()
 
     def is_settled() -> bool:
         nonlocal busy_at
         if not is_green(server, name):
             busy_at = time.monotonic()
-        return time.monotonic() - busy_at > GREEN_SECONDS
+        return time.monotonic() - busy_at > green_seconds
 
     wait_until(is_settled, 0.5)
+
+
+def count(server: Server, name: str = NAME) -> int:
+    return int(server.call("POST", f"/collections/{name}/points/count", {"exact": True})["count"])
 
 
 @dataclass

@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands behind the published figures. Needs Python with qdrant-client. */
 @Tag("long")
@@ -44,6 +46,33 @@ class FootprintTest {
     var kinds = report.substring(report.indexOf("| CPU ms per request")).lines().toList();
     assertThat(kinds).filteredOn(row -> row.matches(".*\\d \\| - \\| - \\|.*")).hasSize(40);
     assertThat(kinds).filteredOn(row -> row.endsWith("| 1.00 / - |")).hasSize(16);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "tenant_collections",
+        "tenant_keys",
+        "reopen",
+        "expiry",
+        "expiry_disk",
+        "fork",
+        "archive",
+        "election",
+        "reshard"
+      })
+  void smallTrialReportsFigures(String scenario) throws Exception {
+    var run =
+        bench(
+            "footprint",
+            scenario,
+            "--data=tests/src/test/resources/wordnet",
+            "--points=1000",
+            "--tenants=10",
+            "--time-scale=0.005");
+
+    assertThat(run.status()).as(run.output()).isZero();
+    assertThat(run.output()).contains("| Figure | this build |");
   }
 
   @Test

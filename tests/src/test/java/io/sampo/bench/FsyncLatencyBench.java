@@ -11,10 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures disk throughput and the latency of a small fsynced write next to a large file write,
- * once with a single fsync at the end and once with incremental syncs.
+ * {@code ./dev bench fsync}: measures disk throughput and the latency of a small fsynced write next
+ * to a large file write, once with a single fsync at the end and once with incremental syncs.
  */
 final class FsyncLatencyBench {
   private static final int MEGABYTES = 500;
@@ -23,14 +24,17 @@ final class FsyncLatencyBench {
 
   private FsyncLatencyBench() {}
 
-  static void run(Path folder) throws IOException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    var folder = Files.createTempDirectory("sampo-fsync");
     for (int round = 0; round < ROUNDS; round++) {
       measure(folder, false);
       measure(folder, true);
     }
+    LocalDisk.INSTANCE.delete(folder);
   }
 
-  private static void measure(Path folder, boolean inSteps) throws IOException {
+  private static void measure(Path folder, boolean inSteps)
+      throws IOException, InterruptedException {
     var file = folder.resolve("large");
     var small = new SmallWriter(folder.resolve("small"));
     var writer = Thread.ofPlatform().start(small);
@@ -48,7 +52,7 @@ final class FsyncLatencyBench {
     }
     double seconds = (System.nanoTime() - start) / 1e9;
     small.stopped = true;
-    Waits.join(writer);
+    writer.join();
     System.out.printf(
         "%d MB forced %s: %.0f MB/s; the slowest of %d small writes took %.0f ms%n",
         MEGABYTES,
@@ -78,7 +82,7 @@ final class FsyncLatencyBench {
           log.write(entry, 4096L * i);
           log.force();
           nanos.add(System.nanoTime() - start);
-          Waits.sleep(BETWEEN);
+          LockSupport.parkNanos(BETWEEN.toNanos());
         }
       }
     }

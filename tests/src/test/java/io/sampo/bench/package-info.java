@@ -1,6 +1,6 @@
 /**
- * Black-box benchmarks of a real server: CPU time, latencies, and ratios to a baseline in the same
- * run. Must not know the server's internals.
+ * Tests of the benchmark harness in {@code tests/footprint}, and a microbenchmark of the disk. A
+ * benchmark of a whole server belongs in that harness.
  */
 @NullMarked
 package io.sampo.bench;

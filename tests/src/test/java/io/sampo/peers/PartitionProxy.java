@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -44,7 +43,6 @@ public final class PartitionProxy implements AutoCloseable {
   private final Condition changed = lock.newCondition();
   private final Set<Link> cuts = new HashSet<>();
   private final Map<Link, Duration> delays = new HashMap<>();
-  private final Map<Link, LongAdder> passedBytes = new ConcurrentHashMap<>();
   private final Set<Integer> peers = new HashSet<>();
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
@@ -182,16 +180,6 @@ public final class PartitionProxy implements AutoCloseable {
       delay(peer, other, by);
       delay(other, peer, by);
     }
-  }
-
-  /** Returns the number of bytes delivered in one direction. */
-  public long passedBytes(int from, int to) {
-    var passed = passedBytes.get(new Link(from, to));
-    return passed == null ? 0 : passed.sum();
-  }
-
-  void passed(Link link, int bytes) {
-    passedBytes.computeIfAbsent(link, _ -> new LongAdder()).add(bytes);
   }
 
   /** Removes all cuts and delays, and delivers the traffic that was held back. */

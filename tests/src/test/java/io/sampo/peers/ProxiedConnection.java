@@ -113,7 +113,6 @@ final class ProxiedConnection {
           break;
         }
         stream.write(chunk.bytes());
-        link(forward).ifPresent(link -> network.passed(link, chunk.bytes().length));
       }
     } catch (IOException _) {
       close();

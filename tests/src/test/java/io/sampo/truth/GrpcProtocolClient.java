@@ -107,17 +107,6 @@ public final class GrpcProtocolClient implements ProtocolClient {
         .toList();
   }
 
-  /** Runs a typical application query: the ten nearest neighbors, using the index. */
-  public void searchIndexed(String collection, float[] vector) throws IOException {
-    done(
-        client.queryAsync(
-            QueryPoints.newBuilder()
-                .setCollectionName(collection)
-                .setQuery(nearest(vector))
-                .build(),
-            LIMIT));
-  }
-
   @Override
   public long count(String collection, Optional<JsonNode> filter) throws IOException {
     return done(
