@@ -1,5 +1,7 @@
 package io.sampo.node.config;
 
+import io.sampo.runtime.settings.ConfigKey;
+
 /** A configuration error: one line with the location, the key, the value and the violated rule. */
 public record ConfigError(String text) {
 

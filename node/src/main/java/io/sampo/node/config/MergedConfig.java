@@ -3,7 +3,10 @@ package io.sampo.node.config;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.config.ConfigEntry.RawValue;
-import io.sampo.node.config.ConfigKey.Support;
+import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.runtime.settings.ConfigKey.Support;
+import io.sampo.runtime.settings.ConfigSyntax;
+import io.sampo.runtime.settings.OptionValues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -53,11 +56,11 @@ final class MergedConfig {
     var parent = ConfigKeyRegistry.find(path.substring(0, Math.max(0, path.lastIndexOf('.'))));
     if (key.isPresent()) {
       var kind = key.get().kind();
-      if (!(kind instanceof ConfigValueType.Tree || kind instanceof ConfigValueType.Options)
+      if (!(kind instanceof ConfigSyntax.Tree || kind instanceof ConfigSyntax.Options)
           || !(entry.value() instanceof RawValue.Section)) {
         read(entry, key.get());
       }
-    } else if (parent.isPresent() && parent.get().kind() instanceof ConfigValueType.Options) {
+    } else if (parent.isPresent() && parent.get().kind() instanceof ConfigSyntax.Options) {
       readOption(entry, parent.get());
     } else if (ConfigKeyRegistry.isSection(path)) {
       switch (entry.value()) {
@@ -93,10 +96,10 @@ final class MergedConfig {
                   () -> faults.add(ConfigError.of(entry, key, key.kind().rule())));
       case RawValue.Null _ -> values.put(key.path(), key.nullable() ? null : key.builtIn());
       case RawValue.Sequence(var scalars)
-          when scalars.isPresent() && key.kind() instanceof ConfigValueType.TextList ->
+          when scalars.isPresent() && key.kind() instanceof ConfigSyntax.TextList ->
           values.put(key.path(), String.join(",", scalars.get()));
       case RawValue.Sequence _, RawValue.Section _ -> {
-        if (!(key.kind() instanceof ConfigValueType.Tree)) {
+        if (!(key.kind() instanceof ConfigSyntax.Tree)) {
           faults.add(ConfigError.of(entry, key, key.kind().rule()));
         }
         values.put(key.path(), "a section");

@@ -1,6 +1,7 @@
 package io.sampo.node.config;
 
 import io.opentelemetry.sdk.trace.samplers.Sampler;
+import io.sampo.runtime.settings.ConfigSyntax;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ final class OtelVariables {
   Optional<Duration> timeout() {
     return read(
             exporterVariable("TIMEOUT"),
-            new ConfigValueType.IntegerRange(1, Duration.ofHours(1).toMillis()))
+            new ConfigSyntax.IntegerRange(1, Duration.ofHours(1).toMillis()))
         .map(millis -> Duration.ofMillis((Long) millis));
   }
 
@@ -91,8 +92,7 @@ final class OtelVariables {
       case "always_off" -> Sampler.alwaysOff();
       default ->
           Sampler.traceIdRatioBased(
-              (Double)
-                  read("OTEL_TRACES_SAMPLER_ARG", new ConfigValueType.Decimal(0, 1)).orElse(1.0));
+              (Double) read("OTEL_TRACES_SAMPLER_ARG", new ConfigSyntax.Decimal(0, 1)).orElse(1.0));
     };
   }
 
@@ -114,11 +114,11 @@ final class OtelVariables {
     return value(own).isPresent() ? own : "OTEL_EXPORTER_OTLP_" + suffix;
   }
 
-  private static ConfigValueType oneOf(String... words) {
-    return new ConfigValueType.OneOf(new LinkedHashSet<>(List.of(words)));
+  private static ConfigSyntax oneOf(String... words) {
+    return new ConfigSyntax.OneOf(new LinkedHashSet<>(List.of(words)));
   }
 
-  private Optional<Object> read(String name, ConfigValueType type) {
+  private Optional<Object> read(String name, ConfigSyntax type) {
     return read(name, type::read, type.rule());
   }
 

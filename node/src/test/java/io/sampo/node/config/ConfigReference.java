@@ -1,5 +1,7 @@
 package io.sampo.node.config;
 
+import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.runtime.settings.ConfigSyntax;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,20 +113,20 @@ final class ConfigReference {
     return List.copyOf(comment);
   }
 
-  private static String values(ConfigValueType type) {
+  private static String values(ConfigSyntax type) {
     return switch (type) {
-      case ConfigValueType.Flag() -> "boolean";
-      case ConfigValueType.IntegerRange(var min, var max) ->
+      case ConfigSyntax.Flag() -> "boolean";
+      case ConfigSyntax.IntegerRange(var min, var max) ->
           max == Long.MAX_VALUE ? min + " or more" : min + " to " + max;
-      case ConfigValueType.Decimal(var min, var max) ->
+      case ConfigSyntax.Decimal(var min, var max) ->
           max == Double.MAX_VALUE ? min + " or more" : min + " to " + max;
-      case ConfigValueType.Text(), ConfigValueType.MetricName() -> "string";
-      case ConfigValueType.OneOf(var words) ->
+      case ConfigSyntax.Text(), ConfigSyntax.MetricName() -> "string";
+      case ConfigSyntax.OneOf(var words) ->
           words.stream().map(ConfigReference::code).collect(Collectors.joining(", "));
-      case ConfigValueType.LogLevel() -> "`TRACE`, `DEBUG`, `INFO`, `WARN`, `ERROR`, `OFF`";
-      case ConfigValueType.TextList() -> "list of strings";
-      case ConfigValueType.Options() -> "section or JSON object";
-      case ConfigValueType.Tree() -> "section";
+      case ConfigSyntax.LogLevel() -> "`TRACE`, `DEBUG`, `INFO`, `WARN`, `ERROR`, `OFF`";
+      case ConfigSyntax.TextList() -> "list of strings";
+      case ConfigSyntax.Options() -> "section or JSON object";
+      case ConfigSyntax.Tree() -> "section";
     };
   }
 

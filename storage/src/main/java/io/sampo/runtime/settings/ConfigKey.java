@@ -1,4 +1,4 @@
-package io.sampo.node.config;
+package io.sampo.runtime.settings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,38 +10,37 @@ import org.jspecify.annotations.Nullable;
  * @param nullable whether {@code null} in a file unsets the key instead of restoring the default
  * @param use whether this version implements the key
  */
-record ConfigKey(
+public record ConfigKey(
     String path,
-    ConfigValueType kind,
+    ConfigSyntax kind,
     @Nullable Object builtIn,
     boolean nullable,
     boolean secret,
     Support use) {
 
-  ConfigKey at(String other) {
+  public ConfigKey at(String other) {
     return new ConfigKey(other, kind, builtIn, nullable, secret, use);
   }
 
   /** Returns true if an empty string sets this key to "" instead of being treated as absent. */
-  boolean mayBeEmpty() {
+  public boolean mayBeEmpty() {
     return nullable
         && !secret
         && switch (kind) {
-          case ConfigValueType.Text _, ConfigValueType.TextList _, ConfigValueType.MetricName _ ->
-              true;
-          case ConfigValueType.Flag _,
-              ConfigValueType.IntegerRange _,
-              ConfigValueType.Decimal _,
-              ConfigValueType.OneOf _,
-              ConfigValueType.LogLevel _,
-              ConfigValueType.Options _,
-              ConfigValueType.Tree _ ->
+          case ConfigSyntax.Text _, ConfigSyntax.TextList _, ConfigSyntax.MetricName _ -> true;
+          case ConfigSyntax.Flag _,
+              ConfigSyntax.IntegerRange _,
+              ConfigSyntax.Decimal _,
+              ConfigSyntax.OneOf _,
+              ConfigSyntax.LogLevel _,
+              ConfigSyntax.Options _,
+              ConfigSyntax.Tree _ ->
               false;
         };
   }
 
   /** Whether this version implements the key. */
-  sealed interface Support {
+  public sealed interface Support {
     /** The key is implemented. */
     record Effective() implements Support {}
 

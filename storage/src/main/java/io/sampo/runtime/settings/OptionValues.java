@@ -1,4 +1,4 @@
-package io.sampo.node.config;
+package io.sampo.runtime.settings;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Optional;
 
-/** Reads the values of a {@link ConfigValueType.Options} key. */
-final class OptionValues {
+/** Reads the values of a {@link ConfigSyntax.Options} key. */
+public final class OptionValues {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -21,7 +21,7 @@ final class OptionValues {
   }
 
   /** Reads one value: as JSON if it is that, such as a number or {@code true}, or else as text. */
-  static JsonNode read(String text) {
+  public static JsonNode read(String text) {
     try {
       return text.isBlank() ? TextNode.valueOf(text) : JSON.readTree(text);
     } catch (JsonProcessingException _) {

@@ -1,4 +1,4 @@
-package io.sampo.node.config;
+package io.sampo.runtime.settings;
 
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -8,29 +8,29 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The type and valid range of a configuration value. */
-sealed interface ConfigValueType {
+public sealed interface ConfigSyntax {
   /** A boolean. */
-  record Flag() implements ConfigValueType {}
+  record Flag() implements ConfigSyntax {}
 
   /** An integer within inclusive bounds. */
-  record IntegerRange(long least, long most) implements ConfigValueType {}
+  record IntegerRange(long least, long most) implements ConfigSyntax {}
 
   /** A decimal number within inclusive bounds. */
-  record Decimal(double least, double most) implements ConfigValueType {}
+  record Decimal(double least, double most) implements ConfigSyntax {}
 
   /** Any text. */
-  record Text() implements ConfigValueType {}
+  record Text() implements ConfigSyntax {}
 
   /** A YAML list of strings, or one string with commas. Read as the latter. */
-  record TextList() implements ConfigValueType {}
+  record TextList() implements ConfigSyntax {}
 
   /** A Prometheus metric name prefix, which may be empty. */
-  record MetricName() implements ConfigValueType {
+  record MetricName() implements ConfigSyntax {
     private static final Pattern FORM = Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)?");
   }
 
   /** One of a fixed set of words, ignoring case. */
-  record OneOf(Set<String> words) implements ConfigValueType {
+  record OneOf(Set<String> words) implements ConfigSyntax {
     public OneOf {
       words = Collections.unmodifiableSet(new LinkedHashSet<>(words));
     }
@@ -40,16 +40,16 @@ sealed interface ConfigValueType {
    * A log level. Qdrant's per-module syntax, such as {@code info,raft=warn}, is accepted, but only
    * the global level is used.
    */
-  record LogLevel() implements ConfigValueType {
+  record LogLevel() implements ConfigSyntax {
     private static final Set<String> WORDS =
         Set.of("TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF");
   }
 
   /** Fields for another server: a section of plain values, or one string with a JSON object. */
-  record Options() implements ConfigValueType {}
+  record Options() implements ConfigSyntax {}
 
   /** A section whose contents are not validated. */
-  record Tree() implements ConfigValueType {}
+  record Tree() implements ConfigSyntax {}
 
   /**
    * Parses the value as a Boolean, Long, Double, String or ObjectNode. Returns empty if it is
