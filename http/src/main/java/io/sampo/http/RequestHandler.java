@@ -12,6 +12,7 @@ import io.sampo.cluster.api.requests.ProfileWriter;
 import io.sampo.cluster.api.requests.RequestProfile;
 import io.sampo.cluster.api.requests.RequestProfiler;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.listener.ResponseMemoryReleaser;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.error.RequestError;
@@ -77,7 +78,7 @@ final class RequestHandler {
       RequestBodyReader bodies,
       ActorSystem<?> system) {
     this.settings = settings;
-    this.cors = new Cors(settings.cors());
+    this.cors = new Cors(settings.config().get(ServiceKeys.ENABLE_CORS));
     this.responses = new ResponseBuilder(settings.nanoClock(), null, null);
     this.router = router;
     this.files = files;

@@ -4,6 +4,7 @@ import io.sampo.cluster.api.access.TenantPointsApi;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.http.routes.ArchiveRoutes;
 import io.sampo.http.routes.BackupRoutes;
@@ -81,7 +82,7 @@ public final class RestServer {
     routes.addAll(ArchiveRoutes.of(apis.snapshots()));
     routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));
     routes.addAll(StandbyRoutes.of(apis.standby()));
-    routes.addAll(TelemetryRoutes.of(telemetry, settings.metricsPrefix()));
+    routes.addAll(TelemetryRoutes.of(telemetry, metricsPrefix(settings)));
     routes.addAll(
         DiagnosticRoutes.of(apis.diagnostics(), telemetry.rest().profiler().slowRequests()));
     routes.addAll(
@@ -93,7 +94,7 @@ public final class RestServer {
   public static CompletionStage<ServerBinding> startMetrics(
       ActorSystem<?> system, RestSettings settings, ClusterApi cluster, NodeTelemetry telemetry) {
     var routes = new ArrayList<>(HealthAndVersionRoutes.health(settings.serving(), cluster));
-    routes.add(TelemetryRoutes.metricsOnly(telemetry, settings.metricsPrefix()));
+    routes.add(TelemetryRoutes.metricsOnly(telemetry, metricsPrefix(settings)));
     return bind(system, settings, routes, Optional.empty(), telemetry.rest());
   }
 
@@ -129,6 +130,10 @@ public final class RestServer {
   }
 
   /** Disables Pekko's body limit, timeouts and strict path parsing; Sampo enforces its own. */
+  private static String metricsPrefix(RestSettings settings) {
+    return settings.config().get(ServiceKeys.METRICS_PREFIX).orElse("");
+  }
+
   private static ServerSettings serverSettings(ActorSystem<?> system, RestSettings settings) {
     var parser =
         ParserSettings.forServer(system)

@@ -2,6 +2,7 @@ package io.sampo.http;
 
 import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -16,12 +17,11 @@ import java.util.function.LongSupplier;
  * @param memory the budget that requests reserve from
  * @param keepAlive idle timeout of a connection between requests, and while a body is being
  *     received
- * @param cors whether cross-origin requests are allowed
+ * @param config the settings of the node, which handlers and routes read by key
  * @param identity the name and version that the server reports
  * @param serving whether all servers of this node are listening; while false, the node is not ready
  *     and each connection is closed after its next response
  * @param nanoClock a monotonic clock, in nanoseconds
- * @param metricsPrefix prefix of all metric names
  * @param clientSecurity TLS, authentication and audit logging for clients
  */
 public record RestSettings(
@@ -31,11 +31,10 @@ public record RestSettings(
     int maxRequests,
     MemoryBudget memory,
     Duration keepAlive,
-    boolean cors,
+    NodeConfig config,
     Identity identity,
     BooleanSupplier serving,
     LongSupplier nanoClock,
-    String metricsPrefix,
     ClientSecuritySettings clientSecurity) {
 
   /** Default limit on concurrent requests, so that waiting ones cannot fill the heap. */
@@ -60,11 +59,10 @@ public record RestSettings(
       int port,
       long maxBodyBytes,
       MemoryBudget memory,
-      boolean cors,
+      NodeConfig config,
       Identity identity,
       BooleanSupplier serving,
       LongSupplier nanoClock,
-      String metricsPrefix,
       ClientSecuritySettings clientSecurity) {
     int maxArrayBytes = (int) Math.min(maxBodyBytes, Integer.MAX_VALUE - 8);
     return new RestSettings(
@@ -74,11 +72,10 @@ public record RestSettings(
         DEFAULT_MAX_REQUESTS,
         memory,
         DEFAULT_KEEP_ALIVE,
-        cors,
+        config,
         identity,
         serving,
         nanoClock,
-        metricsPrefix,
         clientSecurity);
   }
 
@@ -91,11 +88,10 @@ public record RestSettings(
         maxRequests,
         memory,
         minimum.compareTo(keepAlive) > 0 ? minimum : keepAlive,
-        cors,
+        config,
         identity,
         serving,
         nanoClock,
-        metricsPrefix,
         clientSecurity);
   }
 

@@ -20,6 +20,7 @@ import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.http.routes.Route;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.memory.MemoryBudget;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -92,11 +93,10 @@ class RestAccessTest {
           0,
           32 << 20,
           MemoryBudget.unlimited(),
-          true,
+          NodeConfig.DEFAULTS,
           new Identity("t", "1", "a"),
           () -> true,
           System::nanoTime,
-          "",
           ClientSecuritySettings.of(
               ApiKeyAuthenticator.of(List.of("full", "next"), Optional.of("reader"), true)));
 

@@ -20,6 +20,7 @@ import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.UpdateResult;
 import java.io.IOException;
@@ -90,11 +91,10 @@ class RestConnectionTest {
                     100,
                     memory,
                     Duration.ofMinutes(1),
-                    true,
+                    NodeConfig.DEFAULTS,
                     new Identity("t", "1", "a"),
                     () -> true,
                     System::nanoTime,
-                    "",
                     ClientSecuritySettings.OPEN),
                 new RestServerDependencies(
                     fake(CollectionsApi.class),

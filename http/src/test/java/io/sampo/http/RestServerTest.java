@@ -18,8 +18,10 @@ import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.api.points.ScrollPage;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
@@ -105,11 +107,10 @@ class RestServerTest {
             MAX_REQUESTS,
             MemoryBudget.unlimited(),
             PATIENCE,
-            true,
+            NodeConfig.DEFAULTS,
             new Identity("title", "1.2.3", "abc"),
             SERVING::get,
             System::nanoTime,
-            "",
             ClientSecuritySettings.OPEN);
     ServerBinding binding =
         RestServer.start(
@@ -509,11 +510,10 @@ class RestServerTest {
             0,
             32 << 20,
             MemoryBudget.unlimited(),
-            true,
+            NodeConfig.DEFAULTS.with(ServiceKeys.METRICS_PREFIX, Optional.of("my_")),
             new Identity("t", "1", "a"),
             () -> true,
             System::nanoTime,
-            "my_",
             ClientSecuritySettings.OPEN);
     var binding =
         RestServer.startMetrics(

@@ -14,6 +14,7 @@ import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.UpdateResult;
 import java.io.BufferedReader;
@@ -96,11 +97,10 @@ class SlowClientsTest {
                 100,
                 memory,
                 silence,
-                true,
+                NodeConfig.DEFAULTS,
                 new Identity("t", "1", "a"),
                 () -> true,
                 System::nanoTime,
-                "",
                 io.sampo.cluster.api.access.ClientSecuritySettings.OPEN),
             new RestServerDependencies(
                 fake(CollectionsApi.class),

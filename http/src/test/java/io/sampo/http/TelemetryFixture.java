@@ -11,6 +11,8 @@ import io.sampo.cluster.api.monitoring.ProcessTelemetry;
 import io.sampo.cluster.api.monitoring.StaticNodeInfo;
 import io.sampo.cluster.api.requests.DurationRecorder;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.control.catalog.TransferEntry;
@@ -19,6 +21,7 @@ import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.monitoring.telemetry.CollectionTelemetryProvider;
 import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.cluster.monitoring.telemetry.NodeTelemetry.View;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.CollectionInfo;
@@ -85,18 +88,12 @@ public final class TelemetryFixture {
                 NOW,
                 "1.19.0",
                 "sampo 0.1.0",
-                false,
                 true,
-                false,
-                OptionalLong.of(100),
-                2,
-                Optional.of(
-                    new StaticNodeInfo.ClusterConfigInfo(
-                        Duration.ofSeconds(60),
-                        100,
-                        Duration.ofMillis(100),
-                        Duration.ofSeconds(15),
-                        false))),
+                NodeConfig.DEFAULTS
+                    .with(StorageKeys.MAX_COLLECTIONS, Optional.of(100L))
+                    .with(StorageKeys.SEARCH_THREADS, 2)
+                    .with(ClusterKeys.ENABLED, true)
+                    .with(ClusterKeys.RESHARDING_ENABLED, false)),
             new OneCollection(),
             cluster,
             rest,

@@ -1,7 +1,8 @@
 package io.sampo.node;
 
-import io.sampo.node.config.ClusterSettings;
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.node.config.PeerUri;
+import io.sampo.runtime.settings.NodeConfig;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -24,16 +25,16 @@ final class AdvertisedAddressDetector {
 
   /**
    * Connects to the bootstrap peer and returns the local address of that connection. Blocks and
-   * retries until {@code bootstrapTimeout}.
+   * retries until the bootstrap timeout.
    */
-  static PeerUri towards(PeerUri bootstrap, ClusterSettings settings) throws StartFailure {
-    long deadline = System.nanoTime() + settings.bootstrapTimeout().toNanos();
+  static PeerUri towards(PeerUri bootstrap, NodeConfig config) throws StartFailure {
+    long deadline = System.nanoTime() + config.get(ClusterKeys.BOOTSTRAP_TIMEOUT).toNanos();
     while (true) {
       try {
         return new PeerUri(
-            PeerUri.Scheme.of(settings.tls().isPresent()),
-            host(localAddress(bootstrap, settings.connectTimeout())),
-            settings.port());
+            PeerUri.Scheme.of(config.get(ClusterKeys.P2P_TLS)),
+            host(localAddress(bootstrap, config.get(ClusterKeys.CONNECTION_TIMEOUT))),
+            config.get(ClusterKeys.P2P_PORT));
       } catch (IOException e) {
         if (System.nanoTime() + PAUSE.toNanos() > deadline) {
           throw StartFailure.consensus(

@@ -5,8 +5,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.netty.util.NetUtil;
 import io.sampo.cluster.api.access.AuditEvent;
 import io.sampo.cluster.api.access.Credentials;
-import io.sampo.node.config.ServiceSettings;
+import io.sampo.node.config.AuditKeys;
 import io.sampo.runtime.ErrorTextTruncator;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.model.ShardKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes an audit event as a line of JSON: Qdrant's fields, then Sampo's own. Thread-safe. */
-record AuditLineEncoder(ServiceSettings.Audit settings) {
+record AuditLineEncoder(NodeConfig config) {
   /** Length limit of a logged field; fits any collection name of 255 four-byte characters. */
   private static final int MAX_FIELD_BYTES = 1024;
 
@@ -38,7 +39,10 @@ record AuditLineEncoder(ServiceSettings.Audit settings) {
       out.writeStartObject();
       write(out, "timestamp", timestamp.toString());
       write(out, "method", event.method());
-      write(out, "api", settings.logsApi() || event.method() == null ? request.path() : null);
+      write(
+          out,
+          "api",
+          config.get(AuditKeys.LOG_API) || event.method() == null ? request.path() : null);
       write(out, "auth_type", event.authType());
       write(out, "subject", credentials.subject());
       write(out, "remote", remote(request));
@@ -89,7 +93,7 @@ record AuditLineEncoder(ServiceSettings.Audit settings) {
   /** Returns a trusted proxy's whole header, or else the address in the form of RFC 5952. */
   private @Nullable String remote(AuditEvent.Request request) {
     return firstHeader(request, "forwarded", "x-forwarded-for")
-        .filter(_ -> settings.trustsForwarded())
+        .filter(_ -> config.get(AuditKeys.TRUST_FORWARDED))
         .or(() -> request.from().map(NetUtil::toAddressString))
         .orElse(null);
   }
@@ -97,7 +101,7 @@ record AuditLineEncoder(ServiceSettings.Audit settings) {
   /** Returns the client's address. In X-Forwarded-For, the entries after the first are proxies. */
   private String client(AuditEvent.Request request) {
     return firstHeader(request, "x-forwarded-for")
-        .filter(_ -> settings.trustsForwarded())
+        .filter(_ -> config.get(AuditKeys.TRUST_FORWARDED))
         .map(all -> all.split(",", 2)[0].strip())
         .filter(first -> !first.isEmpty())
         .or(() -> request.from().map(InetAddress::getHostAddress))

@@ -1,10 +1,10 @@
 package io.sampo.node;
 
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.peer.LocalNode;
 import io.sampo.node.ClusterArguments.StartMode;
-import io.sampo.node.config.ClusterSettings;
 import io.sampo.node.config.PeerUri;
-import java.nio.file.Path;
+import io.sampo.runtime.settings.NodeConfig;
 import java.util.Optional;
 
 /**
@@ -16,14 +16,13 @@ import java.util.Optional;
 record ClusterJoinSettings(PeerUri self, Optional<PeerUri> bootstrap, boolean reinit) {
 
   /** Derives the settings from the command line and the stored state of an earlier run. */
-  static ClusterJoinSettings of(ClusterArguments arguments, ClusterSettings settings, Path storage)
-      throws StartFailure {
-    var held = LocalNode.held(storage);
+  static ClusterJoinSettings of(ClusterArguments arguments, NodeConfig config) throws StartFailure {
+    var held = LocalNode.held(config.path(StorageKeys.STORAGE_PATH));
     return switch (arguments.startMode(held.isPresent())) {
       case StartMode.First(var uri) -> new ClusterJoinSettings(uri, Optional.empty(), false);
       case StartMode.Joining(var bootstrap, var uri) ->
           new ClusterJoinSettings(
-              uri.isPresent() ? uri.get() : AdvertisedAddressDetector.towards(bootstrap, settings),
+              uri.isPresent() ? uri.get() : AdvertisedAddressDetector.towards(bootstrap, config),
               Optional.of(bootstrap),
               arguments.reinit());
       case StartMode.Restarting(var uri) ->

@@ -1,8 +1,9 @@
 package io.sampo.node;
 
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.http.ClasspathStaticAssetProvider;
 import io.sampo.http.StaticAssetProvider;
-import io.sampo.node.config.ServiceSettings;
+import io.sampo.runtime.settings.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -20,18 +21,19 @@ record FolderStaticAssetProvider(Path folder) implements StaticAssetProvider {
   private static final Logger LOG = LoggerFactory.getLogger(FolderStaticAssetProvider.class);
 
   /** Returns the static files to serve as the dashboard, or empty if the dashboard is disabled. */
-  static Optional<StaticAssetProvider> select(ServiceSettings.Dashboard settings) {
-    if (!settings.enabled()) {
+  static Optional<StaticAssetProvider> select(NodeConfig config) {
+    if (!config.get(ServiceKeys.ENABLE_STATIC_CONTENT)) {
       return Optional.empty();
     }
-    var folder = settings.folder();
+    var folder = config.get(ServiceKeys.STATIC_CONTENT_DIR).map(config.workingFolder()::resolve);
     if (folder.filter(Files::isDirectory).isPresent()) {
       return folder.map(FolderStaticAssetProvider::new);
     }
     folder.ifPresent(
         missing ->
             LOG.warn(
-                "service.static_content_dir {} is not a directory; serving the built-in dashboard",
+                "{} {} is not a directory; serving the built-in dashboard",
+                ServiceKeys.STATIC_CONTENT_DIR,
                 missing));
     return Optional.of(ClasspathStaticAssetProvider.DASHBOARD);
   }

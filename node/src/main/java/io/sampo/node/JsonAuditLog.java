@@ -11,12 +11,14 @@ import io.sampo.cluster.api.access.AuditEntry;
 import io.sampo.cluster.api.access.AuditEvent;
 import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.access.AuditQuery;
-import io.sampo.node.config.ServiceSettings;
+import io.sampo.node.config.AuditKeys;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,23 +31,24 @@ import java.util.OptionalLong;
 final class JsonAuditLog implements AuditLog {
   private static final int MAX_WAITING = 1024;
 
-  private final ServiceSettings.Audit settings;
+  private final NodeConfig config;
+  private final Path folder;
   private final InstantSource clock;
   private final AuditLineEncoder encoder;
   private final ContextBase context = new ContextBase();
   private final List<AsyncAppenderBase<byte[]>> queues = new ArrayList<>();
 
-  private JsonAuditLog(ServiceSettings.Audit settings, InstantSource clock) {
-    this.settings = settings;
+  private JsonAuditLog(NodeConfig config, InstantSource clock) {
+    this.config = config;
+    folder = config.path(AuditKeys.DIR);
     this.clock = clock;
-    encoder = new AuditLineEncoder(settings);
+    encoder = new AuditLineEncoder(config);
   }
 
   /** Starts the writers, and creates the directory if files are written. */
-  static JsonAuditLog open(ServiceSettings.Audit settings, InstantSource clock)
-      throws StartFailure {
-    var log = new JsonAuditLog(settings, clock);
-    switch (settings.output()) {
+  static JsonAuditLog open(NodeConfig config, InstantSource clock) throws StartFailure {
+    var log = new JsonAuditLog(config, clock);
+    switch (config.get(AuditKeys.OUTPUT)) {
       case FILE -> log.start(log.files());
       case STDOUT -> log.start(console("System.out"));
       case STDERR -> log.start(console("System.err"));
@@ -65,25 +68,22 @@ final class JsonAuditLog implements AuditLog {
 
   private RollingFileAppender<byte[]> files() throws StartFailure {
     try {
-      Files.createDirectories(settings.folder());
+      Files.createDirectories(folder);
     } catch (IOException e) {
-      throw new StartFailure("The folder of audit.dir cannot be made: " + e, e);
+      throw new StartFailure("The folder of " + AuditKeys.DIR + " cannot be made: " + e, e);
     }
-    if (!Files.isWritable(settings.folder())) {
-      throw new StartFailure("Nothing can be written to audit.dir, " + settings.folder());
+    if (!Files.isWritable(folder)) {
+      throw new StartFailure("Nothing can be written to " + AuditKeys.DIR + ", " + folder);
     }
     var files = new RollingFileAppender<byte[]>();
     var rolling = new TimeBasedRollingPolicy<byte[]>();
     rolling.setContext(context);
     rolling.setParent(files);
-    rolling.setFileNamePattern(
-        settings
-            .folder()
-            .resolve(
-                "audit.%d{" + (settings.hourly() ? "yyyy-MM-dd-HH" : "yyyy-MM-dd") + ", UTC}.log")
-            .toString());
+    var period = config.get(AuditKeys.ROTATES_HOURLY) ? "yyyy-MM-dd-HH" : "yyyy-MM-dd";
+    rolling.setFileNamePattern(folder.resolve("audit.%d{" + period + ", UTC}.log").toString());
+    int maxFiles = config.get(AuditKeys.MAX_FILES);
     // Logback counts only archived files, and 0 means that all are kept.
-    rolling.setMaxHistory(settings.mostFiles() == 0 ? 0 : Math.max(settings.mostFiles() - 1, 1));
+    rolling.setMaxHistory(maxFiles == 0 ? 0 : Math.max(maxFiles - 1, 1));
     rolling.setCleanHistoryOnStart(true);
     rolling.start();
     files.setRollingPolicy(rolling);
@@ -117,17 +117,17 @@ final class JsonAuditLog implements AuditLog {
 
   @Override
   public List<AuditEntry> search(AuditQuery query, Deadline deadline) {
-    if (!settings.output().hasFiles()) {
+    if (!config.get(AuditKeys.OUTPUT).hasFiles()) {
       throw new RejectedException(
           new Rejection.BadRequest(
-              "The audit log can only be searched if audit.output is file or both"));
+              "The audit log can only be searched if " + AuditKeys.OUTPUT + " is file or both"));
     }
-    return AuditFileSearch.search(settings.folder(), query, deadline);
+    return AuditFileSearch.search(folder, query, deadline);
   }
 
   @Override
   public OptionalLong bytes() {
-    try (var all = Files.list(settings.folder())) {
+    try (var all = Files.list(folder)) {
       return OptionalLong.of(all.mapToLong(file -> file.toFile().length()).sum());
     } catch (IOException _) {
       return OptionalLong.empty();

@@ -1,5 +1,7 @@
 package io.sampo.node;
 
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.peer.LocalNode;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PeerUri;
@@ -21,7 +23,8 @@ record KubernetesPeerLauncher(NodeSettings settings, Pod pod, StatefulSet set) {
   /** Returns the Kubernetes startup logic if {@code bin/pod} has started this process as a peer. */
   static Optional<KubernetesPeerLauncher> of(NodeSettings settings, Map<String, String> environment)
       throws StartFailure {
-    if (!settings.cluster().enabled() || !"true".equals(environment.get("SAMPO_STATEFULSET"))) {
+    if (!settings.get(ClusterKeys.ENABLED)
+        || !"true".equals(environment.get("SAMPO_STATEFULSET"))) {
       return Optional.empty();
     }
     try {
@@ -50,16 +53,19 @@ record KubernetesPeerLauncher(NodeSettings settings, Pod pod, StatefulSet set) {
   }
 
   private Optional<String> discover() throws StartFailure {
-    var cluster = settings.cluster();
     var network =
-        new TcpPodProber(pod, cluster.host(), settings.service().httpPort(), cluster.port());
+        new TcpPodProber(
+            pod,
+            settings.peerHost(),
+            settings.get(ServiceKeys.HTTP_PORT),
+            settings.get(ClusterKeys.P2P_PORT));
     var discovery = new PeerDiscovery(pod, set, network, Ticker.SYSTEM);
     try {
-      return LocalNode.held(settings.storage().storagePath()).isPresent()
+      return LocalNode.held(settings.storagePath()).isPresent()
           ? discovery.forRestart()
           : discovery.forEmptyVolume();
     } catch (StorageException e) {
-      throw Node.unreadable(settings.storage(), e);
+      throw Node.unreadable(settings, e);
     } catch (IOException e) {
       throw StartFailure.consensus(String.valueOf(e.getMessage()), e);
     } catch (InterruptedException e) {
@@ -69,7 +75,9 @@ record KubernetesPeerLauncher(NodeSettings settings, Pod pod, StatefulSet set) {
   }
 
   private PeerUri uri(String host) {
-    var cluster = settings.cluster();
-    return new PeerUri(PeerUri.Scheme.of(cluster.tls().isPresent()), host, cluster.port());
+    return new PeerUri(
+        PeerUri.Scheme.of(settings.peerTls().isPresent()),
+        host,
+        settings.get(ClusterKeys.P2P_PORT));
   }
 }

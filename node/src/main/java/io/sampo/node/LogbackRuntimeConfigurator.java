@@ -15,7 +15,8 @@ import io.sampo.cluster.api.monitoring.LogFilter;
 import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
 import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator.Output;
 import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator.Settings;
-import io.sampo.node.config.LogSettings;
+import io.sampo.node.config.LogKeys;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -38,21 +38,17 @@ final class LogbackRuntimeConfigurator implements RuntimeLoggingConfigurator {
   private Settings settings;
 
   /** Records the configured log settings. {@link #start} applies them. */
-  LogbackRuntimeConfigurator(LoggerContext context, LogSettings configured) {
+  LogbackRuntimeConfigurator(LoggerContext context, NodeConfig config) {
     this.context = context;
     root = context.getLogger(Logger.ROOT_LOGGER_NAME);
-    var disk = configured.disk();
-    file = disk.file();
+    file = LogKeys.file(config);
+    var level = LogKeys.level(config);
+    var diskLevel = config.get(LogKeys.DISK_LEVEL).orElse(level);
     settings =
         new Settings(
-            output(configured.level(), configured.format()),
-            disk.enabled(),
-            output(disk.level(), disk.format()));
-  }
-
-  private static Output output(
-      Optional<org.slf4j.event.Level> level, RuntimeLoggingConfigurator.Format format) {
-    return new Output(LogFilter.parse(level.map(Enum::name).orElse("OFF")), format);
+            new Output(LogFilter.parse(level), config.get(LogKeys.FORMAT)),
+            config.get(LogKeys.DISK_ENABLED),
+            new Output(LogFilter.parse(diskLevel), config.get(LogKeys.DISK_FORMAT)));
   }
 
   /**

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.sampo.node.config.LogSettings;
+import io.sampo.runtime.settings.NodeConfig;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
@@ -23,9 +23,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
   }
 
   /** Starts logging. Called once, before anything else logs. */
-  static void configure(LogSettings settings) {
+  static void configure(NodeConfig config) {
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();
-    control(settings).start();
+    control(config).start();
     // Pekko logs a stack trace if the control port is in use; startup reports that in one line.
     context.getLogger("org.apache.pekko.io.TcpListener").setLevel(Level.OFF);
     // Pekko warns about a missing snapshot store, which replicas do not use.
@@ -49,12 +49,12 @@ public final class Logging extends ContextAwareBase implements Configurator {
   }
 
   /**
-   * Returns a handle for changing the log settings at run time. {@code settings} are the settings
-   * with which logging was started.
+   * Returns a handle for changing the log settings at run time. {@code config} is the one with
+   * which logging was started.
    */
-  static LogbackRuntimeConfigurator control(LogSettings settings) {
+  static LogbackRuntimeConfigurator control(NodeConfig config) {
     return new LogbackRuntimeConfigurator(
-        (LoggerContext) LoggerFactory.getILoggerFactory(), settings);
+        (LoggerContext) LoggerFactory.getILoggerFactory(), config);
   }
 
   /** Flushes the buffers and closes the log file. */

@@ -1,5 +1,6 @@
 package io.sampo.node;
 
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.node.cli.OperatorCommands;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
@@ -47,7 +48,7 @@ public final class Main {
         System.exit(ExitCode.FAILED.number());
       }
       case ConfigLoadResult.Valid usable -> {
-        Logging.configure(usable.settings().log());
+        Logging.configure(usable.settings().config());
         start(arguments, usable, workingFolder);
       }
     }
@@ -71,7 +72,7 @@ public final class Main {
     var initFile = new ReadyMarkerFile(workingFolder, System.getenv());
     try {
       var snapshots = StartupSnapshotRestore.of(arguments, workingFolder);
-      var cluster = ClusterArguments.of(arguments, loaded.settings().cluster().enabled());
+      var cluster = ClusterArguments.of(arguments, loaded.settings().get(ClusterKeys.ENABLED));
       cluster.warnings().forEach(log::warn);
       initFile.remove();
       var pod = KubernetesPeerLauncher.of(loaded.settings(), System.getenv());

@@ -9,13 +9,14 @@ import io.sampo.cluster.api.requests.RequestProfiler;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.requests.SlowRequestLog;
 import io.sampo.cluster.api.requests.TraceExporter;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.ServiceKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.SnapshotSettings;
-import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.cluster.peer.DistributedModeSettings;
 import io.sampo.cluster.peer.LocalNode;
 import io.sampo.cluster.peer.NodeMetrics;
-import io.sampo.cluster.peer.NodeRoleAndLimits;
 import io.sampo.cluster.standby.StandbyService;
 import io.sampo.cluster.standby.remote.HttpRemote;
 import io.sampo.cluster.standby.remote.Remote;
@@ -28,12 +29,10 @@ import io.sampo.grpc.GrpcSettings;
 import io.sampo.http.RestSettings;
 import io.sampo.http.json.response.CollectionConfigWriter;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
-import io.sampo.node.config.ClusterSettings;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PeerUri;
 import io.sampo.node.config.PekkoConfig;
-import io.sampo.node.config.ServiceSettings;
-import io.sampo.node.config.StorageSettings;
+import io.sampo.node.config.TlsConfig;
 import io.sampo.node.network.OutboundConnector;
 import io.sampo.node.telemetry.HostTelemetryReader;
 import io.sampo.node.telemetry.MemoryAndDiskUsageMeter;
@@ -50,10 +49,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -69,8 +69,9 @@ final class ModuleSettingsFactory {
 
   private ModuleSettingsFactory() {}
 
-  static MemoryBudget memory(ServiceSettings service) {
-    return MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory(), service.memoryBudgetPercent());
+  static MemoryBudget memory(NodeSettings settings) {
+    return MemoryBudget.ofHeap(
+        Runtime.getRuntime().maxMemory(), settings.get(ServiceKeys.MEMORY_BUDGET_PERCENT));
   }
 
   static LocalNode.Settings local(
@@ -78,51 +79,25 @@ final class ModuleSettingsFactory {
       Optional<DistributedModeSettings> cluster,
       NodeMetrics metrics,
       MemoryBudget memory) {
-    var storage = settings.storage();
-    var peerId = settings.cluster().peerId();
-    var processors = Runtime.getRuntime().availableProcessors();
-    int background = backgroundThreads(storage.optimizerCpuBudget(), processors);
+    var peerId = settings.get(ClusterKeys.PEER_ID);
+    int maxOpen = settings.get(StorageKeys.MAX_OPEN_REPLICAS);
     var connector = new OutboundConnector(settings.outbound(), System::nanoTime);
     return new LocalNode.Settings(
-        storage.storagePath(),
+        settings.config(),
         new SnapshotSettings(
-            storage.snapshotsPath(),
-            settings.service().fetchesSnapshots(),
-            storage.snapshotsBucket(),
-            storage.linksSnapshots(),
-            connector,
-            storage.archiveInterval(),
-            SnapshotSettings.FREE_SPACE),
+            settings.config(), settings.bucket(), connector, SnapshotSettings.FREE_SPACE),
         settings.inference().through(connector),
-        storage.defaults(),
-        storage.maxCollections(),
-        storage.searchTimeout(),
-        readThreads(storage),
-        background,
-        storage.optimizerCpuBudget() == 0 ? processors : background,
+        settings.defaults(),
+        settings.optimizersOverwrite(),
+        new ResidencySettings(
+            settings.get(StorageKeys.REPLICA_IDLE_TIME),
+            maxOpen > 0 ? maxOpen : OpenReplicaLimit.ofThisProcess()),
+        new MemoryAndDiskUsageMeter(settings.storagePath()),
         InstantSource.system(),
         UUID::randomUUID,
         () -> peerId.orElseGet(() -> new SecureRandom().nextLong(1, PEER_ID_BOUND)),
         CollectionConfigWriter::bytes,
         System::nanoTime,
-        new NodeRoleAndLimits(
-            storage.listener(),
-            storage.recoveryMode(),
-            storage.maxConcurrentUpdates(),
-            settings.cluster().resharding(),
-            storage.transfers(),
-            storage.optimizersOverwrite(),
-            storage.scrubBytesPerSecond(),
-            new ResidencySettings(
-                storage.replicaIdleTime(),
-                storage.maxOpenReplicas() > 0
-                    ? storage.maxOpenReplicas()
-                    : OpenReplicaLimit.ofThisProcess()),
-            new QuotaAndIssueServices.Settings(
-                storage.quotas(),
-                new MemoryAndDiskUsageMeter(storage.storagePath()),
-                settings.service().slowRead(),
-                settings.service().recallCpuShare())),
         metrics,
         memory,
         cluster);
@@ -134,44 +109,41 @@ final class ModuleSettingsFactory {
    */
   static DistributedModeSettings cluster(NodeSettings settings, ClusterJoinSettings peering)
       throws StartFailure {
-    var cluster = settings.cluster();
     var network = network(settings, peering.self());
     return new DistributedModeSettings(
         text(peering.self()),
         peering.bootstrap().map(ModuleSettingsFactory::text),
         peering.reinit(),
-        cluster.silenceLimit(),
-        cluster.maxVoters(),
-        cluster.compactEntries(),
-        cluster.bootstrapTimeout(),
         Version.WIRE,
         network,
-        cluster.transferBytesPerSecond(),
-        cluster.balance(),
         () ->
             ActorSystem.create(
                 Behaviors.empty(),
                 "sampo-control",
                 PekkoConfig.setup(
-                    PekkoConfig.control(settings, peering.self().host(), cluster.controlPort()),
+                    PekkoConfig.control(
+                        settings, peering.self().host(), settings.get(ClusterKeys.CONTROL_PORT)),
                     network)));
   }
 
   static NetworkSettings network(NodeSettings settings, PeerUri self) throws StartFailure {
-    var cluster = settings.cluster();
     return new NetworkSettings(
         new PeerAddress(self.host(), self.port()),
-        cluster.host(),
-        cluster.port(),
-        cluster.connectTimeout(),
-        cluster.tls().isPresent() ? Optional.of(security(cluster.tls().get())) : Optional.empty(),
-        cluster.keys().isEmpty()
+        settings.peerHost(),
+        settings.get(ClusterKeys.P2P_PORT),
+        settings.get(ClusterKeys.CONNECTION_TIMEOUT),
+        settings.peerTls().isPresent()
+            ? Optional.of(security(settings.peerTls().get()))
+            : Optional.empty(),
+        settings.peerKeys().isEmpty()
             ? PeerAuthenticationPolicy.NONE
             : new PeerAuthenticationPolicy(
-                cluster.keys(), cluster.enforceKeys(), System::nanoTime));
+                settings.peerKeys(),
+                settings.get(ServiceKeys.ENFORCE_INTERNAL_AUTH),
+                System::nanoTime));
   }
 
-  private static PeerTlsEngineFactory security(ClusterSettings.Tls tls) throws StartFailure {
+  private static PeerTlsEngineFactory security(TlsConfig.Peers tls) throws StartFailure {
     try {
       return new MutualTlsEngineFactory(
           new MutualTlsEngineFactory.Files(tls.certificate(), tls.key(), tls.authority()),
@@ -191,62 +163,39 @@ final class ModuleSettingsFactory {
     return text.substring(0, text.length() - 1);
   }
 
-  /** Returns the optimizer thread count: by default half the CPUs, leaving the rest to searches. */
-  private static int backgroundThreads(int budget, int processors) {
-    if (budget > 0) {
-      return budget;
-    }
-    return Math.max(1, budget == 0 ? processors / 2 : processors + budget);
-  }
-
   /**
    * Returns the TLS, authentication and audit settings for clients. As in Qdrant, only REST
    * verifies client certificates.
    */
   static ClientSecuritySettings clientSecurity(
-      ServiceSettings service, JwtValueExistsClaimValidator existence, AuditLog audit, boolean rest)
+      NodeSettings settings, JwtValueExistsClaimValidator existence, AuditLog audit, boolean rest)
       throws StartFailure {
-    if (service.tls().isEmpty()) {
-      return new ClientSecuritySettings(
-          service.keys(), existence, Optional.empty(), audit, service.reportsUsage());
-    }
-    var tls = service.tls().get();
+    var tls = settings.clientTls();
+    return new ClientSecuritySettings(
+        settings.clientKeys(),
+        existence,
+        tls.isPresent() ? Optional.of(engines(tls.get(), rest)) : Optional.empty(),
+        audit,
+        settings.get(ServiceKeys.HARDWARE_REPORTING));
+  }
+
+  private static Supplier<SSLEngine> engines(TlsConfig.Clients tls, boolean rest)
+      throws StartFailure {
     try {
-      return new ClientSecuritySettings(
-          service.keys(),
-          existence,
-          Optional.of(
-              new ApiTlsEngineFactory(
-                  tls.certificate(),
-                  tls.key(),
-                  rest ? tls.clients() : Optional.empty(),
-                  tls.reload(),
-                  System::nanoTime)),
-          audit,
-          service.reportsUsage());
+      return new ApiTlsEngineFactory(
+          tls.certificate(),
+          tls.key(),
+          rest ? tls.clients() : Optional.empty(),
+          tls.reload(),
+          System::nanoTime);
     } catch (IOException | GeneralSecurityException e) {
-      throw new StartFailure("The certificate of service.enable_tls cannot be used: " + e, e);
+      throw new StartFailure(
+          "The certificate of " + TlsConfig.CLIENT_TLS + " cannot be used: " + e, e);
     }
   }
 
   static RestSettings rest(
-      ServiceSettings service,
-      MemoryBudget memory,
-      JwtValueExistsClaimValidator existence,
-      AuditLog audit,
-      BooleanSupplier serving)
-      throws StartFailure {
-    return rest(
-        service,
-        memory,
-        service.host(),
-        service.httpPort(),
-        clientSecurity(service, existence, audit, true),
-        serving);
-  }
-
-  static RestSettings rest(
-      ServiceSettings service,
+      NodeSettings settings,
       MemoryBudget memory,
       String host,
       int port,
@@ -255,30 +204,28 @@ final class ModuleSettingsFactory {
     return RestSettings.of(
             host,
             port,
-            service.maxRequestBytes(),
+            settings.get(ServiceKeys.MAX_REQUEST_BYTES),
             memory,
-            service.cors(),
+            settings.config(),
             new Identity(TITLE, Version.WIRE, Version.commit()),
             serving,
             System::nanoTime,
-            service.metricsPrefix(),
             security)
-        .keepingAliveFor(service.keepAlive());
+        .keepingAliveFor(settings.get(ServiceKeys.HTTP_KEEP_ALIVE));
   }
 
   /** Returns the settings of the metrics-only server. */
   static RestSettings metrics(
-      ServiceSettings service, MemoryBudget memory, int port, BooleanSupplier serving) {
+      NodeSettings settings, MemoryBudget memory, int port, BooleanSupplier serving) {
     return RestSettings.of(
-        service.host(),
+        settings.get(ServiceKeys.HOST),
         port,
-        service.maxRequestBytes(),
+        settings.get(ServiceKeys.MAX_REQUEST_BYTES),
         memory,
-        true,
+        settings.config().with(ServiceKeys.ENABLE_CORS, true),
         new Identity(TITLE, Version.WIRE, Version.commit()),
         serving,
         System::nanoTime,
-        service.metricsPrefix(),
         ClientSecuritySettings.OPEN);
   }
 
@@ -292,15 +239,16 @@ final class ModuleSettingsFactory {
       TraceExporter traces,
       StandbyService standby) {
     var clock = InstantSource.system();
-    var storage = settings.storage();
-    var cluster = settings.cluster();
     var slowRequests =
         new SlowRequestLog(
             Collections.min(
-                List.of(SlowRequestLog.DEFAULT_THRESHOLD, settings.service().slowRead())),
+                List.of(
+                    SlowRequestLog.DEFAULT_THRESHOLD, settings.get(ServiceKeys.SLOW_QUERY_TIME))),
             clock);
     var profiler = new RequestProfiler(node.self(), slowRequests, traces);
-    var process = new ProcessMetrics(storage.storagePath(), storage.snapshotsPath());
+    var process =
+        new ProcessMetrics(
+            settings.storagePath(), settings.config().path(StorageKeys.SNAPSHOTS_PATH));
     return new NodeTelemetry(
         new NodeTelemetry.Dependencies(
             new StaticNodeInfo(
@@ -308,28 +256,14 @@ final class ModuleSettingsFactory {
                 clock.instant(),
                 Version.WIRE,
                 "sampo " + Version.SAMPO,
-                storage.recoveryMode().isPresent(),
-                settings.service().keys().acceptsJwts(),
-                settings.service().dashboard().hidesTokens(),
-                storage.maxCollections() == Long.MAX_VALUE
-                    ? OptionalLong.empty()
-                    : OptionalLong.of(storage.maxCollections()),
-                readThreads(storage),
-                cluster.enabled()
-                    ? Optional.of(
-                        new StaticNodeInfo.ClusterConfigInfo(
-                            cluster.requestTimeout(),
-                            cluster.maxMessageQueue(),
-                            cluster.tick(),
-                            cluster.bootstrapTimeout(),
-                            cluster.resharding()))
-                    : Optional.empty()),
+                settings.clientKeys().acceptsJwts(),
+                settings.config()),
             node.telemetry(),
             node.cluster(),
             new ResponseMetricsRecorder(clock, profiler, history),
             new ResponseMetricsRecorder(clock, profiler, history),
             new ProcessTelemetryReader(),
-            new HostTelemetryReader(storage.storagePath()),
+            new HostTelemetryReader(settings.storagePath()),
             node.upkeep().quotas()::status,
             audit::bytes,
             (collections, anonymity) ->
@@ -341,25 +275,8 @@ final class ModuleSettingsFactory {
                                 + metrics.text(standby.ownStatus(), anonymity))));
   }
 
-  private static int readThreads(StorageSettings storage) {
-    return storage.searchThreads() > 0
-        ? storage.searchThreads()
-        : Runtime.getRuntime().availableProcessors();
-  }
-
   static GrpcSettings grpc(
-      ServiceSettings service,
-      MemoryBudget memory,
-      JwtValueExistsClaimValidator existence,
-      AuditLog audit,
-      int port)
-      throws StartFailure {
-    return grpc(
-        service, memory, service.host(), port, clientSecurity(service, existence, audit, false));
-  }
-
-  static GrpcSettings grpc(
-      ServiceSettings service,
+      NodeSettings settings,
       MemoryBudget memory,
       String host,
       int port,
@@ -372,7 +289,7 @@ final class ModuleSettingsFactory {
         Version.commit(),
         Math.max(
             GrpcSettings.DEFAULT_MAX_MESSAGE_BYTES,
-            (int) Math.min(2 * service.maxRequestBytes(), Integer.MAX_VALUE)),
+            (int) Math.min(2 * settings.get(ServiceKeys.MAX_REQUEST_BYTES), Integer.MAX_VALUE)),
         memory,
         security);
   }

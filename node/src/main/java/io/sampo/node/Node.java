@@ -4,6 +4,9 @@ import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.access.JwtValueExistsClaimValidator;
 import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.api.requests.TraceExporter;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.ServiceKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.peer.ClusterJoinException;
 import io.sampo.cluster.peer.DistributedModeSettings;
@@ -13,9 +16,9 @@ import io.sampo.cluster.wire.PeerBindException;
 import io.sampo.grpc.GrpcServer;
 import io.sampo.http.RestServer;
 import io.sampo.http.RestServerDependencies;
+import io.sampo.node.config.AuditKeys;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PekkoConfig;
-import io.sampo.node.config.StorageSettings;
 import io.sampo.node.network.OutboundConnector;
 import io.sampo.node.pod.LocalPeerDrainer;
 import io.sampo.node.pod.ScaleDownPeerDrainer;
@@ -24,6 +27,7 @@ import io.sampo.node.tracing.QueuedTraceExporter;
 import io.sampo.node.tracing.TraceMetrics;
 import io.sampo.node.warmup.ClientRequestCounts;
 import io.sampo.node.warmup.Warmup;
+import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.net.BindException;
@@ -103,7 +107,7 @@ final class Node {
   static Node start(
       NodeSettings settings, ClusterArguments arguments, StartupSnapshotRestore snapshots)
       throws StartFailure {
-    var storageLock = StorageLock.take(settings.storage().storagePath());
+    var storageLock = StorageLock.take(settings.storagePath());
     // Start the actor system while the metadata is being read. Both take about the same time.
     var system =
         CompletableFuture.supplyAsync(
@@ -111,7 +115,7 @@ final class Node {
     Optional<ClusterJoinSettings> peering;
     try {
       peering =
-          settings.cluster().enabled()
+          settings.get(ClusterKeys.ENABLED)
               ? Optional.of(peering(settings, arguments))
               : Optional.empty();
     } catch (StartFailure | RuntimeException e) {
@@ -143,10 +147,9 @@ final class Node {
   private static ClusterJoinSettings peering(NodeSettings settings, ClusterArguments arguments)
       throws StartFailure {
     try {
-      return ClusterJoinSettings.of(
-          arguments, settings.cluster(), settings.storage().storagePath());
+      return ClusterJoinSettings.of(arguments, settings.config());
     } catch (StorageException e) {
-      throw unreadable(settings.storage(), e);
+      throw unreadable(settings, e);
     }
   }
 
@@ -158,7 +161,7 @@ final class Node {
     PortAvailabilityCheck.check(settings);
     var recorded = new NodeMetrics(metrics.instruments());
     metrics.beforeEach(recorded::refresh);
-    var memory = ModuleSettingsFactory.memory(settings.service());
+    var memory = ModuleSettingsFactory.memory(settings);
     var warm = new CompletableFuture<Void>();
     var opened =
         opened(
@@ -167,25 +170,24 @@ final class Node {
             ModuleSettingsFactory.local(settings, cluster, recorded, memory),
             warm);
     local = opened;
-    var service = settings.service();
+    var host = settings.get(ServiceKeys.HOST);
     var existence = JwtValueExistsClaimValidator.among(opened.internalPoints());
-    if (service.audit().isPresent()) {
-      audit = JsonAuditLog.open(service.audit().get(), InstantSource.system());
+    if (settings.get(AuditKeys.ENABLED)) {
+      audit = JsonAuditLog.open(settings.config(), InstantSource.system());
     }
     var history = new RequestHistory(InstantSource.system());
     var overview =
-        opened.startOverview(
-            history, new PeerResourceMeter(settings.storage().storagePath(), history));
+        opened.startOverview(history, new PeerResourceMeter(settings.storagePath(), history));
     var exporter = startTracing(settings);
     var standby = opened.startStandby(ModuleSettingsFactory.remotes(settings));
     var telemetry =
         ModuleSettingsFactory.telemetry(
             settings, opened, metrics, audit, history, exporter, standby);
-    if (settings.storage().warmUp()) {
+    if (settings.get(StorageKeys.WARM_UP)) {
       warmup =
           new Warmup(
               opened,
-              new WarmupServerLauncher(system, service, memory, opened)::start,
+              new WarmupServerLauncher(system, settings, memory, opened)::start,
               new ClientRequestCounts(telemetry.rest(), telemetry.grpc()),
               warm);
       warmup.start();
@@ -193,13 +195,14 @@ final class Node {
       warm.complete(null);
     }
     // gRPC binds first, so that both APIs are available once /healthz responds.
-    if (service.grpcPort().isPresent()) {
-      var port = service.grpcPort().getAsInt();
+    if (settings.get(ServiceKeys.GRPC_PORT).isPresent()) {
+      var port = settings.get(ServiceKeys.GRPC_PORT).get();
+      var security = ModuleSettingsFactory.clientSecurity(settings, existence, audit, false);
       var grpc =
           bound(
               GrpcServer.start(
                   system,
-                  ModuleSettingsFactory.grpc(service, memory, existence, audit, port),
+                  ModuleSettingsFactory.grpc(settings, memory, host, port, security),
                   System::nanoTime,
                   opened.collections(),
                   opened.points(),
@@ -207,15 +210,18 @@ final class Node {
                   opened.snapshots(),
                   telemetry.grpc(),
                   () -> opened.cluster().ready(Duration.ZERO).thenApply(ready -> ready && serving)),
-              "service.grpc_port",
+              ServiceKeys.GRPC_PORT,
               port);
-      LOG.info("gRPC on {}:{}", service.host(), grpc.localAddress().getPort());
+      LOG.info("gRPC on {}:{}", host, grpc.localAddress().getPort());
     }
+    int httpPort = settings.get(ServiceKeys.HTTP_PORT);
+    var security = ModuleSettingsFactory.clientSecurity(settings, existence, audit, true);
     var rest =
         bound(
             RestServer.start(
                 system,
-                ModuleSettingsFactory.rest(service, memory, existence, audit, () -> serving),
+                ModuleSettingsFactory.rest(
+                    settings, memory, host, httpPort, security, () -> serving),
                 new RestServerDependencies(
                     opened.collections(),
                     opened.points(),
@@ -225,35 +231,34 @@ final class Node {
                     opened.promotions(),
                     opened.snapshots(),
                     opened.upkeep(),
-                    opened.startDiagnostics(audit, Logging.control(settings.log())),
+                    opened.startDiagnostics(audit, Logging.control(settings.config())),
                     overview,
                     standby,
-                    FolderStaticAssetProvider.select(service.dashboard())),
+                    FolderStaticAssetProvider.select(settings.config())),
                 telemetry),
-            "service.http_port",
-            service.httpPort());
-    LOG.info("REST on {}:{}", service.host(), rest.localAddress().getPort());
-    if (service.metricsPort().isPresent()) {
-      var port = service.metricsPort().getAsInt();
+            ServiceKeys.HTTP_PORT,
+            httpPort);
+    LOG.info("REST on {}:{}", host, rest.localAddress().getPort());
+    if (settings.get(ServiceKeys.METRICS_PORT).isPresent()) {
+      var port = settings.get(ServiceKeys.METRICS_PORT).get();
       var metrics =
           bound(
               RestServer.startMetrics(
                   system,
-                  ModuleSettingsFactory.metrics(service, memory, port, () -> serving),
+                  ModuleSettingsFactory.metrics(settings, memory, port, () -> serving),
                   opened.cluster(),
                   telemetry),
-              "service.metrics_port",
+              ServiceKeys.METRICS_PORT,
               port);
       metricsServer = metrics;
-      LOG.info("Metrics on {}:{}", service.host(), metrics.localAddress().getPort());
+      LOG.info("Metrics on {}:{}", host, metrics.localAddress().getPort());
     }
     settings
-        .storage()
-        .recoveryMode()
+        .get(StorageKeys.RECOVERY_MODE)
         .ifPresent(why -> LOG.warn("Sampo is in recovery mode: {}", why));
     if (!snapshots.given().isEmpty()) {
       if (cluster.isEmpty()) {
-        awaitLoaded(opened, settings.storage());
+        awaitLoaded(opened, settings);
       }
       snapshots.restore(opened.snapshots());
     }
@@ -261,7 +266,7 @@ final class Node {
     if (cluster.isPresent()) {
       opened.loaded().whenComplete((_, failure) -> loadedAsPeer(opened, failure));
     } else {
-      awaitLoaded(opened, settings.storage());
+      awaitLoaded(opened, settings);
       warm.join();
       logLoaded(opened);
     }
@@ -305,7 +310,7 @@ final class Node {
     }
   }
 
-  private ServerBinding bound(CompletionStage<ServerBinding> binding, String key, int port)
+  private ServerBinding bound(CompletionStage<ServerBinding> binding, ConfigKey<?> key, int port)
       throws StartFailure {
     try {
       var server = binding.toCompletableFuture().join();
@@ -332,23 +337,23 @@ final class Node {
       throw StartFailure.consensus(String.valueOf(e.getMessage()), e);
     } catch (PeerBindException e) {
       throw StartFailure.consensus(
-          "cluster.p2p.port %d cannot be listened on: another process may use it"
-              .formatted(settings.cluster().port()),
+          "%s %d cannot be listened on: another process may use it"
+              .formatted(ClusterKeys.P2P_PORT, settings.get(ClusterKeys.P2P_PORT)),
           e);
     } catch (StorageException | CompletionException e) {
-      throw unreadable(settings.storage(), e);
+      throw unreadable(settings, e);
     }
   }
 
-  private static void awaitLoaded(LocalNode opened, StorageSettings storage) throws StartFailure {
+  private static void awaitLoaded(LocalNode opened, NodeSettings settings) throws StartFailure {
     try {
       opened.loaded().toCompletableFuture().join();
     } catch (CompletionException e) {
-      throw unreadable(storage, e);
+      throw unreadable(settings, e);
     }
   }
 
-  static StartFailure unreadable(StorageSettings storage, RuntimeException e) {
+  static StartFailure unreadable(NodeSettings settings, RuntimeException e) {
     var failure = cause(e, StorageException.class);
     var reason =
         failure != null
@@ -356,7 +361,7 @@ final class Node {
             : String.valueOf(e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
     return new StartFailure(
         "%s. Nothing was changed. Restore %s from a copy, or move it away to start empty"
-            .formatted(reason.replaceAll("\\R\\s*", " "), storage.storagePath()),
+            .formatted(reason.replaceAll("\\R\\s*", " "), settings.storagePath()),
         e);
   }
 

@@ -1,6 +1,9 @@
 package io.sampo.node;
 
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.node.config.NodeSettings;
+import io.sampo.runtime.settings.ConfigKey;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -21,8 +24,7 @@ final class PortAvailabilityCheck {
     var listening = new ArrayDeque<ServerSocket>();
     try {
       for (var port : of(settings).entrySet()) {
-        var host =
-            isForPeers(port.getKey()) ? settings.cluster().host() : settings.service().host();
+        var host = isForPeers(port.getKey()) ? settings.peerHost() : settings.get(ServiceKeys.HOST);
         listening.add(listen(host, port.getKey(), port.getValue()));
       }
     } finally {
@@ -30,20 +32,21 @@ final class PortAvailabilityCheck {
     }
   }
 
-  private static Map<String, Integer> of(NodeSettings settings) {
-    var ports = new LinkedHashMap<String, Integer>();
-    var service = settings.service();
-    ports.put("service.http_port", service.httpPort());
-    service.grpcPort().ifPresent(port -> ports.put("service.grpc_port", port));
-    service.metricsPort().ifPresent(port -> ports.put("service.metrics_port", port));
-    if (settings.cluster().enabled()) {
-      ports.put("cluster.p2p.port", settings.cluster().port());
-      ports.put("cluster.p2p.control_port", settings.cluster().controlPort());
+  private static Map<ConfigKey<?>, Integer> of(NodeSettings settings) {
+    var ports = new LinkedHashMap<ConfigKey<?>, Integer>();
+    ports.put(ServiceKeys.HTTP_PORT, settings.get(ServiceKeys.HTTP_PORT));
+    settings.get(ServiceKeys.GRPC_PORT).ifPresent(port -> ports.put(ServiceKeys.GRPC_PORT, port));
+    settings
+        .get(ServiceKeys.METRICS_PORT)
+        .ifPresent(port -> ports.put(ServiceKeys.METRICS_PORT, port));
+    if (settings.get(ClusterKeys.ENABLED)) {
+      ports.put(ClusterKeys.P2P_PORT, settings.get(ClusterKeys.P2P_PORT));
+      ports.put(ClusterKeys.CONTROL_PORT, settings.get(ClusterKeys.CONTROL_PORT));
     }
     return ports;
   }
 
-  private static ServerSocket listen(String host, String key, int port) throws StartFailure {
+  private static ServerSocket listen(String host, ConfigKey<?> key, int port) throws StartFailure {
     try {
       var socket = new ServerSocket();
       try {
@@ -63,7 +66,7 @@ final class PortAvailabilityCheck {
   }
 
   /** Returns the startup error for a port that is in use. */
-  static StartFailure taken(String key, int port, BindException cause) {
+  static StartFailure taken(ConfigKey<?> key, int port, BindException cause) {
     var reason =
         "%s %d cannot be listened on (%s): another process may use it"
             .formatted(key, port, cause.getMessage());
@@ -80,7 +83,7 @@ final class PortAvailabilityCheck {
     }
   }
 
-  private static boolean isForPeers(String key) {
-    return key.startsWith("cluster.");
+  private static boolean isForPeers(ConfigKey<?> key) {
+    return key.path().startsWith("cluster.");
   }
 }

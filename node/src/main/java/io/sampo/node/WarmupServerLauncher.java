@@ -7,7 +7,7 @@ import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.peer.LocalNode;
 import io.sampo.grpc.GrpcServer;
 import io.sampo.http.RestServer;
-import io.sampo.node.config.ServiceSettings;
+import io.sampo.node.config.NodeSettings;
 import io.sampo.node.warmup.Warmup;
 import io.sampo.storage.memory.MemoryBudget;
 import java.net.InetAddress;
@@ -28,7 +28,7 @@ import org.apache.pekko.http.javadsl.ServerBinding;
  * no metrics or audit log.
  */
 record WarmupServerLauncher(
-    ActorSystem<?> system, ServiceSettings service, MemoryBudget memory, LocalNode node) {
+    ActorSystem<?> system, NodeSettings settings, MemoryBudget memory, LocalNode node) {
   private static final int ANY_PORT = 0;
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
@@ -41,13 +41,13 @@ record WarmupServerLauncher(
     var rest =
         RestServer.startPoints(
             system,
-            ModuleSettingsFactory.rest(service, memory, host, ANY_PORT, security, () -> true),
+            ModuleSettingsFactory.rest(settings, memory, host, ANY_PORT, security, () -> true),
             points,
             unreported);
     var grpc =
         GrpcServer.start(
             system,
-            ModuleSettingsFactory.grpc(service, memory, host, ANY_PORT, security),
+            ModuleSettingsFactory.grpc(settings, memory, host, ANY_PORT, security),
             System::nanoTime,
             node.collections(),
             points,

@@ -3,30 +3,30 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.sampo.cluster.placement.balance.BalanceSettings;
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.cluster.wire.PeerApiKeys;
-import io.sampo.node.config.ClusterSettings;
 import io.sampo.node.config.PeerUri;
+import io.sampo.runtime.settings.NodeConfig;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class AdvertisedAddressDetectorTest {
+  private static final NodeConfig CONFIG =
+      NodeConfig.DEFAULTS
+          .with(ClusterKeys.P2P_PORT, 6399)
+          .with(ClusterKeys.BOOTSTRAP_TIMEOUT, Duration.ofMillis(300));
+
   @Test
   void isTheAddressTowardsTheOtherPeerWithThePortOfPeers() throws Exception {
     try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var bootstrap = uri(other.getLocalPort());
 
-      assertThat(AdvertisedAddressDetector.towards(bootstrap, settings(Optional.empty())))
+      assertThat(AdvertisedAddressDetector.towards(bootstrap, CONFIG))
           .hasToString("http://127.0.0.1:6399/");
-      var pem = Path.of("x.pem");
-      var tls = new ClusterSettings.Tls(pem, pem, pem, Optional.empty());
-      assertThat(AdvertisedAddressDetector.towards(bootstrap, settings(Optional.of(tls))))
+      assertThat(
+              AdvertisedAddressDetector.towards(bootstrap, CONFIG.with(ClusterKeys.P2P_TLS, true)))
           .hasToString("https://127.0.0.1:6399/");
     }
   }
@@ -37,8 +37,7 @@ class AdvertisedAddressDetectorTest {
 
     var failure =
         catchThrowableOfType(
-            StartFailure.class,
-            () -> AdvertisedAddressDetector.towards(uri(free), settings(Optional.empty())));
+            StartFailure.class, () -> AdvertisedAddressDetector.towards(uri(free), CONFIG));
 
     assertThat(failure.exitCode()).isEqualTo(ExitCode.CONSENSUS);
     assertThat(failure.reason())
@@ -51,28 +50,5 @@ class AdvertisedAddressDetectorTest {
 
   private static PeerUri uri(int port) {
     return new PeerUri(PeerUri.Scheme.HTTP, "127.0.0.1", port);
-  }
-
-  private static ClusterSettings settings(Optional<ClusterSettings.Tls> tls) {
-    return new ClusterSettings(
-        true,
-        OptionalLong.empty(),
-        "0.0.0.0",
-        6399,
-        0,
-        0,
-        BalanceSettings.DEFAULTS,
-        tls,
-        PeerApiKeys.NONE,
-        true,
-        Duration.ofMillis(100),
-        128,
-        Duration.ofMillis(300),
-        100,
-        Duration.ofMillis(1500),
-        5,
-        Duration.ofMinutes(1),
-        Duration.ofSeconds(2),
-        true);
   }
 }

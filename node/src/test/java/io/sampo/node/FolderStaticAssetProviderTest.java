@@ -2,8 +2,9 @@ package io.sampo.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.http.ClasspathStaticAssetProvider;
-import io.sampo.node.config.ServiceSettings;
+import io.sampo.runtime.settings.NodeConfig;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -117,12 +118,14 @@ class FolderStaticAssetProviderTest {
 
   @Test
   void aMissingFolderFallsBackToTheBuiltInDashboardUnlessDisabled() {
-    var missing = Optional.of(web.resolve("missing"));
-    assertThat(
-            FolderStaticAssetProvider.select(new ServiceSettings.Dashboard(true, missing, false)))
+    var missing =
+        NodeConfig.DEFAULTS.with(
+            ServiceKeys.STATIC_CONTENT_DIR, Optional.of(web.resolve("missing").toString()));
+    assertThat(FolderStaticAssetProvider.select(missing))
         .contains(ClasspathStaticAssetProvider.DASHBOARD);
     assertThat(
-            FolderStaticAssetProvider.select(new ServiceSettings.Dashboard(false, missing, false)))
+            FolderStaticAssetProvider.select(
+                missing.with(ServiceKeys.ENABLE_STATIC_CONTENT, false)))
         .isEmpty();
   }
 }

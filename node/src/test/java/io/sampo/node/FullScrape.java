@@ -11,6 +11,7 @@ import io.sampo.cluster.api.monitoring.ProcessTelemetry;
 import io.sampo.cluster.api.monitoring.StaticNodeInfo;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.api.upkeep.RecallReport;
@@ -24,6 +25,7 @@ import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.cluster.peer.NodeMetrics;
 import io.sampo.http.metrics.NodeMetricsRenderer;
 import io.sampo.node.tracing.TraceMetrics;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.memory.MemoryBudget;
@@ -94,7 +96,14 @@ final class FullScrape {
     var responses = recorder.responses(_ -> true);
     return new NodeTelemetry.View(
         new StaticNodeInfo(
-            new UUID(0, 0), Instant.EPOCH, "", "", false, false, false, ONE, 1, Optional.empty()),
+            new UUID(0, 0),
+            Instant.EPOCH,
+            "",
+            "",
+            false,
+            NodeConfig.DEFAULTS
+                .with(StorageKeys.MAX_COLLECTIONS, Optional.of(1L))
+                .with(StorageKeys.SEARCH_THREADS, 1)),
         1,
         List.of(collection()),
         Optional.of(cluster()),

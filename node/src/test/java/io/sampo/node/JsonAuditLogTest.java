@@ -8,8 +8,8 @@ import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.access.AuditEvent;
-import io.sampo.node.config.ServiceSettings;
-import io.sampo.node.config.ServiceSettings.AuditOutput;
+import io.sampo.node.config.AuditKeys;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.model.ShardKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,9 +41,15 @@ class JsonAuditLogTest {
 
   @TempDir Path folder;
 
+  private static NodeConfig in(Path folder) {
+    return NodeConfig.DEFAULTS.with(AuditKeys.DIR, folder.toString());
+  }
+
   private JsonAuditLog open(int maxFiles, boolean trustsForwarded) throws StartFailure {
     return JsonAuditLog.open(
-        new ServiceSettings.Audit(folder, false, maxFiles, trustsForwarded, true, AuditOutput.FILE),
+        in(folder)
+            .with(AuditKeys.MAX_FILES, maxFiles)
+            .with(AuditKeys.TRUST_FORWARDED, trustsForwarded),
         InstantSource.fixed(NOW));
   }
 
@@ -141,7 +147,7 @@ class JsonAuditLogTest {
 
   @Test
   void logsOnlyThePathsOfFailedAuthenticationsWithoutLogApi() throws Exception {
-    var settings = new ServiceSettings.Audit(folder, false, 7, false, false, AuditOutput.FILE);
+    var settings = in(folder).with(AuditKeys.LOG_API, false);
     var request =
         new AuditEvent.Request(
             "GET /x", "/x", Optional.of(InetAddress.ofLiteral("::1")), _ -> Optional.empty());
@@ -179,8 +185,7 @@ class JsonAuditLogTest {
   @Test
   void aFolderThatCannotBeMadeEndsTheStart() throws IOException {
     var file = Files.writeString(folder.resolve("file"), "");
-    var settings =
-        new ServiceSettings.Audit(file.resolve("audit"), false, 7, false, true, AuditOutput.FILE);
+    var settings = in(file.resolve("audit"));
     assertThatThrownBy(() -> JsonAuditLog.open(settings, InstantSource.fixed(NOW)))
         .isInstanceOf(StartFailure.class)
         .hasMessageContaining("audit.dir");
@@ -188,7 +193,7 @@ class JsonAuditLogTest {
 
   @ParameterizedTest
   @CsvSource({"FILE, 1, 0, 0", "STDOUT, 0, 1, 0", "STDERR, 0, 0, 1", "BOTH, 1, 1, 0"})
-  void writesToTheConfiguredOutputs(AuditOutput output, int files, int outLines, int errLines)
+  void writesToTheConfiguredOutputs(AuditKeys.Output output, int files, int outLines, int errLines)
       throws Exception {
     var stdout = System.out;
     var stderr = System.err;
@@ -197,9 +202,7 @@ class JsonAuditLogTest {
     System.setOut(new PrintStream(out));
     System.setErr(new PrintStream(err));
     try (var log =
-        JsonAuditLog.open(
-            new ServiceSettings.Audit(folder, false, 7, false, true, output),
-            InstantSource.fixed(NOW))) {
+        JsonAuditLog.open(in(folder).with(AuditKeys.OUTPUT, output), InstantSource.fixed(NOW))) {
       record(log, Map.of());
     } finally {
       System.setOut(stdout);

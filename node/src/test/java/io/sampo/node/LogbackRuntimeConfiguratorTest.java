@@ -7,7 +7,8 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import io.sampo.cluster.api.monitoring.LogFilter;
 import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
-import io.sampo.node.config.LogSettings;
+import io.sampo.node.config.LogKeys;
+import io.sampo.runtime.settings.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +25,13 @@ class LogbackRuntimeConfiguratorTest {
   private LogbackRuntimeConfigurator start(Path file) {
     context.setMDCAdapter(new LogbackMDCAdapter());
     context.start();
-    var text = RuntimeLoggingConfigurator.Format.TEXT;
     var control =
         new LogbackRuntimeConfigurator(
             context,
-            new LogSettings(
-                Optional.empty(), text, new LogSettings.Disk(true, file, Optional.empty(), text)));
+            NodeConfig.DEFAULTS
+                .with(LogKeys.LEVEL, "OFF")
+                .with(LogKeys.DISK_ENABLED, true)
+                .with(LogKeys.DISK_FILE, Optional.of(file.toString())));
     control.start();
     return control;
   }

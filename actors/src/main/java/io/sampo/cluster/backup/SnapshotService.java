@@ -10,6 +10,8 @@ import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.backup.SnapshotsApi.Download;
 import io.sampo.cluster.api.backup.SnapshotsApi.Stored;
+import io.sampo.cluster.api.settings.ServiceKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.archive.ArchiveContext;
 import io.sampo.cluster.backup.archive.ArchiveRepository;
 import io.sampo.cluster.backup.archive.ArchiveService;
@@ -222,7 +224,7 @@ public final class SnapshotService implements SnapshotsApi {
             dependencies.stamped(),
             new ArchiveRepository(store, dependencies.memory(), this::roomForArchives),
             backups,
-            dependencies.settings().archiveInterval(),
+            dependencies.settings().config().get(StorageKeys.ARCHIVE_INTERVAL),
             dependencies.clock(),
             SystemScheduler.INSTANCE,
             dependencies.ids(),
@@ -400,7 +402,8 @@ public final class SnapshotService implements SnapshotsApi {
 
   private SnapshotEntry make(SnapshotScope scope, Path file) {
     var shelf = new SnapshotDirectory(store, SnapshotNames.folder(scope));
-    if (dependencies.settings().linked()) {
+    if (dependencies.settings().config().get(StorageKeys.SNAPSHOTS_STORAGE)
+        == StorageKeys.SnapshotStorage.LINKS) {
       var unpacked = counted(scope, () -> creator.link(scope, file));
       return named(shelf, scope, name -> shelf.add(unpacked, name));
     }
@@ -509,7 +512,7 @@ public final class SnapshotService implements SnapshotsApi {
   }
 
   private void requireFetching() {
-    if (!dependencies.settings().urlRecoveryEnabled()) {
+    if (!dependencies.settings().config().get(ServiceKeys.ENABLE_SNAPSHOT_URL_RECOVERY)) {
       throw new RejectedException(
           new Rejection.Forbidden(
               "Snapshots are not fetched by URL: service.enable_snapshot_url_recovery is off"));

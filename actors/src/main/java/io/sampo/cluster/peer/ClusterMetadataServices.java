@@ -1,6 +1,7 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -133,7 +134,9 @@ final class ClusterMetadataServices implements MetadataServices {
     this.readers = new ClusterProtocolVersionCheck(self, metadata, network, settings.storagePath());
     this.registered = new RegisteredPeers(self, metadata, network);
     this.heartbeats = new HeartbeatExchange(liveness, registered);
-    this.throttle = new TransferRateLimiter(setup.transferBytesPerSecond(), settings.nanoTime());
+    this.throttle =
+        new TransferRateLimiter(
+            settings.get(ClusterKeys.TRANSFER_BYTES_PER_SECOND), settings.nanoTime());
     this.calls = new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime());
     this.peers =
         new HeartbeatMembershipView(
@@ -209,7 +212,9 @@ final class ClusterMetadataServices implements MetadataServices {
                 network,
                 cluster,
                 new MembershipChangePlanner(
-                    setup.maxVoters(), setup.failureTimeout(), settings.nanoTime()),
+                    settings.get(ClusterKeys.MAX_VOTERS),
+                    settings.get(ClusterKeys.SILENCE_LIMIT),
+                    settings.nanoTime()),
                 peer -> peers().isAlive(peer),
                 care::replace,
                 readers::store),
@@ -358,8 +363,7 @@ final class ClusterMetadataServices implements MetadataServices {
                 settings.clock(),
                 settings.nanoTime(),
                 management));
-    var balancing =
-        care.start(setup.balance(), group, () -> status.replicaLoads(PROPOSAL_TIMEOUT), management);
+    var balancing = care.start(group, () -> status.replicaLoads(PROPOSAL_TIMEOUT), management);
     LocalPeerRemovalDetector.start(group, metadata, status, settings.nanoTime(), this::leave);
     var readiness =
         ReadinessCheck.start(

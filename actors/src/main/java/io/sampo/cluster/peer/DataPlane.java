@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
@@ -114,11 +115,12 @@ final class DataPlane {
                 settings.memory(),
                 executors.recall(),
                 settings.nanoTime(),
-                settings.mode().upkeep().recallCpuShare()));
+                settings.config()));
     catalog.listenToCollections(recall::follow);
     registry.wrapClientViews(recall::wrap);
     repairs = new RepairedVectors(settings.clock());
-    scrubber = Scrubber.start(settings.mode().scrubBytesPerSecond(), settings.nanoTime());
+    scrubber =
+        Scrubber.start(settings.get(StorageKeys.SCRUB_BYTES_PER_SECOND), settings.nanoTime());
     var space = diskSpace();
     var idle =
         new IdleTimeIndexingExecutor(
@@ -128,10 +130,10 @@ final class DataPlane {
             engines(idle, moving),
             registry,
             replicaSettings(system, sets, space),
-            settings.mode().recoveryMode(),
+            settings.get(StorageKeys.RECOVERY_MODE),
             executors.opens(),
             idle.watching(executors.applies()),
-            settings.mode().residency(),
+            settings.residency(),
             settings.memory().spiller()::exceedsLowWatermark);
     host = system.systemActorOf(LocalReplicaManager.create(setup), "replica-host", Props.empty());
     files =
@@ -184,7 +186,7 @@ final class DataPlane {
     return new LocalShardEngineFactory(
         EngineSettings.of(
             idle.watching(executors.reads()),
-            settings.readThreads(),
+            settings.get(StorageKeys.SEARCH_THREADS),
             executors.flushes(),
             executors.background(),
             settings.buildThreads() > settings.backgroundThreads() ? idle : executors.background(),
@@ -200,7 +202,7 @@ final class DataPlane {
 
   private ReplicaSettings replicaSettings(
       ActorSystem<?> system, ReplicaSetTracker sets, FreeDiskSpaceProvider space) {
-    var optimizers = settings.mode().optimizers().over(settings.defaults().optimizers());
+    var optimizers = settings.optimizers().over(settings.defaults().optimizers());
     long flushSeconds =
         Objects.requireNonNullElse(optimizers.flushIntervalSec(), DEFAULT_FLUSH_INTERVAL_SECONDS);
     return new ReplicaSettings(
@@ -236,7 +238,7 @@ final class DataPlane {
             catalog,
             folders,
             self,
-            settings.mode().optimizers(),
+            settings.optimizers(),
             host::tell,
             departing,
             replica -> ImmutableFileOperations.isFolder(replica.folder()));
@@ -246,8 +248,8 @@ final class DataPlane {
             plane.gateway(),
             host,
             self,
-            settings.mode().listener(),
-            settings.mode().recoveryMode().isEmpty(),
+            settings.get(StorageKeys.IS_LISTENER),
+            settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
             registry,
             executors.joins());
     schemas.compareAllWhen(

@@ -13,10 +13,13 @@ import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.RequestHistory;
+import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.backup.SnapshotOperationCounters;
 import io.sampo.cluster.backup.SnapshotService;
 import io.sampo.cluster.backup.SnapshotSettings;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.data.admission.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.data.feed.ChangeStream;
@@ -36,6 +39,9 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.standby.Site;
 import io.sampo.cluster.standby.StandbyService;
 import io.sampo.cluster.standby.remote.Remote;
+import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.runtime.settings.NodeConfig;
+import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -44,9 +50,9 @@ import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.OptimizersConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
@@ -66,40 +72,69 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class LocalNode {
 
   /**
-   * A node's startup settings.
+   * What a node starts with: its settings, and what it needs from its process.
    *
-   * @param storagePath a folder that no other process uses
-   * @param readThreads threads for reads and searches
-   * @param backgroundThreads threads that seal, merge and vacuum segments
-   * @param buildThreads threads that build an HNSW graph while the node is idle; at least {@code
-   *     backgroundThreads}
+   * @param config the settings that are read by key; no other process may use their storage folder
+   * @param optimizers overrides of every collection's optimizer settings
+   * @param residency when replicas close
+   * @param usage measures this machine's resource usage
    * @param peerIds generates the peer id at the first startup
    * @param nanoTime a monotonic clock
-   * @param mode the node's role and operating limits
    * @param cluster the settings for distributed mode; empty for a standalone node
    * @param metrics the node's instruments
    * @param memory the budget that requests, unapplied writes and indexes reserve from
    * @param configJson serializes a collection's configuration as the REST API does
    */
   public record Settings(
-      Path storagePath,
+      NodeConfig config,
       SnapshotSettings snapshots,
       InferenceSettings inference,
       CollectionDefaults defaults,
-      long maxCollections,
-      Duration searchTimeout,
-      int readThreads,
-      int backgroundThreads,
-      int buildThreads,
+      OptimizersConfig optimizers,
+      ResidencySettings residency,
+      Supplier<ResourceUsage> usage,
       InstantSource clock,
       Supplier<UUID> uuids,
       LongSupplier peerIds,
       Function<CollectionConfig, byte[]> configJson,
       LongSupplier nanoTime,
-      NodeRoleAndLimits mode,
       NodeMetrics metrics,
       MemoryBudget memory,
-      Optional<DistributedModeSettings> cluster) {}
+      Optional<DistributedModeSettings> cluster) {
+
+    <T> T get(ConfigKey<T> key) {
+      return config.get(key);
+    }
+
+    Path storagePath() {
+      return config.path(StorageKeys.STORAGE_PATH);
+    }
+
+    long maxCollections() {
+      return get(StorageKeys.MAX_COLLECTIONS).orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the threads that seal, merge and vacuum: by default half the CPUs. */
+    int backgroundThreads() {
+      int budget = get(StorageKeys.OPTIMIZER_CPU_BUDGET);
+      int processors = Runtime.getRuntime().availableProcessors();
+      return budget > 0 ? budget : Math.max(1, budget == 0 ? processors / 2 : processors + budget);
+    }
+
+    /** Returns the threads that build a graph while the node is idle: by default one per CPU. */
+    int buildThreads() {
+      return get(StorageKeys.OPTIMIZER_CPU_BUDGET) == 0
+          ? Runtime.getRuntime().availableProcessors()
+          : backgroundThreads();
+    }
+
+    ShardTransferSettings transfers() {
+      return new ShardTransferSettings(
+          get(StorageKeys.MAX_INCOMING_TRANSFERS).orElse(null),
+          get(StorageKeys.MAX_OUTGOING_TRANSFERS).orElse(null),
+          get(StorageKeys.TRANSFER_METHOD).orElse(null));
+    }
+  }
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -159,7 +194,9 @@ public final class LocalNode {
     var self = peerId(settings);
     var executors =
         NodeExecutors.start(
-            settings.readThreads(), settings.backgroundThreads(), settings.buildThreads());
+            settings.get(StorageKeys.SEARCH_THREADS),
+            settings.backgroundThreads(),
+            settings.buildThreads());
     settings.metrics().watch(executors, settings.memory());
     JournalExtension.get(system).listen(settings.metrics().journal());
     var plane = MetadataBootstrap.start(system, settings, self, DISK, executors.joins());

@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.JoinClient;
 import io.sampo.cluster.control.metadata.ClusterState;
@@ -133,7 +134,9 @@ final class MetadataBootstrap {
   private MetadataServices clustered(DistributedModeSettings setup, Executor joins) {
     PeerAuthActivator.start(
         setup.network().auth(), self, metadata, disk, settings.storagePath(), joins);
-    var network = PeerNetwork.start(setup.network(), setup.failureTimeout(), settings.nanoTime());
+    var network =
+        PeerNetwork.start(
+            setup.network(), settings.get(ClusterKeys.SILENCE_LIMIT), settings.nanoTime());
     try {
       return clustered(setup, network, joins);
     } catch (RuntimeException e) {
@@ -144,7 +147,7 @@ final class MetadataBootstrap {
 
   private MetadataServices clustered(
       DistributedModeSettings setup, PeerNetwork network, Executor joins) {
-    var liveness = new PeerLivenessTracker(setup.failureTimeout());
+    var liveness = new PeerLivenessTracker(settings.get(ClusterKeys.SILENCE_LIMIT));
     liveness.onBeat(new ClockSkewLogger(liveness.clocks(), settings.clock(), settings.nanoTime()));
     var admitted =
         setup.bootstrap().flatMap(at -> joinIfNeeded(setup, PeerAddress.of(at), network));
@@ -163,7 +166,9 @@ final class MetadataBootstrap {
             : MetadataRaftGroupFactory.start(
                 folder,
                 start,
-                new RaftSettings(setup.failureTimeout(), Math.toIntExact(setup.compactEntries())),
+                new RaftSettings(
+                    settings.get(ClusterKeys.SILENCE_LIMIT),
+                    Math.toIntExact(settings.get(ClusterKeys.COMPACT_WAL_ENTRIES))),
                 transport,
                 metadata,
                 settings.metrics().raft());
@@ -275,7 +280,7 @@ final class MetadataBootstrap {
     LOG.info(
         "Joining the cluster through bootstrap peer {}, with a timeout of {} s",
         bootstrap,
-        setup.bootstrapTimeout().toSeconds());
+        settings.get(ClusterKeys.BOOTSTRAP_TIMEOUT).toSeconds());
     try {
       return joining.join(
           self,
@@ -284,7 +289,7 @@ final class MetadataBootstrap {
           null,
           settings.uuids().get(),
           List.of(bootstrap),
-          setup.bootstrapTimeout());
+          settings.get(ClusterKeys.BOOTSTRAP_TIMEOUT));
     } catch (JoinClient.JoinFailedException e) {
       throw new ClusterJoinException(String.valueOf(e.getMessage()));
     }

@@ -9,6 +9,9 @@ import io.sampo.cluster.api.monitoring.PeerResources;
 import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.requests.RequestHistory;
+import io.sampo.cluster.api.settings.ServiceKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.backup.SnapshotOperationCounters;
 import io.sampo.cluster.backup.SnapshotService;
 import io.sampo.cluster.backup.incremental.BackupService;
@@ -73,12 +76,15 @@ final class NodeApiFactory {
 
   /** Creates the services that enforce resource quotas and collect reports for the issues API. */
   QuotaAndIssueServices upkeep() {
-    var care = settings.mode().upkeep();
     var quotas =
         new NodeQuotaEnforcer(
-            care.quotas(),
+            new QuotaConfig(
+                settings.get(StorageKeys.QUOTAS_ENABLED),
+                settings.get(StorageKeys.QUOTA_MEMORY_PERCENT).orElse(null),
+                settings.get(StorageKeys.QUOTA_DISK_PERCENT).orElse(null),
+                settings.get(StorageKeys.QUOTA_MARGIN_PERCENT).orElse(null)),
             new CatalogQuotaStore(catalog, plane.gateway()),
-            care.usage(),
+            settings.usage(),
             settings.nanoTime());
     var upkeep =
         new QuotaAndIssueServices(
@@ -86,7 +92,10 @@ final class NodeApiFactory {
             new PeerQuotaChecker(
                 quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
             new IssueRegistry(
-                catalog::state, data.registry()::find, settings.clock(), care.slowRead()));
+                catalog::state,
+                data.registry()::find,
+                settings.clock(),
+                settings.get(ServiceKeys.SLOW_QUERY_TIME)));
     upkeep.issues().watchClocks(plane.peers()::clockSkews);
     upkeep.issues().watchRecall(data.recall()::reports);
     upkeep.issues().watchRepairs(data.repairs());
@@ -100,7 +109,7 @@ final class NodeApiFactory {
             executors.gathers(),
             settings.metrics().inference(),
             settings.memory().limitBytes(),
-            settings.searchTimeout(),
+            settings.get(StorageKeys.SEARCH_TIMEOUT),
             settings.nanoTime(),
             settings.clock()));
   }
@@ -118,15 +127,13 @@ final class NodeApiFactory {
             data.replication(),
             data.host(),
             settings.defaults(),
-            settings.mode().transfers(),
+            settings.transfers(),
             self,
             settings.uuids(),
             executors.reads(),
             executors.management(),
             executors.gathers(),
-            settings.searchTimeout(),
-            settings.mode().maxConcurrentUpdates(),
-            settings.mode().resharding(),
+            settings.config(),
             settings.nanoTime(),
             upkeep,
             inference,
@@ -275,7 +282,7 @@ final class NodeApiFactory {
                     settings.memory(),
                     settings.uuids(),
                     data.repairs()::add),
-                settings.mode().recoveryMode().isEmpty(),
+                settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
                 executors.restores()),
             data.files(),
             plane.files(),

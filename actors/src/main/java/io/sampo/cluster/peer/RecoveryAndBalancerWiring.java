@@ -1,6 +1,8 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.CommandBatcher;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
@@ -9,7 +11,6 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.data.collection.ReshardingAdmission;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
-import io.sampo.cluster.placement.balance.BalanceSettings;
 import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.placement.balance.ShardSplitter;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
@@ -62,23 +63,19 @@ final class RecoveryAndBalancerWiring {
    * @param uses fetches replica sizes and search load from all peers
    */
   Balancer start(
-      BalanceSettings balance,
-      RaftGroup group,
-      Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
-      Executor executor) {
+      RaftGroup group, Supplier<CompletionStage<List<ReplicaLoadReport>>> uses, Executor executor) {
     var started =
         new Balancer(
             new Balancer.Dependencies(
                 self,
-                balance,
-                settings.mode().listener(),
+                settings.config(),
                 metadata,
                 peer -> silence(peer).isPresent(),
                 () -> voters(group),
                 peers::isRemoved,
                 new CommandBatcher(propose)::submit,
                 uses,
-                splitter(balance),
+                splitter(),
                 settings.nanoTime(),
                 executor));
     started.start();
@@ -92,8 +89,8 @@ final class RecoveryAndBalancerWiring {
         Set.copyOf(peers.alive()));
   }
 
-  private ShardSplitter splitter(BalanceSettings balance) {
-    boolean isAllowed = settings.mode().resharding();
+  private ShardSplitter splitter() {
+    boolean isAllowed = settings.get(ClusterKeys.RESHARDING_ENABLED);
     var admission =
         new ReshardingAdmission(
             metadata.catalog(),
@@ -102,7 +99,7 @@ final class RecoveryAndBalancerWiring {
             settings.uuids(),
             isAllowed);
     return new ShardSplitter(
-        isAllowed ? balance.maxShardBytes() : 0,
+        isAllowed ? settings.get(ClusterKeys.MAX_SHARD_BYTES) : 0,
         (entry, split) ->
             propose.apply(
                 admission.command(
@@ -110,7 +107,7 @@ final class RecoveryAndBalancerWiring {
   }
 
   RecoveryScheduler.Dependencies recoveries() {
-    var policy = settings.mode().transfers();
+    var policy = settings.transfers();
     return new RecoveryScheduler.Dependencies(
         () -> policy,
         this::silence,
@@ -142,7 +139,7 @@ final class RecoveryAndBalancerWiring {
   }
 
   boolean opensNothing() {
-    return settings.mode().recoveryMode().isPresent();
+    return settings.get(StorageKeys.RECOVERY_MODE).isPresent();
   }
 
   /**

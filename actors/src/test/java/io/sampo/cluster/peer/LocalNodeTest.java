@@ -11,13 +11,10 @@ import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.VectorInput;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.upkeep.Issue;
-import io.sampo.cluster.backup.SnapshotSettings;
-import io.sampo.cluster.data.collection.CollectionDefaults;
-import io.sampo.cluster.inference.InferenceSettings;
 import io.sampo.cluster.monitoring.telemetry.TestInstruments;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -42,15 +39,11 @@ import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -95,25 +88,10 @@ class LocalNodeTest {
         await(
             LocalNode.start(
                 kit.system(),
-                new LocalNode.Settings(
-                    storage,
-                    new SnapshotSettings(storage.resolve("snapshots"), true),
-                    InferenceSettings.NONE,
-                    CollectionDefaults.BUILT_IN,
-                    Long.MAX_VALUE,
-                    Duration.ofSeconds(10),
-                    2,
-                    1,
-                    1,
-                    InstantSource.system(),
-                    UUID::randomUUID,
-                    () -> 4711,
-                    config -> config.toString().getBytes(StandardCharsets.UTF_8),
-                    System::nanoTime,
-                    NodeRoleAndLimits.NORMAL,
-                    new NodeMetrics(instruments),
-                    MemoryBudget.unlimited(),
-                    Optional.empty())));
+                new TestSettings(storage)
+                    .with(StorageKeys.SEARCH_THREADS, 2)
+                    .instruments(instruments)
+                    .build(4711)));
     await(node().loaded());
   }
 

@@ -18,15 +18,12 @@ import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.api.settings.StorageKeys.SnapshotStorage;
 import io.sampo.cluster.backup.SnapshotOperationCounters;
-import io.sampo.cluster.backup.SnapshotSettings;
 import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.collection.CollectionDefaults;
-import io.sampo.cluster.inference.InferenceSettings;
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -57,12 +54,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -71,7 +66,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -120,25 +114,14 @@ class LocalSnapshotsTest {
         await(
             LocalNode.start(
                 kit.system(),
-                new LocalNode.Settings(
-                    folder.resolve("storage"),
-                    new SnapshotSettings(folder.resolve("snapshots"), true, bucket, linked),
-                    InferenceSettings.NONE,
-                    CollectionDefaults.BUILT_IN,
-                    Long.MAX_VALUE,
-                    Duration.ofSeconds(10),
-                    2,
-                    1,
-                    1,
-                    InstantSource.system(),
-                    UUID::randomUUID,
-                    () -> 4711,
-                    config -> config.toString().getBytes(StandardCharsets.UTF_8),
-                    System::nanoTime,
-                    NodeRoleAndLimits.NORMAL,
-                    new NodeMetrics(new TestInstruments()),
-                    MemoryBudget.unlimited(),
-                    Optional.empty())));
+                new TestSettings(folder.resolve("storage"))
+                    .with(StorageKeys.SNAPSHOTS_PATH, folder.resolve("snapshots").toString())
+                    .with(
+                        StorageKeys.SNAPSHOTS_STORAGE,
+                        linked ? SnapshotStorage.LINKS : SnapshotStorage.LOCAL)
+                    .with(StorageKeys.SEARCH_THREADS, 2)
+                    .bucket(bucket)
+                    .build(4711)));
     await(node().loaded());
   }
 

@@ -6,24 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.ClusterStatus;
-import io.sampo.cluster.backup.SnapshotSettings;
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
-import io.sampo.cluster.data.collection.CollectionDefaults;
-import io.sampo.cluster.inference.InferenceSettings;
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
-import io.sampo.cluster.placement.balance.BalanceSettings;
 import io.sampo.cluster.wire.TestPeer;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -68,38 +61,17 @@ class SolePeerTest {
             URI,
             Optional.empty(),
             reinit,
-            Duration.ofSeconds(2),
-            5,
-            128,
-            Duration.ofSeconds(5),
             "1.19.0",
             TestPeer.settings(0),
-            0,
-            BalanceSettings.DEFAULTS,
             SolePeerTest::controlSystem);
     var node =
         get(
             LocalNode.start(
                 system,
-                new LocalNode.Settings(
-                    storage,
-                    new SnapshotSettings(storage.resolve("snapshots"), true),
-                    InferenceSettings.NONE,
-                    CollectionDefaults.BUILT_IN,
-                    Long.MAX_VALUE,
-                    Duration.ofSeconds(10),
-                    1,
-                    1,
-                    1,
-                    InstantSource.system(),
-                    UUID::randomUUID,
-                    SELF::value,
-                    _ -> new byte[0],
-                    System::nanoTime,
-                    NodeRoleAndLimits.NORMAL,
-                    new NodeMetrics(new TestInstruments()),
-                    MemoryBudget.unlimited(),
-                    Optional.of(setup))));
+                new TestSettings(storage)
+                    .with(ClusterKeys.BOOTSTRAP_TIMEOUT, Duration.ofSeconds(5))
+                    .cluster(setup)
+                    .build(SELF.value())));
     return new Running(node, system);
   }
 

@@ -1,15 +1,13 @@
 package io.sampo.cluster.peer;
 
 import com.typesafe.config.ConfigFactory;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.SnapshotSettings;
 import io.sampo.cluster.backup.store.S3BucketSettings;
-import io.sampo.cluster.data.collection.CollectionDefaults;
-import io.sampo.cluster.inference.InferenceSettings;
 import io.sampo.cluster.monitoring.telemetry.TestInstruments;
-import io.sampo.cluster.placement.balance.BalanceSettings;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
-import io.sampo.runtime.http.HttpConnector;
 import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
@@ -28,7 +26,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -215,7 +212,6 @@ record TestNode(
       TestInstruments instruments,
       ResidencySettings residency,
       DiskLimits disk) {
-    var normal = NodeRoleAndLimits.NORMAL;
     var storage = folder.resolve("peer-" + id);
     var uri = "http://127.0.0.1:" + port;
     var system =
@@ -233,55 +229,23 @@ record TestNode(
             uri,
             bootstrap,
             false,
-            Duration.ofSeconds(2),
-            5,
-            128,
-            PATIENCE,
             "1.20.0",
             TestPeer.settings(port),
-            bytesPerSecond,
-            BalanceSettings.DEFAULTS,
             () -> control.updateAndGet(_ -> SolePeerTest.controlSystem()));
-    var memory = MemoryBudget.unlimited();
-    var node =
-        get(
-            LocalNode.start(
-                system,
-                new LocalNode.Settings(
-                    storage,
-                    new SnapshotSettings(
-                        storage.resolve("snapshots"),
-                        true,
-                        bucket,
-                        false,
-                        HttpConnector.DEFAULT,
-                        ARCHIVE_INTERVAL,
-                        disk.archiveRoom()),
-                    InferenceSettings.NONE,
-                    CollectionDefaults.BUILT_IN,
-                    Long.MAX_VALUE,
-                    PATIENCE,
-                    1,
-                    1,
-                    1,
-                    clock,
-                    UUID::randomUUID,
-                    () -> id,
-                    _ -> new byte[0],
-                    System::nanoTime,
-                    new NodeRoleAndLimits(
-                        normal.listener(),
-                        normal.recoveryMode(),
-                        normal.maxConcurrentUpdates(),
-                        normal.resharding(),
-                        normal.transfers(),
-                        normal.optimizers(),
-                        normal.scrubBytesPerSecond(),
-                        residency,
-                        normal.upkeep()),
-                    new NodeMetrics(instruments),
-                    memory,
-                    Optional.of(setup))));
-    return new TestNode(new PeerId(id), port, uri, node, system, control, memory);
+    var settings =
+        new TestSettings(storage)
+            .with(StorageKeys.ARCHIVE_INTERVAL, ARCHIVE_INTERVAL)
+            .with(StorageKeys.SEARCH_TIMEOUT, PATIENCE)
+            .with(ClusterKeys.BOOTSTRAP_TIMEOUT, PATIENCE)
+            .with(ClusterKeys.TRANSFER_BYTES_PER_SECOND, bytesPerSecond)
+            .bucket(bucket)
+            .archiveRoom(disk.archiveRoom())
+            .residency(residency)
+            .clock(clock)
+            .instruments(instruments)
+            .cluster(setup)
+            .build(id);
+    var node = get(LocalNode.start(system, settings));
+    return new TestNode(new PeerId(id), port, uri, node, system, control, settings.memory());
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.cluster.raft;
 
-import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
@@ -14,10 +14,10 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.control.ring.ReplicaPlacement;
-import io.sampo.cluster.placement.balance.BalanceSettings;
 import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.placement.balance.ShardSplitter;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -38,8 +38,10 @@ final class SimCatalog {
   private static final int REPLICAS = 3;
   private static final int SHARDS_PER_COLLECTION = 50;
   private static final UUID WRITER = new UUID(15, 16);
-  private static final BalanceSettings SETTINGS =
-      new BalanceSettings(BalanceMode.PLAN, Duration.ofSeconds(10), 50, "", 0);
+  private static final NodeConfig CONFIG =
+      NodeConfig.DEFAULTS
+          .with(ClusterKeys.RECOVERY_GRACE, Duration.ofSeconds(10))
+          .with(ClusterKeys.BALANCE_MAX_TRANSFERS, 50);
 
   private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
   private final MetadataStateMachine machine =
@@ -73,8 +75,7 @@ final class SimCatalog {
         new Balancer(
             new Balancer.Dependencies(
                 peers.getFirst(),
-                SETTINGS,
-                false,
+                CONFIG,
                 metadata,
                 alive,
                 () -> new RaftVoterLiveness(Set.of(), Set.of()),

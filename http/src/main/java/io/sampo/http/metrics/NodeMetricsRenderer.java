@@ -7,6 +7,7 @@ import io.sampo.cluster.api.monitoring.CollectionTelemetry.Local;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
 import io.sampo.cluster.api.monitoring.ProcessTelemetry;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.SnapshotOperationCounters.Counts;
 import io.sampo.cluster.monitoring.telemetry.NodeTelemetry.View;
 import io.sampo.storage.shard.ShardStats;
@@ -57,7 +58,7 @@ public final class NodeMetricsRenderer {
     out.gauge("app_info", "Always 1; the labels give the Qdrant API version that is served.")
         .sample(1, "name", "qdrant", "version", view.facts().version());
     out.gauge("app_status_recovery_mode", "1 if the node runs in recovery mode.")
-        .sample(view.facts().recoveryMode() ? 1 : 0);
+        .sample(view.facts().config().get(StorageKeys.RECOVERY_MODE).isPresent() ? 1 : 0);
     out.gauge("collections_total", "Number of collections.").sample(view.collections().size());
     var quotas = out.gauge("quota_exceeded", "1 if the quota of the resource is exceeded.");
     quota(quotas, "resident_memory", view.quotas().memoryExceeded());

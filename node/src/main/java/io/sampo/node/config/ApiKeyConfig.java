@@ -1,12 +1,27 @@
 package io.sampo.node.config;
 
+import static io.sampo.runtime.settings.ConfigType.FLAG;
+
 import io.sampo.cluster.api.access.ApiKeyAuthenticator;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.wire.PeerApiKeys;
+import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.runtime.settings.KeyGroup;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads the API key and JWT settings. */
 final class ApiKeyConfig {
+  static final KeyGroup KEYS = new KeyGroup();
+
+  private static final ConfigKey<Optional<String>> API_KEY = KEYS.secret("service.api_key");
+  private static final ConfigKey<Optional<String>> ALT_API_KEY = KEYS.secret("service.alt_api_key");
+  private static final ConfigKey<Optional<String>> READ_ONLY_API_KEY =
+      KEYS.secret("service.read_only_api_key");
+  private static final ConfigKey<Boolean> JWT_RBAC = KEYS.declare("service.jwt_rbac", FLAG, false);
+
   private ApiKeyConfig() {}
 
   /**
@@ -14,18 +29,31 @@ final class ApiKeyConfig {
    * access but would have no effect.
    */
   static List<ConfigError> faults(MergedConfig from) {
-    if (from.flag("service.jwt_rbac") && full(from).isEmpty()) {
+    if (from.get(JWT_RBAC) && full(from).isEmpty()) {
       return List.of(
           new ConfigError(
-              "service.jwt_rbac is true, but service.api_key, with which tokens are signed, is not"
-                  + " given"));
+              "%s is true, but %s, with which tokens are signed, is not given"
+                  .formatted(JWT_RBAC, API_KEY)));
     }
     return List.of();
   }
 
+  /** Returns a warning if clients need a key, but the ports between peers do not. */
+  static Optional<String> warning(MergedConfig from) {
+    var enforce = ServiceKeys.ENFORCE_INTERNAL_AUTH;
+    if (of(from).areRequired()
+        && from.get(ClusterKeys.ENABLED)
+        && !from.get(ClusterKeys.P2P_TLS)
+        && (full(from).isEmpty() || !from.get(enforce))) {
+      return Optional.of(
+          "The ports between peers accept any connection. To protect them, set %s and %s, or %s"
+              .formatted(API_KEY, enforce, ClusterKeys.P2P_TLS));
+    }
+    return Optional.empty();
+  }
+
   static ApiKeyAuthenticator of(MergedConfig from) {
-    return ApiKeyAuthenticator.of(
-        full(from), from.optionalText("service.read_only_api_key"), from.flag("service.jwt_rbac"));
+    return ApiKeyAuthenticator.of(full(from), from.get(READ_ONLY_API_KEY), from.get(JWT_RBAC));
   }
 
   /**
@@ -37,8 +65,6 @@ final class ApiKeyConfig {
   }
 
   private static List<String> full(MergedConfig from) {
-    return Stream.of("service.api_key", "service.alt_api_key")
-        .flatMap(key -> from.optionalText(key).stream())
-        .toList();
+    return Stream.of(API_KEY, ALT_API_KEY).flatMap(key -> from.get(key).stream()).toList();
   }
 }

@@ -5,7 +5,7 @@ import io.sampo.runtime.settings.ConfigKey;
 /** A configuration error: one line with the location, the key, the value and the violated rule. */
 public record ConfigError(String text) {
 
-  static ConfigError of(ConfigEntry entry, ConfigKey key, String rule) {
+  static ConfigError of(ConfigEntry entry, ConfigKey<?> key, String rule) {
     var value =
         switch (entry.value()) {
           case ConfigEntry.RawValue.Scalar _ when key.secret() -> "a value that is not shown";

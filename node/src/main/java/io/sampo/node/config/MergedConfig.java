@@ -4,19 +4,18 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.config.ConfigEntry.RawValue;
 import io.sampo.runtime.settings.ConfigKey;
-import io.sampo.runtime.settings.ConfigKey.Support;
 import io.sampo.runtime.settings.ConfigSyntax;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.runtime.settings.OptionValues;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The validated, effective value of every known key after all configuration layers are merged. */
@@ -24,7 +23,6 @@ final class MergedConfig {
   private final Map<String, @Nullable Object> values = new HashMap<>();
   private final List<ConfigError> faults = new ArrayList<>();
   private final List<String> unknown = new ArrayList<>();
-  private final TreeSet<String> withoutEffect = new TreeSet<>();
 
   /** The config sections that appear in a YAML file, even without any keys. */
   private final Set<String> sections = new HashSet<>();
@@ -45,7 +43,6 @@ final class MergedConfig {
       merged.faults.addAll(layer.faults());
       layer.entries().forEach(merged::applyEntry);
     }
-    ConfigKeyRegistry.all().forEach(merged::checkSupport);
     return merged;
   }
 
@@ -55,12 +52,12 @@ final class MergedConfig {
         ConfigKeyRegistry.find(path).or(() -> ConfigKeyRegistry.enclosingFreeFormSection(path));
     var parent = ConfigKeyRegistry.find(path.substring(0, Math.max(0, path.lastIndexOf('.'))));
     if (key.isPresent()) {
-      var kind = key.get().kind();
-      if (!(kind instanceof ConfigSyntax.Tree || kind instanceof ConfigSyntax.Options)
+      var syntax = key.get().syntax();
+      if (!(syntax instanceof ConfigSyntax.Tree || syntax instanceof ConfigSyntax.Options)
           || !(entry.value() instanceof RawValue.Section)) {
         read(entry, key.get());
       }
-    } else if (parent.isPresent() && parent.get().kind() instanceof ConfigSyntax.Options) {
+    } else if (parent.isPresent() && parent.get().syntax() instanceof ConfigSyntax.Options) {
       readOption(entry, parent.get());
     } else if (ConfigKeyRegistry.isSection(path)) {
       switch (entry.value()) {
@@ -83,33 +80,36 @@ final class MergedConfig {
     }
   }
 
-  private void read(ConfigEntry entry, ConfigKey key) {
+  private void read(ConfigEntry entry, ConfigKey<?> key) {
     switch (entry.value()) {
       case RawValue.Scalar(var text) when text.isBlank() && !key.mayBeEmpty() -> {
         // an empty environment variable leaves the earlier value in place
       }
       case RawValue.Scalar(var text) ->
-          key.kind()
+          key.syntax()
               .read(key.secret() ? text.strip() : text)
               .ifPresentOrElse(
                   value -> values.put(key.path(), value),
-                  () -> faults.add(ConfigError.of(entry, key, key.kind().rule())));
+                  () -> faults.add(ConfigError.of(entry, key, key.syntax().rule())));
       case RawValue.Null _ -> values.put(key.path(), key.nullable() ? null : key.builtIn());
       case RawValue.Sequence(var scalars)
-          when scalars.isPresent() && key.kind() instanceof ConfigSyntax.TextList ->
+          when scalars.isPresent() && key.syntax() instanceof ConfigSyntax.TextList ->
           values.put(key.path(), String.join(",", scalars.get()));
       case RawValue.Sequence _, RawValue.Section _ -> {
-        if (!(key.kind() instanceof ConfigSyntax.Tree)) {
-          faults.add(ConfigError.of(entry, key, key.kind().rule()));
+        if (!(key.syntax() instanceof ConfigSyntax.Tree)) {
+          faults.add(ConfigError.of(entry, key, key.syntax().rule()));
         }
         values.put(key.path(), "a section");
       }
     }
   }
 
-  private void readOption(ConfigEntry entry, ConfigKey parent) {
+  private void readOption(ConfigEntry entry, ConfigKey<?> parent) {
     var name = entry.path().substring(parent.path().length() + 1);
-    var options = options(parent.path());
+    var options =
+        values.get(parent.path()) instanceof ObjectNode earlier
+            ? earlier
+            : JsonNodeFactory.instance.objectNode();
     switch (entry.value()) {
       case RawValue.Scalar(var text) -> options.set(name, OptionValues.read(text));
       case RawValue.Null _ -> options.remove(name);
@@ -117,18 +117,6 @@ final class MergedConfig {
           faults.add(ConfigError.of(entry, parent.at(entry.path()), "must be a plain value"));
     }
     values.put(parent.path(), options);
-  }
-
-  private void checkSupport(ConfigKey key) {
-    var value = values.get(key.path());
-    switch (key.use()) {
-      case Support.Effective _ -> {}
-      case Support.NoEffectYet _ -> {
-        if (value != null && !value.equals(key.builtIn())) {
-          withoutEffect.add(key.path());
-        }
-      }
-    }
   }
 
   List<ConfigError> faults() {
@@ -142,38 +130,29 @@ final class MergedConfig {
 
   /** Returns the keys that differ from their defaults but have no effect in this version. */
   List<String> withoutEffect() {
-    return List.copyOf(withoutEffect);
+    return IgnoredKeys.KEYS.keys().stream()
+        .filter(key -> !Objects.equals(values.get(key.path()), key.builtIn()))
+        .map(ConfigKey::path)
+        .sorted()
+        .toList();
   }
 
-  boolean flag(String path) {
-    return (Boolean) required(path);
+  /** Reads a key of a configuration that has no {@link #faults}. */
+  <T> T get(ConfigKey<T> key) {
+    return key.valueOf(values.get(key.path()));
   }
 
-  long whole(String path) {
-    return (Long) required(path);
+  <T> @Nullable T orNull(ConfigKey<Optional<T>> key) {
+    return get(key).orElse(null);
   }
 
-  double decimal(String path) {
-    return (Double) required(path);
-  }
-
-  String text(String path) {
-    return (String) required(path);
-  }
-
-  @Nullable Long wholeOrNull(String path) {
-    return (Long) values.get(path);
-  }
-
-  @Nullable Integer intOrNull(String path) {
-    var number = wholeOrNull(path);
-    return number == null ? null : number.intValue();
-  }
-
-  <E extends Enum<E>> @Nullable E wordOrNull(String path, Class<E> words) {
-    return optionalText(path)
-        .map(word -> Enum.valueOf(words, word.toUpperCase(Locale.ROOT)))
-        .orElse(null);
+  /** Returns the values of the keys that other packages read. */
+  NodeConfig shared(Path workingFolder) {
+    var shared = new HashMap<String, Object>();
+    for (var group : ConfigKeyRegistry.SHARED) {
+      group.keys().forEach(key -> shared.put(key.path(), get(key)));
+    }
+    return new NodeConfig(workingFolder, shared);
   }
 
   /** Returns true if a file mentions the section, or any key in it has a value. */
@@ -195,39 +174,5 @@ final class MergedConfig {
         .distinct()
         .sorted()
         .toList();
-  }
-
-  List<String> textList(String path) {
-    return Stream.of(optionalText(path).orElse("").split(","))
-        .map(String::strip)
-        .filter(text -> !text.isEmpty())
-        .distinct()
-        .toList();
-  }
-
-  ObjectNode options(String path) {
-    return values.get(path) instanceof ObjectNode options
-        ? options
-        : JsonNodeFactory.instance.objectNode();
-  }
-
-  @Nullable Double decimalOrNull(String path) {
-    return (Double) values.get(path);
-  }
-
-  @Nullable Boolean flagOrNull(String path) {
-    return (Boolean) values.get(path);
-  }
-
-  Optional<String> optionalText(String path) {
-    return Optional.ofNullable((String) values.get(path)).filter(text -> !text.isEmpty());
-  }
-
-  private Object required(String path) {
-    var value = values.get(path);
-    if (value != null) {
-      return value;
-    }
-    throw new IllegalStateException(path + " has no built-in value");
   }
 }

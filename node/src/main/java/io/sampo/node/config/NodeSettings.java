@@ -1,19 +1,54 @@
 package io.sampo.node.config;
 
+import io.sampo.cluster.api.access.ApiKeyAuthenticator;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.ServiceKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.backup.store.S3BucketSettings;
+import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.inference.InferenceSettings;
 import io.sampo.cluster.standby.remote.RemoteSettings;
+import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.node.network.OutboundSettings;
 import io.sampo.node.tracing.TracingSettings;
+import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.runtime.settings.NodeConfig;
+import io.sampo.storage.schema.OptimizersConfig;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** All validated settings of a node. */
+/**
+ * A node's validated configuration: the values that are read by key, and those that come from
+ * several keys, files or environment variables.
+ *
+ * @param bucket stores finished snapshots, unless they are stored locally
+ * @param optimizersOverwrite overrides the optimizer settings of all collections on this node
+ */
 public record NodeSettings(
-    LogSettings log,
-    StorageSettings storage,
-    ServiceSettings service,
-    ClusterSettings cluster,
+    NodeConfig config,
+    ApiKeyAuthenticator clientKeys,
+    PeerApiKeys peerKeys,
+    Optional<TlsConfig.Clients> clientTls,
+    Optional<TlsConfig.Peers> peerTls,
+    Optional<S3BucketSettings> bucket,
+    CollectionDefaults defaults,
+    OptimizersConfig optimizersOverwrite,
     InferenceSettings inference,
     List<RemoteSettings> remotes,
     Optional<TracingSettings> tracing,
-    OutboundSettings outbound) {}
+    OutboundSettings outbound) {
+
+  public <T> T get(ConfigKey<T> key) {
+    return config.get(key);
+  }
+
+  public Path storagePath() {
+    return config.path(StorageKeys.STORAGE_PATH);
+  }
+
+  /** Returns the interface on which this peer listens for the others. */
+  public String peerHost() {
+    return get(ClusterKeys.P2P_HOST).orElse(get(ServiceKeys.HOST));
+  }
+}

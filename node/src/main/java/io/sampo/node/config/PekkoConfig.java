@@ -2,13 +2,13 @@ package io.sampo.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
 import io.sampo.cluster.wire.NetworkSettings;
-import io.sampo.node.config.ClusterSettings.Tls;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -168,21 +168,20 @@ public final class PekkoConfig {
   }
 
   private static Map<String, Object> local(NodeSettings settings) {
-    var storage = settings.storage();
     var own = new HashMap<String, Object>();
-    own.put("pekko.loglevel", settings.log().level().map(PekkoConfig::pekkoLevel).orElse("OFF"));
+    own.put("pekko.loglevel", pekkoLevel(LogKeys.level(settings.config())));
     own.put("pekko.scheduler.implementation", TicklessScheduler.class.getName());
-    own.put("sampo.journal.dir", storage.storagePath().resolve("journal").toString());
+    own.put("sampo.journal.dir", settings.storagePath().resolve("journal").toString());
     // Flushed WAL is retained only for other replicas to catch up, so a standalone node needs none.
     own.put(
-        "sampo.journal.history-bytes", settings.cluster().enabled() ? storage.historyBytes() : 0L);
-    own.put("sampo.journal.changes-bytes", storage.changesBytes());
-    own.put("sampo.journal.fsync", storage.fsync().name().toLowerCase(Locale.ROOT));
+        "sampo.journal.history-bytes",
+        settings.get(ClusterKeys.ENABLED) ? settings.get(StorageKeys.WAL_HISTORY_BYTES) : 0L);
+    own.put("sampo.journal.changes-bytes", settings.get(StorageKeys.WAL_CHANGES_BYTES));
+    own.put("sampo.journal.fsync", settings.get(StorageKeys.WAL_FSYNC));
     return own;
   }
 
   private static Map<String, Object> artery(NodeSettings settings, String host, int port) {
-    var cluster = settings.cluster();
     var own = new HashMap<String, Object>();
     own.put("pekko.actor.allow-java-serialization", "off");
     own.put("pekko.coordinated-shutdown.exit-jvm", "off");
@@ -197,10 +196,10 @@ public final class PekkoConfig {
         artery + "trusted-selection-paths",
         Stream.concat(TRUSTED_PATHS.stream(), CollectionSupervisorShardRegion.REMOTE_PATHS.stream())
             .toList());
-    own.put(artery + "transport", cluster.tls().isPresent() ? "tls-tcp" : "tcp");
+    own.put(artery + "transport", settings.peerTls().isPresent() ? "tls-tcp" : "tcp");
     own.put(artery + "canonical.hostname", host);
     own.put(artery + "canonical.port", port);
-    own.put(artery + "bind.hostname", cluster.host());
+    own.put(artery + "bind.hostname", settings.peerHost());
     own.put(artery + "bind.port", port);
     own.put(artery + "bind.bind-timeout", "30s"); // the default is too short on a busy machine
     own.put(artery + "advanced.maximum-frame-size", MAX_FRAME);
@@ -213,12 +212,14 @@ public final class PekkoConfig {
     own.put(artery + "advanced.handshake-retry-interval", RECONNECT_INTERVAL);
     own.put(artery + "advanced.inject-handshake-interval", HANDSHAKE_INTERVAL);
     own.put(artery + "advanced.tcp.outbound-restart-backoff", RECONNECT_INTERVAL);
-    own.put(artery + "advanced.tcp.connection-timeout", millis(cluster.connectTimeout()));
-    cluster.tls().ifPresent(tls -> own.putAll(ssl(tls)));
+    own.put(
+        artery + "advanced.tcp.connection-timeout",
+        millis(settings.get(ClusterKeys.CONNECTION_TIMEOUT)));
+    settings.peerTls().ifPresent(tls -> own.putAll(ssl(tls)));
     return own;
   }
 
-  private static Map<String, Object> ssl(Tls tls) {
+  private static Map<String, Object> ssl(TlsConfig.Peers tls) {
     var own = new HashMap<String, Object>();
     own.put("pekko.remote.artery.ssl.ssl-engine-provider", PeerTlsEngineProvider.class.getName());
     own.put(PeerTlsEngineProvider.PATH + ".certificate", tls.certificate().toString());
@@ -251,12 +252,11 @@ public final class PekkoConfig {
     return config.withValue(SERIALIZERS, serializers).withValue(BINDINGS, bindings);
   }
 
-  private static String pekkoLevel(org.slf4j.event.Level level) {
+  private static String pekkoLevel(String level) {
     return switch (level) {
-      case ERROR -> "ERROR";
-      case WARN -> "WARNING";
-      case INFO -> "INFO";
-      case DEBUG, TRACE -> "DEBUG";
+      case "WARN" -> "WARNING";
+      case "TRACE" -> "DEBUG";
+      default -> level;
     };
   }
 }

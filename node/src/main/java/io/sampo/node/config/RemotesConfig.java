@@ -1,8 +1,13 @@
 package io.sampo.node.config;
 
+import static io.sampo.node.config.ConfigKeyRegistry.named;
+import static io.sampo.runtime.settings.ConfigType.TEXT_LIST;
+
 import io.sampo.cluster.inference.ProviderSettings;
 import io.sampo.cluster.standby.remote.RemoteSettings;
 import io.sampo.runtime.http.LenientUrlParser;
+import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.runtime.settings.KeyGroup;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +16,12 @@ import java.util.regex.Pattern;
 
 /** Reads the {@code remotes} section. Its errors show neither a URL nor a key. */
 final class RemotesConfig {
-  private static final String REMOTES = "remotes";
+  static final String REMOTES = "remotes";
+  static final KeyGroup KEYS = new KeyGroup();
+
+  private static final ConfigKey<Optional<List<String>>> URLS =
+      KEYS.optional(REMOTES + ".name.urls", TEXT_LIST);
+  private static final ConfigKey<Optional<String>> API_KEY = KEYS.secret(REMOTES + ".name.api_key");
 
   /** A remote's name is shown in errors, logs and the cluster's metadata. */
   private static final Pattern NAME = Pattern.compile("[a-z0-9_-]{1,64}");
@@ -25,12 +35,12 @@ final class RemotesConfig {
       if (!NAME.matcher(name).matches()) {
         faults.add(section + " must have a name of at most 64 lower-case letters, digits, _ and -");
       }
-      var urls = from.textList(section + ".urls");
+      var urls = urls(from, name);
       if (urls.isEmpty() || !urls.stream().allMatch(url -> parse(url).isPresent())) {
-        faults.add(section + ".urls must list http or https URLs without a user or a query");
+        faults.add(named(URLS, name) + " must list http or https URLs without a user or a query");
       }
-      if (!from.optionalText(section + ".api_key").map(ProviderSettings::isValidKey).orElse(true)) {
-        faults.add(section + ".api_key must consist of visible ASCII characters");
+      if (!from.get(named(API_KEY, name)).map(ProviderSettings::isValidKey).orElse(true)) {
+        faults.add(named(API_KEY, name) + " must consist of visible ASCII characters");
       }
     }
     return faults.stream().map(ConfigError::new).toList();
@@ -43,11 +53,13 @@ final class RemotesConfig {
             name ->
                 new RemoteSettings(
                     name,
-                    from.textList(REMOTES + '.' + name + ".urls").stream()
-                        .flatMap(url -> parse(url).stream())
-                        .toList(),
-                    from.optionalText(REMOTES + '.' + name + ".api_key")))
+                    urls(from, name).stream().flatMap(url -> parse(url).stream()).toList(),
+                    from.get(named(API_KEY, name))))
         .toList();
+  }
+
+  private static List<String> urls(MergedConfig from, String name) {
+    return from.get(named(URLS, name)).orElse(List.of());
   }
 
   private static Optional<URI> parse(String text) {

@@ -1,8 +1,13 @@
 package io.sampo.node.config;
 
+import static io.sampo.runtime.settings.ConfigType.TEXT;
+
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.backup.store.S3Credentials;
 import io.sampo.runtime.http.LenientUrlParser;
+import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.runtime.settings.KeyGroup;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,8 +22,17 @@ import java.util.stream.Stream;
  * AWS_} variables supply missing values.
  */
 record S3Config(MergedConfig from, Map<String, String> environment) {
-  private static final String SECTION = "storage.snapshots_config.";
-  private static final String S3 = SECTION + "s3_config.";
+  static final KeyGroup KEYS = new KeyGroup();
+
+  private static final String SECTION = "storage.snapshots_config.s3_config.";
+  private static final ConfigKey<Optional<String>> BUCKET = KEYS.optional(SECTION + "bucket", TEXT);
+  private static final ConfigKey<Optional<String>> PREFIX = KEYS.optional(SECTION + "prefix", TEXT);
+  private static final ConfigKey<Optional<String>> REGION = KEYS.optional(SECTION + "region", TEXT);
+  private static final ConfigKey<Optional<String>> ACCESS_KEY = KEYS.secret(SECTION + "access_key");
+  private static final ConfigKey<Optional<String>> SECRET_KEY = KEYS.secret(SECTION + "secret_key");
+  private static final ConfigKey<Optional<String>> ENDPOINT_URL =
+      KEYS.optional(SECTION + "endpoint_url", TEXT);
+
   private static final String DEFAULT_REGION = "us-east-1";
   private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
   private static final String ROLE = "AWS_ROLE_ARN";
@@ -26,33 +40,32 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   private static final String METADATA_ENDPOINT = "AWS_EC2_METADATA_SERVICE_ENDPOINT";
 
   /** The environment variables for each key; the first one that is set wins. */
-  private static final Map<String, List<String>> VARIABLES =
+  private static final Map<ConfigKey<Optional<String>>, List<String>> VARIABLES =
       Map.of(
-          "region", List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
-          "endpoint_url", List.of("AWS_ENDPOINT", "AWS_ENDPOINT_URL"),
-          "access_key", List.of("AWS_ACCESS_KEY_ID"),
-          "secret_key", List.of("AWS_SECRET_ACCESS_KEY"));
+          REGION, List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
+          ENDPOINT_URL, List.of("AWS_ENDPOINT", "AWS_ENDPOINT_URL"),
+          ACCESS_KEY, List.of("AWS_ACCESS_KEY_ID"),
+          SECRET_KEY, List.of("AWS_SECRET_ACCESS_KEY"));
 
   /** Returns the errors in the S3 settings. */
   List<ConfigError> faults() {
     var faults = new ArrayList<ConfigError>();
     if (isWanted()) {
-      for (var key :
-          usesKeys() ? List.of("bucket", "access_key", "secret_key") : List.of("bucket")) {
+      for (var key : usesKeys() ? List.of(BUCKET, ACCESS_KEY, SECRET_KEY) : List.of(BUCKET)) {
         if (value(key).isEmpty()) {
           faults.add(
               new ConfigError(
-                  SECTION + "snapshots_storage is \"s3\", but " + S3 + key + " is not given"));
+                  StorageKeys.SNAPSHOTS_STORAGE + " is \"s3\", but " + key + " is not given"));
         }
       }
       if (!usesKeys()) {
         faults.addAll(roleFaults());
       }
-      var url = value("endpoint_url");
+      var url = value(ENDPOINT_URL);
       if (url.isPresent() && endpoint().isEmpty()) {
         var source =
-            from.optionalText(S3 + "endpoint_url").isPresent()
-                ? S3 + "endpoint_url"
+            from.get(ENDPOINT_URL).isPresent()
+                ? ENDPOINT_URL.path()
                 : "AWS_ENDPOINT or AWS_ENDPOINT_URL";
         faults.add(
             new ConfigError(
@@ -68,22 +81,22 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
     return isWanted()
         ? Optional.of(
             new S3BucketSettings(
-                value("bucket").orElseThrow(),
-                value("prefix").orElse(""),
-                value("region").orElse(DEFAULT_REGION),
+                value(BUCKET).orElseThrow(),
+                value(PREFIX).orElse(""),
+                value(REGION).orElse(DEFAULT_REGION),
                 credentials(),
                 endpoint()))
         : Optional.empty();
   }
 
   private boolean usesKeys() {
-    return value("access_key").isPresent() || value("secret_key").isPresent();
+    return value(ACCESS_KEY).isPresent() || value(SECRET_KEY).isPresent();
   }
 
   private S3Credentials credentials() {
     if (usesKeys()) {
       return new S3Credentials.Keys(
-          value("access_key").orElseThrow(), value("secret_key").orElseThrow(), sessionToken());
+          value(ACCESS_KEY).orElseThrow(), value(SECRET_KEY).orElseThrow(), sessionToken());
     }
     if (variable(TOKEN_FILE).isPresent()) {
       return new S3Credentials.WebIdentity(
@@ -106,8 +119,8 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
         && variable("AWS_EC2_METADATA_DISABLED").filter(Boolean::parseBoolean).isPresent()) {
       return List.of(
           new ConfigError(
-              S3
-                  + "access_key is not given, and AWS_EC2_METADATA_DISABLED rules out an instance role"));
+              ACCESS_KEY
+                  + " is not given, and AWS_EC2_METADATA_DISABLED rules out an instance role"));
     }
     return Stream.of(STS_ENDPOINT, METADATA_ENDPOINT)
         .filter(name -> variable(name).isPresent() && url(name).isEmpty())
@@ -120,7 +133,7 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   }
 
   private Optional<URI> endpoint() {
-    return value("endpoint_url").flatMap(LenientUrlParser::parse).filter(LenientUrlParser::isHttp);
+    return value(ENDPOINT_URL).flatMap(LenientUrlParser::parse).filter(LenientUrlParser::isHttp);
   }
 
   /**
@@ -130,12 +143,12 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   private Optional<String> sessionToken() {
     var owner = variable("AWS_ACCESS_KEY_ID");
     return variable("AWS_SESSION_TOKEN")
-        .filter(_ -> owner.isEmpty() || owner.equals(value("access_key")));
+        .filter(_ -> owner.isEmpty() || owner.equals(value(ACCESS_KEY)));
   }
 
-  private Optional<String> value(String key) {
+  private Optional<String> value(ConfigKey<Optional<String>> key) {
     return Stream.concat(
-            from.optionalText(S3 + key).stream(),
+            from.get(key).stream(),
             VARIABLES.getOrDefault(key, List.of()).stream()
                 .flatMap(name -> variable(name).stream()))
         .findFirst();
@@ -147,6 +160,6 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   }
 
   private boolean isWanted() {
-    return from.text(SECTION + "snapshots_storage").equals("s3");
+    return from.get(StorageKeys.SNAPSHOTS_STORAGE) == StorageKeys.SnapshotStorage.S3;
   }
 }

@@ -1,10 +1,16 @@
 package io.sampo.node.config;
 
-import io.sampo.node.config.ClusterSettings.Tls;
+import static io.sampo.runtime.settings.ConfigType.FLAG;
+import static io.sampo.runtime.settings.ConfigType.TEXT;
+import static io.sampo.runtime.settings.ConfigType.seconds;
+
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.node.network.ClientSslContexts;
 import io.sampo.node.network.OutboundTls;
 import io.sampo.node.network.PemFileReader;
 import io.sampo.node.network.SystemAuthorities;
+import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.runtime.settings.KeyGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +22,34 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads and validates the PEM files of the {@code tls} section. */
-final class TlsConfig {
-  private static final List<String> OWN = List.of("tls.cert", "tls.key");
-  private static final List<String> ALL = List.of("tls.cert", "tls.key", "tls.ca_cert");
+public final class TlsConfig {
+  static final KeyGroup KEYS = new KeyGroup();
+
+  public static final ConfigKey<Boolean> CLIENT_TLS =
+      KEYS.declare("service.enable_tls", FLAG, false);
+  private static final ConfigKey<Boolean> VERIFY_CLIENTS =
+      KEYS.declare("service.verify_https_client_certificate", FLAG, false);
+  private static final ConfigKey<Optional<String>> CERT = KEYS.optional("tls.cert", TEXT);
+  private static final ConfigKey<Optional<String>> KEY = KEYS.optional("tls.key", TEXT);
+  private static final ConfigKey<Optional<String>> CA_CERT = KEYS.optional("tls.ca_cert", TEXT);
+  private static final ConfigKey<Optional<Duration>> CERT_TTL =
+      KEYS.optional("tls.cert_ttl", seconds(1, 1L << 32), 3600);
+
+  private static final List<ConfigKey<Optional<String>>> OWN = List.of(CERT, KEY);
+  private static final List<ConfigKey<Optional<String>>> ALL = List.of(CERT, KEY, CA_CERT);
+
+  /**
+   * The PEM files for TLS with clients.
+   *
+   * @param key the certificate's private key
+   * @param clients the CA for REST client certificates; empty if none are required
+   * @param reload interval after which the files are read again; empty for never
+   */
+  public record Clients(
+      Path certificate, Path key, Optional<Path> clients, Optional<Duration> reload) {}
+
+  /** The PEM files for TLS between peers, which trust what {@code authority} has issued. */
+  public record Peers(Path certificate, Path key, Path authority, Optional<Duration> reload) {}
 
   private TlsConfig() {}
 
@@ -34,33 +65,33 @@ final class TlsConfig {
               why ->
                   faults.add(
                       new ConfigError(
-                          "cluster.p2p.enable_tls needs a certificate, its key and an authority,"
-                              + " but "
+                          ClusterKeys.P2P_TLS
+                              + " needs a certificate, its key and an authority, but "
                               + why)));
     }
-    boolean verifies = from.flag("service.verify_https_client_certificate");
-    if (from.flag("service.enable_tls")) {
+    boolean verifies = from.get(VERIFY_CLIENTS);
+    if (from.get(CLIENT_TLS)) {
       fault(from, workingFolder, verifies ? ALL : OWN)
           .ifPresent(
               why ->
                   faults.add(
                       new ConfigError(
-                          "service.enable_tls needs a certificate and its key"
+                          CLIENT_TLS
+                              + " needs a certificate and its key"
                               + (verifies ? ", and an authority for clients" : "")
                               + ", but "
                               + why)));
     } else if (verifies) {
-      faults.add(
-          new ConfigError(
-              "service.verify_https_client_certificate needs service.enable_tls to be true"));
+      faults.add(new ConfigError(VERIFY_CLIENTS + " needs " + CLIENT_TLS + " to be true"));
     }
     return faults;
   }
 
-  private static Optional<String> fault(MergedConfig from, Path workingFolder, List<String> keys) {
+  private static Optional<String> fault(
+      MergedConfig from, Path workingFolder, List<ConfigKey<Optional<String>>> keys) {
     var faults = new ArrayList<String>();
     for (var key : keys) {
-      var path = from.optionalText(key);
+      var path = from.get(key);
       if (path.isEmpty()) {
         faults.add(key + " is not given");
       } else if (!isReadable(workingFolder.resolve(path.get()))) {
@@ -72,35 +103,35 @@ final class TlsConfig {
     }
     if (faults.isEmpty() && !keyMatchesCertificate(from, workingFolder)) {
       faults.add(
-          "tls.key \"%s\" is not the key of tls.cert \"%s\""
-              .formatted(from.text("tls.key"), from.text("tls.cert")));
+          "%s \"%s\" is not the key of %s \"%s\""
+              .formatted(KEY, from.orNull(KEY), CERT, from.orNull(CERT)));
     }
     return faults.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", faults));
   }
 
   /** Returns the TLS files for peer connections, if TLS is enabled for them. */
-  static Optional<Tls> ofPeers(MergedConfig from, Path workingFolder) {
+  static Optional<Peers> ofPeers(MergedConfig from, Path workingFolder) {
     return areForPeers(from)
         ? Optional.of(
-            new Tls(
-                file(from, workingFolder, "tls.cert"),
-                file(from, workingFolder, "tls.key"),
-                file(from, workingFolder, "tls.ca_cert"),
-                reload(from)))
+            new Peers(
+                file(from, workingFolder, CERT),
+                file(from, workingFolder, KEY),
+                file(from, workingFolder, CA_CERT),
+                from.get(CERT_TTL)))
         : Optional.empty();
   }
 
   /** Returns the TLS files for client connections, if TLS is enabled for them. */
-  static Optional<ServiceSettings.Tls> ofClients(MergedConfig from, Path workingFolder) {
-    return from.flag("service.enable_tls")
+  static Optional<Clients> ofClients(MergedConfig from, Path workingFolder) {
+    return from.get(CLIENT_TLS)
         ? Optional.of(
-            new ServiceSettings.Tls(
-                file(from, workingFolder, "tls.cert"),
-                file(from, workingFolder, "tls.key"),
-                from.flag("service.verify_https_client_certificate")
-                    ? Optional.of(file(from, workingFolder, "tls.ca_cert"))
+            new Clients(
+                file(from, workingFolder, CERT),
+                file(from, workingFolder, KEY),
+                from.get(VERIFY_CLIENTS)
+                    ? Optional.of(file(from, workingFolder, CA_CERT))
                     : Optional.empty(),
-                reload(from)))
+                from.get(CERT_TTL)))
         : Optional.empty();
   }
 
@@ -112,27 +143,23 @@ final class TlsConfig {
       MergedConfig from, Path workingFolder, Map<String, String> environment) {
     return new OutboundTls.Settings(
         SystemAuthorities.of(environment),
-        from.optionalText("tls.ca_cert").map(_ -> file(from, workingFolder, "tls.ca_cert")),
+        from.get(CA_CERT).map(_ -> file(from, workingFolder, CA_CERT)),
         ofClients(from, workingFolder)
             .filter(tls -> tls.clients().isPresent())
             .map(tls -> new ClientSslContexts.Identity(tls.certificate(), tls.key())),
-        reload(from));
+        from.get(CERT_TTL));
   }
 
-  private static Path file(MergedConfig from, Path workingFolder, String key) {
-    return workingFolder.resolve(from.text(key)).normalize();
-  }
-
-  private static Optional<Duration> reload(MergedConfig from) {
-    return Optional.ofNullable(from.wholeOrNull("tls.cert_ttl")).map(Duration::ofSeconds);
+  private static Path file(MergedConfig from, Path workingFolder, ConfigKey<Optional<String>> key) {
+    return workingFolder.resolve(from.get(key).orElseThrow()).normalize();
   }
 
   private static boolean areForPeers(MergedConfig from) {
-    return from.flag("cluster.enabled") && from.flag("cluster.p2p.enable_tls");
+    return from.get(ClusterKeys.ENABLED) && from.get(ClusterKeys.P2P_TLS);
   }
 
-  private static Optional<String> content(String key, Path file) {
-    boolean isKey = key.equals("tls.key");
+  private static Optional<String> content(ConfigKey<Optional<String>> key, Path file) {
+    boolean isKey = key.equals(KEY);
     try {
       if (isKey) {
         PemFileReader.key(file);
@@ -149,8 +176,8 @@ final class TlsConfig {
   private static boolean keyMatchesCertificate(MergedConfig from, Path workingFolder) {
     try {
       return PemFileReader.arePair(
-          PemFileReader.key(workingFolder.resolve(from.text("tls.key"))),
-          PemFileReader.certificates(workingFolder.resolve(from.text("tls.cert")))
+          PemFileReader.key(workingFolder.resolve(from.get(KEY).orElseThrow())),
+          PemFileReader.certificates(workingFolder.resolve(from.get(CERT).orElseThrow()))
               .getFirst()
               .getPublicKey());
     } catch (IOException | GeneralSecurityException e) {

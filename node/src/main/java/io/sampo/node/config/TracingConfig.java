@@ -1,7 +1,12 @@
 package io.sampo.node.config;
 
+import static io.sampo.runtime.settings.ConfigType.TEXT;
+import static io.sampo.runtime.settings.ConfigType.decimal;
+
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import io.sampo.node.tracing.TracingSettings;
+import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.runtime.settings.KeyGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,8 +19,16 @@ import java.util.Optional;
  * variable. Errors never quote them, because they may hold credentials.
  */
 final class TracingConfig {
-  private static final String ENDPOINT = "tracing.endpoint";
-  private static final String HEADERS = "tracing.headers";
+  static final KeyGroup KEYS = new KeyGroup();
+
+  private static final ConfigKey<Optional<String>> ENDPOINT =
+      KEYS.optional("tracing.endpoint", TEXT);
+  private static final ConfigKey<Optional<String>> HEADERS = KEYS.secret("tracing.headers");
+  private static final ConfigKey<Optional<Double>> SAMPLE_RATIO =
+      KEYS.optional("tracing.sample_ratio", decimal(0, 1));
+  private static final ConfigKey<Optional<String>> NAME =
+      KEYS.optional("tracing.service_name", TEXT);
+
   private static final String SERVICE_NAME = "service.name";
 
   /** OpenTelemetry's default. */
@@ -25,12 +38,10 @@ final class TracingConfig {
 
   static List<ConfigError> faults(MergedConfig from) {
     var faults = new ArrayList<ConfigError>();
-    if (from.optionalText(ENDPOINT)
-        .filter(text -> OtlpSyntax.baseUrl(text).isEmpty())
-        .isPresent()) {
+    if (from.get(ENDPOINT).filter(text -> OtlpSyntax.baseUrl(text).isEmpty()).isPresent()) {
       faults.add(new ConfigError(ENDPOINT + " must have the form " + OtlpSyntax.URL_FORM));
     }
-    if (from.optionalText(HEADERS).filter(text -> OtlpSyntax.headers(text).isEmpty()).isPresent()) {
+    if (from.get(HEADERS).filter(text -> OtlpSyntax.headers(text).isEmpty()).isPresent()) {
       faults.add(new ConfigError(HEADERS + " must have the form " + OtlpSyntax.HEADERS_FORM));
     }
     return faults;
@@ -38,14 +49,14 @@ final class TracingConfig {
 
   /** Returns the settings, which have no faults, or empty if tracing is off. */
   static Optional<TracingSettings> of(MergedConfig from, OtelVariables variables) {
-    return from.optionalText(ENDPOINT)
+    return from.get(ENDPOINT)
         .flatMap(OtlpSyntax::baseUrl)
         .or(variables::endpoint)
         .map(
             url ->
                 new TracingSettings(
                     url,
-                    from.optionalText(HEADERS)
+                    from.get(HEADERS)
                         .flatMap(OtlpSyntax::headers)
                         .or(variables::headers)
                         .orElse(Map.of()),
@@ -56,7 +67,7 @@ final class TracingConfig {
   }
 
   private static Sampler sampler(MergedConfig from, OtelVariables variables) {
-    return Optional.ofNullable(from.decimalOrNull("tracing.sample_ratio"))
+    return from.get(SAMPLE_RATIO)
         .map(ratio -> Sampler.parentBased(Sampler.traceIdRatioBased(ratio)))
         .or(variables::sampler)
         .orElseGet(() -> Sampler.parentBased(Sampler.alwaysOn()));
@@ -65,9 +76,7 @@ final class TracingConfig {
   private static Map<String, String> resource(MergedConfig from, OtelVariables variables) {
     var resource = new HashMap<>(variables.resource());
     resource.putIfAbsent(SERVICE_NAME, "sampo");
-    from.optionalText("tracing.service_name")
-        .or(variables::serviceName)
-        .ifPresent(name -> resource.put(SERVICE_NAME, name));
+    from.get(NAME).or(variables::serviceName).ifPresent(name -> resource.put(SERVICE_NAME, name));
     return resource;
   }
 }

@@ -1,22 +1,28 @@
 package io.sampo.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.access.ApiKeyAuthenticator;
 import io.sampo.cluster.api.access.AuthResult;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.ServiceKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.store.S3BucketSettings;
-import io.sampo.cluster.control.catalog.ShardTransferSettings;
-import io.sampo.cluster.placement.balance.BalanceSettings;
+import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.node.network.TestCertificates;
+import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,12 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.event.Level;
 
 class ConfigLoaderTest {
   @TempDir Path folder;
@@ -38,28 +41,28 @@ class ConfigLoaderTest {
   void withoutFilesTheBuiltInValuesHoldAndMissingFilesAreNoted() {
     var loaded = usable(Map.of());
 
-    assertThat(loaded.settings().service())
-        .isEqualTo(
-            new ServiceSettings(
-                "0.0.0.0",
-                6333,
-                OptionalInt.of(6334),
-                OptionalInt.empty(),
-                "",
-                32 << 20,
-                80,
-                true,
-                true,
-                Duration.ofMillis(1200),
-                0.02,
-                ApiKeyAuthenticator.NONE,
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                new ServiceSettings.Dashboard(true, Optional.empty(), false),
-                Duration.ofMinutes(2)));
-    assertThat(loaded.settings().storage().storagePath()).isEqualTo(folder.resolve("storage"));
-    assertThat(loaded.settings().log().level()).contains(Level.INFO);
+    var settings = loaded.settings();
+    assertThat(settings.get(ServiceKeys.HOST)).isEqualTo("0.0.0.0");
+    assertThat(settings.get(ServiceKeys.HTTP_PORT)).isEqualTo(6333);
+    assertThat(settings.get(ServiceKeys.GRPC_PORT)).hasValue(6334);
+    assertThat(settings.get(ServiceKeys.METRICS_PORT)).isEmpty();
+    assertThat(settings.get(ServiceKeys.METRICS_PREFIX)).isEmpty();
+    assertThat(settings.get(ServiceKeys.MAX_REQUEST_BYTES)).isEqualTo(32 << 20);
+    assertThat(settings.get(ServiceKeys.MEMORY_BUDGET_PERCENT)).isEqualTo(80);
+    assertThat(settings.get(ServiceKeys.ENABLE_CORS)).isTrue();
+    assertThat(settings.get(ServiceKeys.ENABLE_SNAPSHOT_URL_RECOVERY)).isTrue();
+    assertThat(settings.get(ServiceKeys.SLOW_QUERY_TIME)).hasMillis(1200);
+    assertThat(settings.get(ServiceKeys.RECALL_CPU_SHARE)).isEqualTo(0.02);
+    assertThat(settings.clientKeys()).isEqualTo(ApiKeyAuthenticator.NONE);
+    assertThat(settings.clientTls()).isEmpty();
+    assertThat(settings.get(AuditKeys.ENABLED)).isFalse();
+    assertThat(settings.get(ServiceKeys.HARDWARE_REPORTING)).isFalse();
+    assertThat(settings.get(ServiceKeys.ENABLE_STATIC_CONTENT)).isTrue();
+    assertThat(settings.get(ServiceKeys.STATIC_CONTENT_DIR)).isEmpty();
+    assertThat(settings.get(ServiceKeys.HIDE_JWT_DASHBOARD)).isFalse();
+    assertThat(settings.get(ServiceKeys.HTTP_KEEP_ALIVE)).hasMinutes(2);
+    assertThat(loaded.settings().storagePath()).isEqualTo(folder.resolve("storage"));
+    assertThat(LogKeys.level(loaded.settings().config())).isEqualTo("INFO");
     assertThat(loaded.notes())
         .containsExactly(
             "Config file not found: config/config",
@@ -71,9 +74,9 @@ class ConfigLoaderTest {
   @Test
   void metricsMayHaveAPortAndNamesOfTheirOwn() {
     write("config/config.yaml", "service: {metrics_port: 9090, metrics_prefix: my_}");
-    var service = usable(Map.of()).settings().service();
-    assertThat(service.metricsPort()).hasValue(9090);
-    assertThat(service.metricsPrefix()).isEqualTo("my_");
+    var settings = usable(Map.of()).settings();
+    assertThat(settings.get(ServiceKeys.METRICS_PORT)).hasValue(9090);
+    assertThat(settings.get(ServiceKeys.METRICS_PREFIX)).hasValue("my_");
 
     assertThat(faults(Map.of("QDRANT__SERVICE__METRICS_PREFIX", "1-")))
         .singleElement()
@@ -102,7 +105,7 @@ class ConfigLoaderTest {
         usable(Map.of(s3 + "SECRET_KEY", "4242424242", s3 + "ENDPOINT_URL", "http://minio:9000"))
             .settings();
 
-    assertThat(settings.storage().snapshotsBucket())
+    assertThat(settings.bucket())
         .contains(
             new S3BucketSettings(
                 "b",
@@ -127,11 +130,11 @@ class ConfigLoaderTest {
             "QDRANT__SERVICE__HOST", "e",
             "SAMPO__SERVICE__HTTP_PORT", "6");
 
-    var service = usable(environment, Optional.of("extra")).settings().service();
+    var settings = usable(environment, Optional.of("extra")).settings();
 
-    assertThat(service.httpPort()).isEqualTo(6);
-    assertThat(service.host()).isEqualTo("e");
-    assertThat(service.maxRequestBytes()).isEqualTo(2 << 20);
+    assertThat(settings.get(ServiceKeys.HTTP_PORT)).isEqualTo(6);
+    assertThat(settings.get(ServiceKeys.HOST)).isEqualTo("e");
+    assertThat(settings.get(ServiceKeys.MAX_REQUEST_BYTES)).isEqualTo(2 << 20);
   }
 
   @Test
@@ -201,8 +204,8 @@ class ConfigLoaderTest {
     var key = "QDRANT__SERVICE__API_KEY";
     var cluster = "QDRANT__CLUSTER__ENABLED";
     var keyed = usable(Map.of(cluster, "true", key, "k", "QDRANT__SERVICE__ALT_API_KEY", "next"));
-    assertThat(keyed.settings().cluster().keys()).isEqualTo(new PeerApiKeys(List.of("k", "next")));
-    assertThat(keyed.settings().cluster().enforceKeys()).isTrue();
+    assertThat(keyed.settings().peerKeys()).isEqualTo(new PeerApiKeys(List.of("k", "next")));
+    assertThat(keyed.settings().get(ServiceKeys.ENFORCE_INTERNAL_AUTH)).isTrue();
     assertThat(keyed.warnings()).isEmpty();
     for (var open :
         List.of(
@@ -217,8 +220,10 @@ class ConfigLoaderTest {
 
   @Test
   void transfersHaveLimitsAndAMethod() {
-    assertThat(usable(Map.of()).settings().storage().transfers())
-        .isEqualTo(ShardTransferSettings.DEFAULT);
+    var builtIn = usable(Map.of()).settings();
+    assertThat(builtIn.get(StorageKeys.MAX_INCOMING_TRANSFERS)).hasValue(1);
+    assertThat(builtIn.get(StorageKeys.MAX_OUTGOING_TRANSFERS)).hasValue(1);
+    assertThat(builtIn.get(StorageKeys.TRANSFER_METHOD)).isEmpty();
     write(
         "config/config.yaml",
         """
@@ -226,8 +231,10 @@ class ConfigLoaderTest {
           shard_transfer_method: stream_records
           performance: {incoming_shard_transfers_limit: 3, outgoing_shard_transfers_limit: null}
         """);
-    assertThat(usable(Map.of()).settings().storage().transfers())
-        .isEqualTo(new ShardTransferSettings(3, null, TransferMethod.STREAM_RECORDS));
+    var given = usable(Map.of()).settings();
+    assertThat(given.get(StorageKeys.MAX_INCOMING_TRANSFERS)).hasValue(3);
+    assertThat(given.get(StorageKeys.MAX_OUTGOING_TRANSFERS)).isEmpty();
+    assertThat(given.get(StorageKeys.TRANSFER_METHOD)).hasValue(TransferMethod.STREAM_RECORDS);
   }
 
   @Test
@@ -236,7 +243,7 @@ class ConfigLoaderTest {
     assertThat(faults(Map.of(product + "ALWAYS_RAM", "true")))
         .containsExactly("storage.collection.quantization.product.compression is not given");
     write("config/config.yaml", "storage: {collection: {quantization: {binary: {}}}}");
-    assertThat(usable(Map.of()).settings().storage().defaults().quantization())
+    assertThat(usable(Map.of()).settings().defaults().quantization())
         .isEqualTo(new QuantizationConfig.Binary(null, null, null, null));
     assertThat(faults(Map.of(product + "COMPRESSION", "x8")))
         .containsExactly(
@@ -246,15 +253,14 @@ class ConfigLoaderTest {
   @Test
   void anAuditLogIsKeptWhereItIsWanted() {
     write("config/config.yaml", "audit: {enabled: true, rotation: hourly, max_log_files: 3}");
-    assertThat(usable(Map.of()).settings().service().audit())
-        .contains(
-            new ServiceSettings.Audit(
-                folder.resolve("storage/audit"),
-                true,
-                3,
-                false,
-                true,
-                ServiceSettings.AuditOutput.FILE));
+    var config = usable(Map.of()).settings().config();
+    assertThat(config.get(AuditKeys.ENABLED)).isTrue();
+    assertThat(config.path(AuditKeys.DIR)).isEqualTo(folder.resolve("storage/audit"));
+    assertThat(config.get(AuditKeys.ROTATES_HOURLY)).isTrue();
+    assertThat(config.get(AuditKeys.MAX_FILES)).isEqualTo(3);
+    assertThat(config.get(AuditKeys.TRUST_FORWARDED)).isFalse();
+    assertThat(config.get(AuditKeys.LOG_API)).isTrue();
+    assertThat(config.get(AuditKeys.OUTPUT)).isEqualTo(AuditKeys.Output.FILE);
     assertThat(faults(Map.of("QDRANT__AUDIT__ROTATION", "weekly"))).hasSize(1);
   }
 
@@ -267,7 +273,6 @@ class ConfigLoaderTest {
         Objects.requireNonNull(
             usable(Map.of("QDRANT__STORAGE__COLLECTION__STRICT_MODE__MAX_QUERY_LIMIT", "7"))
                 .settings()
-                .storage()
                 .defaults()
                 .strictMode());
     assertThat(strict.enabled()).isTrue();
@@ -291,21 +296,21 @@ class ConfigLoaderTest {
                 + " given");
     var signed =
         Map.of("QDRANT__SERVICE__JWT_RBAC", "true", "QDRANT__SERVICE__ALT_API_KEY", "geheim");
-    assertThat(usable(signed).settings().service().keys().areRequired()).isTrue();
+    assertThat(usable(signed).settings().clientKeys().areRequired()).isTrue();
   }
 
   @Test
   void keysAreTakenWithoutBlanksAroundThemAndNeverShown() {
     write("config/config.yaml", "service: {api_key: old, read_only_api_key: ' reader '}");
     var loaded = usable(Map.of("QDRANT__SERVICE__API_KEY", "geheim\n"));
-    var keys = loaded.settings().service().keys();
+    var keys = loaded.settings().clientKeys();
 
     assertThat(judge(keys, "geheim")).isEqualTo(new AuthResult.Authenticated(Rights.ALL));
     assertThat(judge(keys, "reader")).isEqualTo(new AuthResult.Authenticated(Rights.READ));
     assertThat(judge(keys, "old")).isEqualTo(AuthResult.WRONG_KEY);
     assertThat(loaded.toString()).doesNotContain("geheim", "reader");
     assertThat(loaded.warnings()).isEmpty();
-    assertThat(loaded.settings().cluster().keys()).isEqualTo(new PeerApiKeys(List.of("geheim")));
+    assertThat(loaded.settings().peerKeys()).isEqualTo(new PeerApiKeys(List.of("geheim")));
   }
 
   @Test
@@ -318,9 +323,9 @@ class ConfigLoaderTest {
         .containsExactly(
             "service.enable_tls needs a certificate and its key, but tls.cert is not given,"
                 + " tls.key is not given");
-    assertThat(usable(tls("node.crt", "node.key", null)).settings().service().tls())
+    assertThat(usable(tls("node.crt", "node.key", null)).settings().clientTls())
         .contains(
-            new ServiceSettings.Tls(
+            new TlsConfig.Clients(
                 folder.resolve("node.crt"),
                 folder.resolve("node.key"),
                 Optional.empty(),
@@ -353,9 +358,9 @@ class ConfigLoaderTest {
 
     var loaded = usable(variables);
 
-    assertThat(loaded.settings().service().httpPort()).isEqualTo(7000);
-    assertThat(loaded.settings().service().host()).isEqualTo("0.0.0.0");
-    assertThat(loaded.settings().storage()).isEqualTo(usable(Map.of()).settings().storage());
+    assertThat(loaded.settings().get(ServiceKeys.HTTP_PORT)).isEqualTo(7000);
+    assertThat(loaded.settings().get(ServiceKeys.HOST)).isEqualTo("0.0.0.0");
+    assertThat(loaded.settings()).isEqualTo(usable(Map.of()).settings());
     assertThat(loaded.notes()).noneMatch(note -> note.contains("no effect"));
   }
 
@@ -363,19 +368,19 @@ class ConfigLoaderTest {
   void namesCountInWhateverCaseTheyAreWritten() {
     write("config/config.yaml", "Service: {HTTP_Port: 1, Grpc_Port: 2}");
 
-    assertThat(usable(Map.of()).settings().service().grpcPort()).hasValue(2);
+    assertThat(usable(Map.of()).settings().get(ServiceKeys.GRPC_PORT)).hasValue(2);
     for (var variable :
         List.of(
             "qdrant__service__http_port",
             "Qdrant__Service__Http_Port",
             "QDRANT__service__HTTP_PORT",
             "sampo__service__http_port")) {
-      assertThat(usable(Map.of(variable, "3")).settings().service().httpPort())
+      assertThat(usable(Map.of(variable, "3")).settings().get(ServiceKeys.HTTP_PORT))
           .as(variable)
           .isEqualTo(3);
     }
     var both = Map.of("qdrant__service__http_port", "3", "QDRANT__SERVICE__HTTP_PORT", "4\r\n");
-    assertThat(usable(both).settings().service().httpPort()).isEqualTo(4);
+    assertThat(usable(both).settings().get(ServiceKeys.HTTP_PORT)).isEqualTo(4);
   }
 
   @Test
@@ -384,7 +389,7 @@ class ConfigLoaderTest {
     for (var charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
       write("config/config.yaml", "");
       Files.write(folder.resolve("config/config.yaml"), text.getBytes(Charset.forName(charset)));
-      assertThat(usable(Map.of()).settings().service().httpPort()).as(charset).isEqualTo(7);
+      assertThat(usable(Map.of()).settings().get(ServiceKeys.HTTP_PORT)).as(charset).isEqualTo(7);
     }
     Files.write(
         folder.resolve("config/config.yaml"),
@@ -395,28 +400,31 @@ class ConfigLoaderTest {
 
   @Test
   void clusterModeIsOffByDefault() {
-    assertThat(usable(Map.of()).settings().cluster())
-        .isEqualTo(
-            new ClusterSettings(
-                false,
-                OptionalLong.empty(),
-                "0.0.0.0",
-                6335,
-                0,
-                0,
-                BalanceSettings.DEFAULTS,
-                Optional.empty(),
-                PeerApiKeys.NONE,
-                true,
-                Duration.ofMillis(100),
-                128,
-                Duration.ofSeconds(15),
-                100,
-                Duration.ofMillis(1500),
-                5,
-                Duration.ofMinutes(1),
-                Duration.ofSeconds(2),
-                true));
+    var settings = usable(Map.of()).settings();
+
+    assertThat(settings.get(ClusterKeys.ENABLED)).isFalse();
+    assertThat(settings.get(ClusterKeys.PEER_ID)).isEmpty();
+    assertThat(settings.peerHost()).isEqualTo("0.0.0.0");
+    assertThat(settings.get(ClusterKeys.P2P_PORT)).isEqualTo(6335);
+    assertThat(settings.get(ClusterKeys.CONTROL_PORT)).isZero();
+    assertThat(settings.get(ClusterKeys.TRANSFER_BYTES_PER_SECOND)).isZero();
+    assertThat(settings.get(ClusterKeys.BALANCE_MODE)).isEqualTo(BalanceMode.PLAN);
+    assertThat(settings.get(ClusterKeys.RECOVERY_GRACE)).hasMinutes(10);
+    assertThat(settings.get(ClusterKeys.BALANCE_MAX_TRANSFERS)).isEqualTo(2);
+    assertThat(settings.get(ClusterKeys.ZONE)).isEmpty();
+    assertThat(settings.get(ClusterKeys.MAX_SHARD_BYTES)).isZero();
+    assertThat(settings.peerTls()).isEmpty();
+    assertThat(settings.peerKeys()).isEqualTo(PeerApiKeys.NONE);
+    assertThat(settings.get(ServiceKeys.ENFORCE_INTERNAL_AUTH)).isTrue();
+    assertThat(settings.get(ClusterKeys.TICK_PERIOD)).hasMillis(100);
+    assertThat(settings.get(ClusterKeys.COMPACT_WAL_ENTRIES)).isEqualTo(128);
+    assertThat(settings.get(ClusterKeys.BOOTSTRAP_TIMEOUT)).hasSeconds(15);
+    assertThat(settings.get(ClusterKeys.MAX_MESSAGE_QUEUE)).isEqualTo(100);
+    assertThat(settings.get(ClusterKeys.SILENCE_LIMIT)).hasMillis(1500);
+    assertThat(settings.get(ClusterKeys.MAX_VOTERS)).isEqualTo(5);
+    assertThat(settings.get(ClusterKeys.GRPC_TIMEOUT)).hasMinutes(1);
+    assertThat(settings.get(ClusterKeys.CONNECTION_TIMEOUT)).hasSeconds(2);
+    assertThat(settings.get(ClusterKeys.RESHARDING_ENABLED)).isTrue();
   }
 
   @Test
@@ -432,16 +440,16 @@ class ConfigLoaderTest {
           grpc_timeout_ms: 1000
         """);
 
-    var cluster = usable(Map.of()).settings().cluster();
+    var settings = usable(Map.of()).settings();
 
-    assertThat(cluster.enabled()).isTrue();
-    assertThat(cluster.peerId()).hasValue(77);
-    assertThat(cluster.port()).isEqualTo(7335);
-    assertThat(cluster.controlPort()).isEqualTo(7336);
-    assertThat(cluster.tick()).isEqualTo(Duration.ofMillis(50));
-    assertThat(cluster.silenceLimit()).isEqualTo(Duration.ofMillis(500));
-    assertThat(cluster.compactEntries()).isZero();
-    assertThat(cluster.requestTimeout()).isEqualTo(Duration.ofSeconds(1));
+    assertThat(settings.get(ClusterKeys.ENABLED)).isTrue();
+    assertThat(settings.get(ClusterKeys.PEER_ID)).hasValue(77L);
+    assertThat(settings.get(ClusterKeys.P2P_PORT)).isEqualTo(7335);
+    assertThat(settings.get(ClusterKeys.CONTROL_PORT)).isEqualTo(7336);
+    assertThat(settings.get(ClusterKeys.TICK_PERIOD)).isEqualTo(Duration.ofMillis(50));
+    assertThat(settings.get(ClusterKeys.SILENCE_LIMIT)).isEqualTo(Duration.ofMillis(500));
+    assertThat(settings.get(ClusterKeys.COMPACT_WAL_ENTRIES)).isZero();
+    assertThat(settings.get(ClusterKeys.GRPC_TIMEOUT)).isEqualTo(Duration.ofSeconds(1));
     assertThat(faults(Map.of("QDRANT__CLUSTER__CONSENSUS__SILENCE_LIMIT_MS", "499"))).hasSize(1);
   }
 
@@ -466,9 +474,9 @@ class ConfigLoaderTest {
     assertThat(faults(tls("peer.crt", "other.key", "ca.crt")))
         .containsExactly(needs + "tls.key \"other.key\" is not the key of tls.cert \"peer.crt\"");
 
-    assertThat(usable(tls("peer.crt", "peer.key", "ca.crt")).settings().cluster().tls())
+    assertThat(usable(tls("peer.crt", "peer.key", "ca.crt")).settings().peerTls())
         .contains(
-            new ClusterSettings.Tls(
+            new TlsConfig.Peers(
                 folder.resolve("peer.crt"),
                 folder.resolve("peer.key"),
                 folder.resolve("ca.crt"),
@@ -488,8 +496,7 @@ class ConfigLoaderTest {
 
   @Test
   void withoutAClusterNobodyAsksForCertificates() {
-    assertThat(
-            usable(Map.of("QDRANT__CLUSTER__P2P__ENABLE_TLS", "true")).settings().cluster().tls())
+    assertThat(usable(Map.of("QDRANT__CLUSTER__P2P__ENABLE_TLS", "true")).settings().peerTls())
         .isEmpty();
   }
 
@@ -505,10 +512,10 @@ class ConfigLoaderTest {
   void nullTurnsGrpcOffAndLeavesOthersAtTheirBuiltInValue() {
     write("config/config.yaml", "service: {grpc_port: null, http_port: null}");
 
-    var service = usable(Map.of()).settings().service();
+    var settings = usable(Map.of()).settings();
 
-    assertThat(service.grpcPort()).isEmpty();
-    assertThat(service.httpPort()).isEqualTo(6333);
+    assertThat(settings.get(ServiceKeys.GRPC_PORT)).isEmpty();
+    assertThat(settings.get(ServiceKeys.HTTP_PORT)).isEqualTo(6333);
   }
 
   @Test
@@ -519,9 +526,12 @@ class ConfigLoaderTest {
 
   @Test
   void ofQdrantsLogFilterTheWordWithoutAModuleCounts() {
-    assertThat(usable(Map.of("QDRANT__LOG_LEVEL", "raft=warn,debug")).settings().log().level())
-        .contains(Level.DEBUG);
-    assertThat(usable(Map.of("QDRANT__LOG_LEVEL", "off")).settings().log().level()).isEmpty();
+    assertThat(
+            LogKeys.level(
+                usable(Map.of("QDRANT__LOG_LEVEL", "raft=warn,debug")).settings().config()))
+        .isEqualTo("DEBUG");
+    assertThat(LogKeys.level(usable(Map.of("QDRANT__LOG_LEVEL", "off")).settings().config()))
+        .isEqualTo("OFF");
     assertThat(faults(Map.of("QDRANT__LOG_LEVEL", "loud"))).hasSize(1);
   }
 
@@ -529,8 +539,39 @@ class ConfigLoaderTest {
   void bothNamesOfAThresholdAreKnown() {
     write("config/config.yaml", "storage: {optimizers: {indexing_threshold: 5}}");
 
-    assertThat(usable(Map.of()).settings().storage().defaults().optimizers().indexingThreshold())
+    assertThat(usable(Map.of()).settings().defaults().optimizers().indexingThreshold())
         .isEqualTo(5);
+  }
+
+  @Test
+  void nullRestoresAnOptimizerDefaultAndOverwritesNothing() {
+    write("config/config.yaml", "storage: {optimizers: {flush_interval_sec: 9}}");
+    write("config/local.yaml", "storage: {optimizers: {flush_interval_sec: null}}");
+
+    var settings = usable(Map.of()).settings();
+
+    assertThat(settings.defaults()).isEqualTo(CollectionDefaults.BUILT_IN);
+    assertThat(settings.optimizersOverwrite()).isEqualTo(OptimizersConfig.UNSET);
+  }
+
+  @Test
+  void aBlankRecoveryModeIsOff() {
+    var variable = "QDRANT__STORAGE__RECOVERY_MODE";
+
+    assertThat(usable(Map.of(variable, " ")).settings().get(StorageKeys.RECOVERY_MODE)).isEmpty();
+    assertThat(usable(Map.of(variable, "full")).settings().get(StorageKeys.RECOVERY_MODE))
+        .hasValue("full");
+  }
+
+  @Test
+  void anUnusablePathFailsWhileLoading() {
+    for (var key :
+        List.of(
+            "STORAGE__STORAGE_PATH", "STORAGE__SNAPSHOTS_PATH", "SERVICE__STATIC_CONTENT_DIR")) {
+      assertThatThrownBy(() -> usable(Map.of("QDRANT__" + key, "a\0b")))
+          .as(key)
+          .isInstanceOf(InvalidPathException.class);
+    }
   }
 
   @Test

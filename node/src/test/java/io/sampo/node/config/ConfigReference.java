@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 
 /** Renders the configuration reference from the key registry and the sample file's comments. */
 final class ConfigReference {
-  private final List<ConfigKey> effective = new ArrayList<>();
-  private final List<ConfigKey> ignored = new ArrayList<>();
+  private final List<ConfigKey<?>> effective = new ArrayList<>();
+  private final List<ConfigKey<?>> ignored = IgnoredKeys.KEYS.keys();
 
   /** The comment above each key that has a value in the sample file, in file order. */
   private final Map<String, String> descriptions = new LinkedHashMap<>();
@@ -23,9 +23,8 @@ final class ConfigReference {
   private final Map<String, String> sectionDescriptions = new LinkedHashMap<>();
 
   ConfigReference(Path sample) throws IOException {
-    for (var key : ConfigKeyRegistry.all()) {
-      (key.use() instanceof ConfigKey.Support.Effective ? effective : ignored).add(key);
-    }
+    ConfigKeyRegistry.all().forEach(effective::add);
+    effective.removeAll(ignored);
     var lines = Files.readAllLines(sample);
     for (var entry : YamlFile.read(sample, sample.toString()).entries()) {
       int line = ((ConfigOrigin.InFile) entry.origin()).line() - 1;
@@ -86,7 +85,7 @@ final class ConfigReference {
     return "| %s | %s | %s | %s |\n"
         .formatted(
             code(path.substring(path.lastIndexOf('.') + 1)),
-            values(key.kind()),
+            values(key.syntax()),
             key.builtIn() == null ? "unset" : code(key.builtIn()),
             description);
   }
@@ -96,12 +95,12 @@ final class ConfigReference {
     var table = new StringBuilder(description).append("\n\n| Key | Values |\n|---|---|\n");
     for (var key : keysAt(path)) {
       var name = key.path().substring(path.length() + 1);
-      table.append("| %s | %s |\n".formatted(code(name), values(key.kind())));
+      table.append("| %s | %s |\n".formatted(code(name), values(key.syntax())));
     }
     return table;
   }
 
-  private List<ConfigKey> keysAt(String path) {
+  private List<ConfigKey<?>> keysAt(String path) {
     return effective.stream().filter(key -> (key.path() + '.').startsWith(path + '.')).toList();
   }
 

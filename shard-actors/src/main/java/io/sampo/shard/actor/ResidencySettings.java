@@ -9,8 +9,6 @@ import java.time.Duration;
  * @param maxOpen the number of open replicas, which is exceeded only while none of them can close
  */
 public record ResidencySettings(Duration idle, int maxOpen) {
-  public static final Duration DEFAULT_IDLE = Duration.ofMinutes(1);
-
   /** Keeps replicas open while memory lasts. */
   public static final ResidencySettings UNLIMITED =
       new ResidencySettings(Duration.ZERO, Integer.MAX_VALUE);

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The type and valid range of a configuration value. */
+/** The texts that a configuration key accepts. */
 public sealed interface ConfigSyntax {
   /** A boolean. */
   record Flag() implements ConfigSyntax {}

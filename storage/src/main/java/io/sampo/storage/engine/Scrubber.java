@@ -25,9 +25,6 @@ import org.slf4j.LoggerFactory;
  * after startup, a closed one within a week, and each weekly from then on. Thread-safe.
  */
 public final class Scrubber implements AutoCloseable {
-  /** The default rate, which verifies 1.4 TB a day. */
-  public static final long DEFAULT_BYTES_PER_SECOND = 16L << 20;
-
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
   /** Interval between checks for shards to scrub. It also delays the first scrub after startup. */

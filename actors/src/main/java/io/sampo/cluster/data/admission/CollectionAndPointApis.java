@@ -3,6 +3,8 @@ package io.sampo.cluster.data.admission;
 import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -27,16 +29,15 @@ import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.cluster.data.write.UpdateSemaphore;
 import io.sampo.cluster.data.write.WriteVisibilityWaiter;
 import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.points.ReplicaPointStreamer;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -66,8 +67,6 @@ public record CollectionAndPointApis(
    * @param reads the executor for local shard reads
    * @param management the executor that collects shard statistics
    * @param begins the executor that starts updates after they waited for a permit
-   * @param maxConcurrentUpdates the limit on concurrent client updates; empty means unlimited
-   * @param isResharding true if resharding is enabled
    */
   public record Dependencies(
       Catalog catalog,
@@ -85,9 +84,7 @@ public record CollectionAndPointApis(
       Executor reads,
       Executor management,
       Executor begins,
-      Duration searchTimeout,
-      OptionalInt maxConcurrentUpdates,
-      boolean isResharding,
+      NodeConfig config,
       LongSupplier nanoTime,
       QuotaAndIssueServices upkeep,
       InferenceApi inference,
@@ -160,7 +157,7 @@ public record CollectionAndPointApis(
                         dependencies.peers(),
                         dependencies.capacity(),
                         dependencies.uuids(),
-                        dependencies.isResharding())),
+                        dependencies.config().get(ClusterKeys.RESHARDING_ENABLED))),
                 dependencies.clock()));
     var repetitions =
         new RepetitionFinder(
@@ -173,11 +170,12 @@ public record CollectionAndPointApis(
             dependencies.peers(),
             () -> dependencies.uuids().get().getLeastSignificantBits(),
             dependencies.reads(),
-            dependencies.searchTimeout());
+            dependencies.config().get(StorageKeys.SEARCH_TIMEOUT));
     var permits =
-        dependencies.maxConcurrentUpdates().stream()
-            .mapToObj(limit -> new UpdateSemaphore(limit, dependencies.begins()))
-            .findFirst();
+        dependencies
+            .config()
+            .get(StorageKeys.MAX_CONCURRENT_UPDATES)
+            .map(limit -> new UpdateSemaphore(limit, dependencies.begins()));
     var rates = new RateLimits(dependencies.nanoTime());
     return new CollectionAndPointApis(
         routes,

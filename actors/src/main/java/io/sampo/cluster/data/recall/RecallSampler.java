@@ -1,9 +1,11 @@
 package io.sampo.cluster.data.recall;
 
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.memory.MemoryBudget;
@@ -56,6 +58,10 @@ public final class RecallSampler {
 
   private final Dependencies dependencies;
   private final SamplingBudget budget;
+
+  /** The part of one core that samples may use; 0 switches sampling and tuning off. */
+  private final double cpuShare;
+
   private final Map<RecallSeries.Key, RecallSeries> series = new ConcurrentHashMap<>();
   private volatile long evictionDueNanos;
   private CatalogState followed;
@@ -64,7 +70,6 @@ public final class RecallSampler {
    * The collaborators of the sampler.
    *
    * @param executor runs the samples, one at a time
-   * @param cpuShare the part of one core that samples may use; 0 switches sampling and tuning off
    */
   public record Dependencies(
       Supplier<CatalogState> catalog,
@@ -72,13 +77,14 @@ public final class RecallSampler {
       MemoryBudget memory,
       Executor executor,
       LongSupplier nanoTime,
-      double cpuShare) {}
+      NodeConfig config) {}
 
   public RecallSampler(Dependencies dependencies) {
     this.dependencies = dependencies;
     followed = dependencies.catalog().get();
     evictionDueNanos = dependencies.nanoTime().getAsLong();
-    budget = new SamplingBudget(dependencies.cpuShare(), evictionDueNanos);
+    cpuShare = dependencies.config().get(ServiceKeys.RECALL_CPU_SHARE);
+    budget = new SamplingBudget(cpuShare, evictionDueNanos);
   }
 
   /** Forgets the series of deleted vectors, so that a new one of the same name inherits no beam. */
@@ -101,7 +107,7 @@ public final class RecallSampler {
 
   /** Returns a view whose searches are sampled and tuned. */
   public LocalShardReader wrap(ReplicaId replica, LocalShardReader view) {
-    return dependencies.cpuShare() == 0 ? view : new SampledReader(this, replica, view);
+    return cpuShare == 0 ? view : new SampledReader(this, replica, view);
   }
 
   /** Considers a client's search as a sample, and returns it with the beam to use. */

@@ -9,6 +9,7 @@ import io.sampo.cluster.api.monitoring.StaticNodeInfo;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.requests.ResponseStats;
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -145,7 +146,7 @@ public final class NodeTelemetry {
         dependencies.local().collectionCount(),
         collections,
         dependencies.cluster().status(),
-        dependencies.facts().cluster().isPresent() ? metadata() : Map.of(),
+        dependencies.facts().config().get(ClusterKeys.ENABLED) ? metadata() : Map.of(),
         dependencies.rest().responses(dependencies.local()::exists),
         dependencies.grpc().responses(dependencies.local()::exists),
         dependencies.process().get(),

@@ -5,6 +5,8 @@ import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.cluster.BalanceReport.Planned;
 import io.sampo.cluster.api.cluster.BalanceStep;
 import io.sampo.cluster.api.cluster.ShardSplit;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -15,6 +17,7 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.placement.balance.core.BalancePlanner;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.placement.balance.core.TransferThrottle;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.storage.model.PeerId;
@@ -82,7 +85,6 @@ public final class Balancer {
   /**
    * The collaborators of the balancer.
    *
-   * @param listener true if this peer's replicas serve no reads
    * @param isAvailable tests whether a peer is reachable and has opened its shards
    * @param removed true once this peer has left the cluster, even if its metadata does not show
    *     that
@@ -93,8 +95,7 @@ public final class Balancer {
    */
   public record Dependencies(
       PeerId self,
-      BalanceSettings settings,
-      boolean listener,
+      NodeConfig config,
       ClusterStateHolder metadata,
       Predicate<PeerId> isAvailable,
       Supplier<RaftVoterLiveness> voters,
@@ -174,7 +175,7 @@ public final class Balancer {
         known,
         here,
         uptime.steady(),
-        replaces() ? uptime.lost(dependencies.settings().grace()) : Set.of(),
+        replaces() ? uptime.lost(dependencies.config().get(ClusterKeys.RECOVERY_GRACE)) : Set.of(),
         loads.stats());
   }
 
@@ -184,7 +185,9 @@ public final class Balancer {
    */
   private void publishAttributes(BalancerClusterSnapshot now) {
     var traits =
-        new BalancerState.PeerAttributes(dependencies.settings().zone(), dependencies.listener());
+        new BalancerState.PeerAttributes(
+            dependencies.config().get(ClusterKeys.ZONE).orElse(""),
+            dependencies.config().get(StorageKeys.IS_LISTENER));
     if (now.known().contains(dependencies.self())
         && !now.balancerState().traits(dependencies.self()).equals(traits)) {
       propose(
@@ -234,7 +237,7 @@ public final class Balancer {
     var startable =
         new TransferThrottle(
                 now.transfers(),
-                dependencies.settings().transfers(),
+                dependencies.config().get(ClusterKeys.BALANCE_MAX_TRANSFERS),
                 ShardTransferSettings.BATCH_SIZE,
                 link -> isSmall(link.shard(), link.from()))
             .next(plan);
@@ -245,7 +248,7 @@ public final class Balancer {
   }
 
   private BalanceMode auto(BalancerClusterSnapshot now) {
-    return now.balancerState().auto().orElse(dependencies.settings().auto());
+    return now.balancerState().auto().orElse(dependencies.config().get(ClusterKeys.BALANCE_MODE));
   }
 
   /** Returns commands that persist target replica counts, so they survive a failover. */
@@ -485,7 +488,7 @@ public final class Balancer {
 
   /** Returns true if lost replicas are replaced automatically. */
   public boolean replaces() {
-    return !dependencies.settings().grace().isZero();
+    return !dependencies.config().get(ClusterKeys.RECOVERY_GRACE).isZero();
   }
 
   public static Set<PeerId> draining(CatalogState state) {

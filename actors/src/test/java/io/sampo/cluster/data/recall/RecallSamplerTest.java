@@ -2,10 +2,12 @@ package io.sampo.cluster.data.recall;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Filter;
@@ -46,7 +48,7 @@ class RecallSamplerTest {
                 sample.run();
               },
               () -> nowNanos,
-              1));
+              NodeConfig.DEFAULTS.with(ServiceKeys.RECALL_CPU_SHARE, 1.0)));
 
   private void define(VectorsConfig vectors) {
     var config =

@@ -8,6 +8,7 @@ import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport.Planned;
 import io.sampo.cluster.api.cluster.BalanceStep;
 import io.sampo.cluster.api.cluster.ShardSplit;
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.catalog.Allocations;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
@@ -24,6 +25,7 @@ import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -129,8 +131,9 @@ class BalancerTest {
     return new Balancer(
         new Balancer.Dependencies(
             new PeerId(1),
-            new BalanceSettings(auto, GRACE, 2, "", 0),
-            false,
+            NodeConfig.DEFAULTS
+                .with(ClusterKeys.BALANCE_MODE, auto)
+                .with(ClusterKeys.RECOVERY_GRACE, GRACE),
             metadata,
             here::contains,
             () -> new RaftVoterLiveness(members(), here),

@@ -7,7 +7,11 @@ import io.sampo.cluster.api.monitoring.StaticNodeInfo;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.cluster.api.requests.LatencyStats;
 import io.sampo.cluster.api.requests.ResponseStats;
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.ServiceKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.monitoring.telemetry.NodeTelemetry.View;
+import io.sampo.runtime.settings.ConfigKey;
 import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -90,8 +94,8 @@ public final class TelemetryWriter {
                     "search_pool",
                     pool ->
                         pool.field("mode", "high_cpu")
-                            .field("high_cpu_threads", view.facts().readThreads())
-                            .field("high_io_threads", view.facts().readThreads()));
+                            .field("high_cpu_threads", setting(StorageKeys.SEARCH_THREADS))
+                            .field("high_io_threads", setting(StorageKeys.SEARCH_THREADS)));
           }
           all.object("quota", this::quota);
         });
@@ -108,7 +112,7 @@ public final class TelemetryWriter {
                   features
                       .field("debug", false)
                       .field("service_debug_feature", false)
-                      .field("recovery_mode", facts.recoveryMode())
+                      .field("recovery_mode", setting(StorageKeys.RECOVERY_MODE).isPresent())
                       .field("gpu", false)
                       .field("rocksdb", false)
                       .field("staging", false))
@@ -117,7 +121,7 @@ public final class TelemetryWriter {
     if (facts.tokens()) {
       app.field("jwt_rbac", true);
     }
-    if (facts.hidesTokenPage()) {
+    if (setting(ServiceKeys.HIDE_JWT_DASHBOARD)) {
       app.field("hide_jwt_dashboard", true);
     }
     app.field("startup", facts.startup().toString());
@@ -143,7 +147,8 @@ public final class TelemetryWriter {
 
   private void collections(JsonObjectWriter members) throws IOException {
     members.field("number_of_collections", view.collectionCount());
-    members.optional("max_collections", number(view.facts().maxCollections()));
+    var limit = setting(StorageKeys.MAX_COLLECTIONS).filter(max -> max < Long.MAX_VALUE);
+    members.optional("max_collections", limit.orElse(null));
     if (level < COLLECTIONS_LEVEL) {
       return;
     }
@@ -179,7 +184,7 @@ public final class TelemetryWriter {
     }
     members.field(
         "resharding_enabled",
-        view.facts().cluster().filter(StaticNodeInfo.ClusterConfigInfo::resharding).isPresent());
+        setting(ClusterKeys.ENABLED) && setting(ClusterKeys.RESHARDING_ENABLED));
   }
 
   private static void status(ClusterStatus cluster, JsonObjectWriter members) throws IOException {
@@ -198,26 +203,25 @@ public final class TelemetryWriter {
   }
 
   private void clusterConfig(JsonObjectWriter members) throws IOException {
-    var facts = view.facts().cluster();
-    if (facts.isEmpty()) {
+    if (!setting(ClusterKeys.ENABLED)) {
       return;
     }
     members.object(
         "config",
         config ->
             config
-                .field("grpc_timeout_ms", facts.get().requestTimeout().toMillis())
+                .field("grpc_timeout_ms", setting(ClusterKeys.GRPC_TIMEOUT).toMillis())
                 // Peers use one connection in each direction for all messages.
                 .object("p2p", p2p -> p2p.field("connection_pool_size", 1))
                 .object(
                     "consensus",
                     consensus ->
                         consensus
-                            .field("max_message_queue_size", facts.get().messageQueue())
-                            .field("tick_period_ms", facts.get().tick().toMillis())
+                            .field("max_message_queue_size", setting(ClusterKeys.MAX_MESSAGE_QUEUE))
+                            .field("tick_period_ms", setting(ClusterKeys.TICK_PERIOD).toMillis())
                             .field(
                                 "bootstrap_timeout_sec",
-                                facts.get().bootstrapTimeout().toSeconds())));
+                                setting(ClusterKeys.BOOTSTRAP_TIMEOUT).toSeconds())));
   }
 
   /**
@@ -341,5 +345,9 @@ public final class TelemetryWriter {
                 exceeded
                     .field("resident_memory", quotas.memoryExceeded())
                     .field("disk_usage", quotas.diskExceeded()));
+  }
+
+  private <T> T setting(ConfigKey<T> key) {
+    return view.facts().config().get(key);
   }
 }

@@ -1,0 +1,100 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.api.upkeep.ResourceUsage;
+import io.sampo.cluster.backup.SnapshotSettings;
+import io.sampo.cluster.backup.store.S3BucketSettings;
+import io.sampo.cluster.data.collection.CollectionDefaults;
+import io.sampo.cluster.inference.InferenceSettings;
+import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.runtime.http.HttpConnector;
+import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.runtime.settings.NodeConfig;
+import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.schema.OptimizersConfig;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.ToLongFunction;
+
+/** The settings of a node that runs in a test's process. Any key can be given another value. */
+final class TestSettings {
+  private NodeConfig config;
+  private Optional<S3BucketSettings> bucket = Optional.empty();
+  private ToLongFunction<Path> archiveRoom = SnapshotSettings.FREE_SPACE;
+  private ResidencySettings residency = ResidencySettings.UNLIMITED;
+  private InstantSource clock = InstantSource.system();
+  private TestInstruments instruments = new TestInstruments();
+  private Optional<DistributedModeSettings> cluster = Optional.empty();
+
+  /** Starts with a standalone node that has few threads and never closes a replica. */
+  TestSettings(Path storage) {
+    config =
+        NodeConfig.DEFAULTS
+            .with(StorageKeys.STORAGE_PATH, storage.toString())
+            .with(StorageKeys.SNAPSHOTS_PATH, storage.resolve("snapshots").toString())
+            .with(StorageKeys.SEARCH_TIMEOUT, Duration.ofSeconds(10))
+            .with(StorageKeys.SEARCH_THREADS, 1)
+            .with(StorageKeys.OPTIMIZER_CPU_BUDGET, 1)
+            .with(ClusterKeys.SILENCE_LIMIT, Duration.ofSeconds(2));
+  }
+
+  <T> TestSettings with(ConfigKey<T> key, T value) {
+    config = config.with(key, value);
+    return this;
+  }
+
+  TestSettings bucket(Optional<S3BucketSettings> bucket) {
+    this.bucket = bucket;
+    return this;
+  }
+
+  TestSettings archiveRoom(ToLongFunction<Path> archiveRoom) {
+    this.archiveRoom = archiveRoom;
+    return this;
+  }
+
+  TestSettings residency(ResidencySettings residency) {
+    this.residency = residency;
+    return this;
+  }
+
+  TestSettings clock(InstantSource clock) {
+    this.clock = clock;
+    return this;
+  }
+
+  TestSettings instruments(TestInstruments instruments) {
+    this.instruments = instruments;
+    return this;
+  }
+
+  TestSettings cluster(DistributedModeSettings cluster) {
+    this.cluster = Optional.of(cluster);
+    return with(ClusterKeys.ENABLED, true);
+  }
+
+  LocalNode.Settings build(long peerId) {
+    return new LocalNode.Settings(
+        config,
+        new SnapshotSettings(config, bucket, HttpConnector.DEFAULT, archiveRoom),
+        InferenceSettings.NONE,
+        CollectionDefaults.BUILT_IN,
+        OptimizersConfig.UNSET,
+        residency,
+        () -> ResourceUsage.UNKNOWN,
+        clock,
+        UUID::randomUUID,
+        () -> peerId,
+        collection -> collection.toString().getBytes(StandardCharsets.UTF_8),
+        System::nanoTime,
+        new NodeMetrics(instruments),
+        MemoryBudget.unlimited(),
+        cluster);
+  }
+}
