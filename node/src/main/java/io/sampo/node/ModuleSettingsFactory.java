@@ -248,7 +248,10 @@ final class ModuleSettingsFactory {
     var profiler = new RequestProfiler(node.self(), slowRequests, traces);
     var process =
         new ProcessMetrics(
-            settings.storagePath(), settings.config().path(StorageKeys.SNAPSHOTS_PATH));
+            settings.storagePath(),
+            settings.config().path(StorageKeys.SNAPSHOTS_PATH),
+            Version.SAMPO,
+            Version.commit());
     return new NodeTelemetry(
         new NodeTelemetry.Dependencies(
             new StaticNodeInfo(

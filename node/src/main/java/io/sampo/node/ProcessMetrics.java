@@ -14,7 +14,7 @@ import kamon.metric.MetricBuilding;
 import kamon.tag.TagSet;
 
 /** Samples the JVM's heap, garbage collection and CPU time, and the space on the node's disks. */
-record ProcessMetrics(Path storage, Path snapshots) {
+record ProcessMetrics(Path storage, Path snapshots, String version, String commit) {
   /** Records the current values in a registry that is used for one scrape. */
   void record(MetricBuilding kamon) {
     process(kamon);
@@ -24,10 +24,10 @@ record ProcessMetrics(Path storage, Path snapshots) {
     disk(kamon, "snapshots", snapshots);
   }
 
-  private static void process(MetricBuilding kamon) {
+  private void process(MetricBuilding kamon) {
     kamon
         .gauge("sampo_build_info", "Always 1; the labels give Sampo's version and commit.")
-        .withTags(TagSet.of("version", Version.SAMPO).withTag("commit", Version.commit()))
+        .withTags(TagSet.of("version", version).withTag("commit", commit))
         .update(1);
     kamon
         .gauge("sampo_start_time_seconds", "Start time of the process since the Unix epoch.")

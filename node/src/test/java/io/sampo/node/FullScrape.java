@@ -71,7 +71,11 @@ final class FullScrape {
     memory.refresh();
     new InferenceMetrics(registry.instruments()).register("local");
     return NodeMetricsRenderer.of(view, names, false, "")
-        + registry.text(new ProcessMetrics(folder, folder), health(), view.collections(), names)
+        + registry.text(
+            new ProcessMetrics(folder, folder, Version.SAMPO, Version.commit()),
+            health(),
+            view.collections(),
+            names)
         + registry.text(
             Optional.of(
                 new StandbyStatus(
