@@ -4,6 +4,8 @@ import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.grpc.WarmupRequestEncoder;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
+import io.sampo.node.startup.ClusterArguments;
+import io.sampo.node.startup.ExitCode;
 import io.sampo.node.warmup.LoopbackGrpcClient;
 import io.sampo.storage.memory.HugePageAllocator;
 import java.io.IOException;

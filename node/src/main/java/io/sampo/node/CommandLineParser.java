@@ -1,6 +1,7 @@
 package io.sampo.node;
 
 import io.sampo.node.cli.OperatorCommands;
+import io.sampo.node.startup.CommandLineArguments;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package io.sampo.node;
 
+import io.sampo.node.logging.Logging;
+import io.sampo.node.startup.ExitCode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -8,6 +8,7 @@ import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.config.PeerUri;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.network.TestCertificates;
+import io.sampo.node.startup.StartFailure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

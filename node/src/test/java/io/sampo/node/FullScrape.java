@@ -24,6 +24,8 @@ import io.sampo.cluster.monitoring.diagnostics.NodeHealth;
 import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.cluster.peer.NodeMetrics;
 import io.sampo.http.metrics.NodeMetricsRenderer;
+import io.sampo.node.metrics.KamonMetricsRegistry;
+import io.sampo.node.metrics.ProcessMetrics;
 import io.sampo.node.tracing.TraceMetrics;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaSet;

@@ -3,6 +3,7 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.peer.NodeMetrics;
+import io.sampo.node.metrics.KamonMetricsRegistry;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

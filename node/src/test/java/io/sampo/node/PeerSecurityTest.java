@@ -17,6 +17,7 @@ import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.network.TestCertificates;
 import io.sampo.node.network.TestCertificates.Authority;
 import io.sampo.node.network.TestCertificates.Issued;
+import io.sampo.node.startup.StartFailure;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;

@@ -8,6 +8,8 @@ import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.config.PeerUri;
+import io.sampo.node.startup.ClusterArguments;
+import io.sampo.node.startup.StartFailure;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

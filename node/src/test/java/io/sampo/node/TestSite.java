@@ -11,6 +11,8 @@ import io.sampo.node.cli.CommandRun;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.config.PeerUri;
+import io.sampo.node.startup.ClusterArguments;
+import io.sampo.node.startup.StartFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;

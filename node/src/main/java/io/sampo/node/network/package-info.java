@@ -1,6 +1,7 @@
 /**
- * Connections to servers outside the cluster: their proxy and certificates. It does not know what
- * is requested, and plays no part between peers.
+ * The TLS material and the proxies that the server and the commands share: PEM files, SSL contexts
+ * and outbound connections. Start with {@link io.sampo.node.network.OutboundConnector}. It imports
+ * neither the server nor the commands, and does not know what is requested.
  */
 @NullMarked
 package io.sampo.node.network;

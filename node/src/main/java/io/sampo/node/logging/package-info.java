@@ -1,0 +1,8 @@
+/**
+ * The server's log and its audit log, both written by Logback. Start with {@link
+ * io.sampo.node.logging.Logging}. It must not know which events are logged or audited.
+ */
+@NullMarked
+package io.sampo.node.logging;
+
+import org.jspecify.annotations.NullMarked;

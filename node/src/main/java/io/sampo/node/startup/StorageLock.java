@@ -1,0 +1,75 @@
+package io.sampo.node.startup;
+
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * An exclusive file lock on the storage directory. The operating system releases it when the
+ * process ends, even after a crash.
+ */
+public final class StorageLock implements AutoCloseable {
+  private static final String NAME = ".lock";
+  private static final int PID_BYTES = 20; // room for a long in decimal
+
+  private final FileChannel channel;
+
+  private StorageLock(FileChannel channel) {
+    this.channel = channel;
+  }
+
+  /**
+   * Locks the storage directory, creating it if needed. If the directory contains Qdrant's data,
+   * fails without modifying it.
+   */
+  public static StorageLock take(Path folder) throws StartFailure {
+    QdrantStorageDetector.reject(folder);
+    try {
+      LocalDisk.INSTANCE.createFolder(folder);
+      var channel =
+          FileChannel.open(
+              folder.resolve(NAME),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE);
+      if (channel.tryLock() == null) {
+        var owner = read(channel);
+        channel.close();
+        throw new StartFailure(
+            "storage folder %s is in use by another process%s: stop it, or give this one its own storage.storage_path"
+                .formatted(folder, owner.isEmpty() ? "" : " (" + owner + ")"));
+      }
+      channel.truncate(0);
+      channel.write(
+          ByteBuffer.wrap(
+              Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII)),
+          0);
+      FileSystemCheck.warnIfUnfit(folder);
+      return new StorageLock(channel);
+    } catch (StorageException e) {
+      throw unusable(folder, e.getCause() == null ? e : e.getCause());
+    } catch (IOException e) {
+      throw unusable(folder, e);
+    }
+  }
+
+  private static StartFailure unusable(Path folder, Throwable why) {
+    return new StartFailure("storage folder %s cannot be used: %s".formatted(folder, why), why);
+  }
+
+  private static String read(FileChannel channel) throws IOException {
+    var bytes = ByteBuffer.allocate(PID_BYTES);
+    channel.read(bytes, 0);
+    return StandardCharsets.US_ASCII.decode(bytes.flip()).toString();
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}
