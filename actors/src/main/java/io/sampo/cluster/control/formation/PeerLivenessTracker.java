@@ -64,7 +64,6 @@ public final class PeerLivenessTracker {
   private boolean ticked;
   private long graceUntilNanos;
   private long stalls;
-  private long maxGapNanos;
 
   /** The latest heartbeat and clock offset of one member. */
   private static final class LastHeartbeat {
@@ -225,7 +224,6 @@ public final class PeerLivenessTracker {
     boolean stalled = false;
     if (ticked) {
       long gap = nowNanos - lastTickNanos;
-      maxGapNanos = Math.max(maxGapNanos, gap);
       if (gap > STALL.toNanos()) {
         stalls++;
         stalled = true;
@@ -307,10 +305,5 @@ public final class PeerLivenessTracker {
   /** Returns the number of detected pauses of this process. */
   public synchronized long stalls() {
     return stalls;
-  }
-
-  /** Returns the longest interval observed between two runs of the heartbeat timer. */
-  public synchronized Duration maxGap() {
-    return Duration.ofNanos(maxGapNanos);
   }
 }

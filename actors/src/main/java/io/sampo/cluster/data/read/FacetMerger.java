@@ -15,7 +15,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class FacetMerger {
   private static final int MIN_PAGE_SIZE = 64;
 
-  /** Reads a page of a shard's values, in any order. */
+  /** Reads a page of a shard's values, in ascending order. */
   interface Source {
     CompletionStage<List<FacetHit>> read(FacetPage page, Reservation memory);
   }
@@ -81,13 +80,7 @@ final class FacetMerger {
     return source
         .read(page, memory)
         .thenApply(
-            hits -> {
-              var sorted =
-                  hits.stream()
-                      .sorted(Comparator.comparing(FacetHit::value))
-                      .collect(Collectors.toCollection(ArrayDeque::new));
-              return new Cursor(source, sorted, hits.size() == page.size(), memory);
-            })
+            hits -> new Cursor(source, new ArrayDeque<>(hits), hits.size() == page.size(), memory))
         .toCompletableFuture();
   }
 

@@ -126,7 +126,6 @@ class PeerLivenessTrackerTest {
     assertThat(liveness.isLost(A, now)).isFalse();
     assertThat(liveness.isAlive(A, now)).isTrue();
     assertThat(liveness.stalls()).isEqualTo(1);
-    assertThat(liveness.maxGap()).isEqualTo(Duration.ofSeconds(60));
     hear(B);
     beat(2500);
     assertThat(liveness.isLost(A, now)).isTrue();

@@ -32,10 +32,6 @@ public record Row(
   /** What is wrong with a row, and in which column if that is known. */
   public record Fault(@Nullable String column, String reason) {}
 
-  public Row withValues(Map<String, @Nullable Object> changed) {
-    return new Row(origin, number, changed, fault);
-  }
-
   public Row withFault(@Nullable String column, String reason) {
     return new Row(origin, number, values, new Fault(column, reason));
   }
