@@ -23,6 +23,7 @@ import io.sampo.cluster.inference.InferenceMetrics;
 import io.sampo.cluster.monitoring.diagnostics.NodeHealth;
 import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.cluster.peer.NodeMetrics;
+import io.sampo.cluster.standby.LinkStatus;
 import io.sampo.http.metrics.NodeMetricsRenderer;
 import io.sampo.node.metrics.KamonMetricsRegistry;
 import io.sampo.node.metrics.ProcessMetrics;
@@ -80,7 +81,7 @@ final class FullScrape {
             names)
         + registry.text(
             Optional.of(
-                new StandbyStatus(
+                new LinkStatus(
                     "east",
                     List.of(),
                     false,
@@ -88,8 +89,7 @@ final class FullScrape {
                     null,
                     null,
                     List.of(
-                        new StandbyStatus.Copy(
-                            "c", StandbyStatus.State.FOLLOWING, 1L, 0, null, null)),
+                        new LinkStatus.Copy("c", LinkStatus.State.FOLLOWING, 1L, 0, null, null)),
                     List.of(),
                     List.of())),
             names);

@@ -1,7 +1,6 @@
 package io.sampo.cluster.standby;
 
 import io.sampo.cluster.api.collections.AliasAction;
-import io.sampo.cluster.api.standby.Difference;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.StandbyKey;

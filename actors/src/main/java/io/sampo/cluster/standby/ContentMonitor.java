@@ -1,6 +1,5 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.standby.Difference;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.ShardLog;

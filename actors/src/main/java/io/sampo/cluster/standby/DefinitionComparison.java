@@ -1,8 +1,7 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.collections.ShardKeyProperties;
-import io.sampo.cluster.api.standby.Difference;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.standby.remote.Definition;
 import io.sampo.storage.schema.CollectionConfig;

@@ -1,10 +1,10 @@
 package io.sampo.cluster.standby;
 
 import io.sampo.cluster.api.collections.NewShardKey;
-import io.sampo.cluster.api.collections.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.standby.remote.Definition;
 import io.sampo.cluster.wire.PeerProtocolVersions;

@@ -1,7 +1,5 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.standby.Difference;
-import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
@@ -46,7 +44,7 @@ final class LinkDriver implements Runnable {
    * @param definition what following will change besides the points
    */
   private record Divergence(
-      StandbyRole role, StandbyStatus.Unsent unsent, Optional<Difference> definition) {}
+      StandbyRole role, LinkStatus.Unsent unsent, Optional<Difference> definition) {}
 
   private final Site site;
   private final Remote remote;
@@ -255,7 +253,7 @@ final class LinkDriver implements Runnable {
             ? remote.call(new SourceRequest.GetHistory(source.id())).received()
             : null;
     var unsent =
-        new StandbyStatus.Unsent(
+        new LinkStatus.Unsent(
             received == null
                 ? null
                 : ChangeStream.cursorOf(entry.name(), FeedCursor.decode(received)));
@@ -302,7 +300,7 @@ final class LinkDriver implements Runnable {
   /** Returns what this driver knows beyond the catalog. */
   StatusReporter.Observed observed() {
     var known = listing;
-    var unsent = new HashMap<UUID, StandbyStatus.Unsent>();
+    var unsent = new HashMap<UUID, LinkStatus.Unsent>();
     var differences = new ArrayList<>(monitor.differences());
     var counted =
         differences.stream()

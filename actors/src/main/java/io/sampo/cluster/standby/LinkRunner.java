@@ -1,6 +1,5 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
@@ -48,7 +47,7 @@ final class LinkRunner {
     return site.raftLeader().get().equals(Optional.of(site.self()));
   }
 
-  StandbyStatus status() {
+  LinkStatus status() {
     var running = driver;
     var state = site.state();
     var observed =

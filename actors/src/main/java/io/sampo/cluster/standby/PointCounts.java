@@ -1,8 +1,7 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.collections.ShardKeyProperties;
-import io.sampo.cluster.api.standby.Difference;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceRequest;

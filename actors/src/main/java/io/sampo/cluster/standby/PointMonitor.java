@@ -1,6 +1,5 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.standby.Difference;
 import io.sampo.cluster.standby.PointComparison.Version;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.storage.model.PointId;

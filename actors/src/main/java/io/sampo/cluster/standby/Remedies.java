@@ -2,7 +2,6 @@ package io.sampo.cluster.standby;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sampo.cluster.api.standby.Difference;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.regex.Pattern;

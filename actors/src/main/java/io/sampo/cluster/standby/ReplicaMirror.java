@@ -1,11 +1,10 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.collections.ShardKeyProperties;
-import io.sampo.cluster.api.standby.Difference;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.standby.remote.Listing;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.standby.Difference;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyRules;

@@ -1,8 +1,6 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.standby.Difference;
 import io.sampo.cluster.api.standby.StandbyApi;
-import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
@@ -40,8 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class StandbyService implements StandbyApi {
   private static final Logger LOG = LoggerFactory.getLogger(StandbyService.class);
 
-  private static final PeerBroadcastClient.Type<Boolean, StandbyStatus> STATUS =
-      new PeerBroadcastClient.Type<>(PeerRpcService.STANDBY, Boolean.class, StandbyStatus.class);
+  private static final PeerBroadcastClient.Type<Boolean, LinkStatus> STATUS =
+      new PeerBroadcastClient.Type<>(PeerRpcService.STANDBY, Boolean.class, LinkStatus.class);
 
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
 
@@ -83,16 +81,16 @@ public final class StandbyService implements StandbyApi {
   }
 
   /** Returns the status without asking another peer; empty unless this one runs the followers. */
-  public Optional<StandbyStatus> ownStatus() {
+  public Optional<LinkStatus> ownStatus() {
     return site.link().filter(_ -> runner.isLeader()).map(_ -> runner.status());
   }
 
   @Override
-  public CompletionStage<StandbyStatus> status() {
+  public CompletionStage<LinkStatus> status() {
     return run(this::currentStatus);
   }
 
-  private StandbyStatus currentStatus() {
+  private LinkStatus currentStatus() {
     if (site.link().isEmpty() || runner.isLeader()) {
       return runner.status();
     }
@@ -233,7 +231,7 @@ public final class StandbyService implements StandbyApi {
   }
 
   /** Rejects what is known before the fence; the {@link Takeover} compares again behind it. */
-  private void checkReady(StandbyLink link, StandbyStatus status) {
+  private void checkReady(StandbyLink link, LinkStatus status) {
     if (status.error() != null) {
       throw Site.rejected("A switchover needs both clusters. " + status.error());
     }
@@ -248,7 +246,7 @@ public final class StandbyService implements StandbyApi {
             .toList());
     for (var copy : status.collections()) {
       var cause = copy.error() == null ? "" : ": " + copy.error();
-      if (copy.state() != StandbyStatus.State.FOLLOWING) {
+      if (copy.state() != LinkStatus.State.FOLLOWING) {
         throw Site.rejected(
             "Collection `%s` does not follow its source yet; its state is `%s`%s"
                 .formatted(copy.name(), copy.state().name().toLowerCase(Locale.ROOT), cause));

@@ -1,13 +1,11 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.standby.Difference;
-import io.sampo.cluster.api.standby.StandbyStatus;
-import io.sampo.cluster.api.standby.StandbyStatus.State;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.standby.LinkStatus.State;
 import io.sampo.cluster.standby.remote.Listing;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +16,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a {@link StandbyStatus} from the catalog and from what the link's driver has observed. */
+/** Builds a {@link LinkStatus} from the catalog and from what the link's driver has observed. */
 record StatusReporter(CatalogState catalog, Observed observed, int peers, long nowMillis) {
   /**
    * What only the peer that runs the link knows.
@@ -33,23 +31,23 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
       @Nullable Listing listing,
       Map<UUID, Follower> followers,
       Map<String, LinkDriver.Obstacle> obstacles,
-      Map<UUID, StandbyStatus.Unsent> unsent,
+      Map<UUID, LinkStatus.Unsent> unsent,
       List<Difference> differences) {
     static Observed nothing(@Nullable Long peer, String error) {
       return new Observed(peer, error, null, null, Map.of(), Map.of(), Map.of(), List.of());
     }
   }
 
-  StandbyStatus report() {
+  LinkStatus report() {
     var link = StandbyKey.LINK.get(catalog).orElse(null);
     if (link == null) {
-      return StandbyStatus.PRIMARY;
+      return LinkStatus.PRIMARY;
     }
     var listing = observed.listing();
     Map<String, Listing.Item> listed = listing == null ? Map.of() : listing.byName();
     var stored = FollowedNames.of(catalog, link);
     var selected = (listing == null ? stored : stored.resolve(listing)).link().collections();
-    var copies = new TreeMap<String, StandbyStatus.Copy>();
+    var copies = new TreeMap<String, LinkStatus.Copy>();
     for (var name : selected.isEmpty() ? listed.keySet() : selected) {
       var obstacle = observed.obstacles().get(name);
       var error =
@@ -58,7 +56,7 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
               : "The remote has no collection of this name";
       copies.put(
           name,
-          new StandbyStatus.Copy(
+          new LinkStatus.Copy(
               name,
               obstacle != null && obstacle.conflict() ? State.CONFLICT : State.MISSING,
               null,
@@ -85,7 +83,7 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
     var differences = new ArrayList<>(observed.differences());
     comparison.ifPresent(sites -> differences.addAll(sites.differences()));
     differences.sort(Comparator.comparing(Difference::kind).thenComparing(Difference::name));
-    return new StandbyStatus(
+    return new LinkStatus(
         link.remote(),
         stored.names(),
         link.isSwitching(),
@@ -97,7 +95,7 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
         comparison.map(SiteComparison::ownCollections).orElse(List.of()));
   }
 
-  private StandbyStatus.Copy report(
+  private LinkStatus.Copy report(
       CollectionEntry entry, StandbyRole role, Listing.@Nullable Item source) {
     var follower =
         Optional.ofNullable(observed.followers().get(entry.uuid()))
@@ -125,7 +123,7 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
             yield role.isLeftover(entry.uuid()) ? State.DIVERGED : State.CONFLICT;
           }
         };
-    return new StandbyStatus.Copy(
+    return new LinkStatus.Copy(
         entry.name(),
         state,
         progress

@@ -1,7 +1,7 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.collections.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.ShardLog;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.standby.Difference;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;

@@ -3,10 +3,10 @@ package io.sampo.cluster.peer;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.peer.ActorChaos.Fault;
 import io.sampo.cluster.peer.ActorChaos.Victim;
 import io.sampo.storage.model.ShardId;

@@ -7,7 +7,6 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
@@ -16,6 +15,7 @@ import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.store.S3SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TestBucket;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.data.feed.FeedResult;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.shard.actor.ResidencySettings;

@@ -10,10 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.backup.BackupsApi;
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo;

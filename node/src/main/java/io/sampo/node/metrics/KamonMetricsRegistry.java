@@ -2,8 +2,8 @@ package io.sampo.node.metrics;
 
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
-import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.monitoring.diagnostics.NodeHealth;
+import io.sampo.cluster.standby.LinkStatus;
 import io.sampo.node.config.KamonConfig;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ public final class KamonMetricsRegistry {
   }
 
   /** Renders the gauges of a standby, if this peer runs its followers. */
-  public String text(Optional<StandbyStatus> standby, TelemetryAnonymizationMode anonymity) {
+  public String text(Optional<LinkStatus> standby, TelemetryAnonymizationMode anonymity) {
     return standby
         .map(
             status -> {

@@ -1,8 +1,8 @@
 package io.sampo.node.metrics;
 
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
-import io.sampo.cluster.api.standby.Difference;
-import io.sampo.cluster.api.standby.StandbyStatus;
+import io.sampo.cluster.standby.Difference;
+import io.sampo.cluster.standby.LinkStatus;
 import java.util.Locale;
 import kamon.metric.MetricBuilding;
 
@@ -13,13 +13,13 @@ final class StandbyMetrics {
   private StandbyMetrics() {}
 
   static void record(
-      MetricBuilding kamon, StandbyStatus status, TelemetryAnonymizationMode anonymity) {
+      MetricBuilding kamon, LinkStatus status, TelemetryAnonymizationMode anonymity) {
     kamon
         .gauge("sampo_standby_connected", "1 if the followed cluster responds.")
         .withoutTags()
         .update(status.error() == null ? 1 : 0);
     var states = kamon.gauge("sampo_standby_collections", "Collections of a standby, by state.");
-    for (var state : StandbyStatus.State.values()) {
+    for (var state : LinkStatus.State.values()) {
       states
           .withTag("state", state.name().toLowerCase(Locale.ROOT))
           .update(

@@ -1,7 +1,7 @@
 package io.sampo.node.telemetry;
 
-import io.sampo.cluster.api.monitoring.PeerResources.Capacity;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
+import io.sampo.cluster.monitoring.overview.PeerResources.Capacity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.sampo.node.telemetry;
 
-import io.sampo.cluster.api.monitoring.PeerResources;
-import io.sampo.cluster.api.monitoring.PeerResources.Capacity;
 import io.sampo.cluster.api.requests.RequestHistory;
+import io.sampo.cluster.monitoring.overview.PeerResources;
+import io.sampo.cluster.monitoring.overview.PeerResources.Capacity;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.sampo.cluster.api.cluster;
 
+import io.sampo.cluster.placement.balance.ShardSplit;
+import io.sampo.cluster.placement.balance.core.BalanceStep;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import java.util.List;

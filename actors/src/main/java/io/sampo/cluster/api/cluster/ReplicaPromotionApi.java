@@ -1,6 +1,7 @@
 package io.sampo.cluster.api.cluster;
 
 import io.sampo.cluster.control.catalog.IncarnationRules;
+import io.sampo.cluster.data.incarnation.ReplicaContent;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;

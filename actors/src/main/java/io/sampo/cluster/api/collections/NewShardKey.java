@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.collections;
 
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;

@@ -1,6 +1,8 @@
 package io.sampo.cluster.api.monitoring;
 
 import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.data.routing.PeerReadLatencyReport;
+import io.sampo.cluster.monitoring.overview.PeerResources;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.sampo.cluster.api.monitoring;
 
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.monitoring.overview.TransferOrReshardingProgress;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.PeerId;

@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.standby;
 
+import io.sampo.cluster.standby.LinkStatus;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import java.util.List;
@@ -14,7 +15,7 @@ public interface StandbyApi {
   record Comparison(
       String collection, long points, String digest, long sourcePoints, String sourceDigest) {}
 
-  CompletionStage<StandbyStatus> status();
+  CompletionStage<LinkStatus> status();
 
   /**
    * Starts following a remote's collections or aliases, all if none is named, or changes what is

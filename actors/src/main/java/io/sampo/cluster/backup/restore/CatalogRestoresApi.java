@@ -1,12 +1,12 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.cluster.api.backup.RestoresApi;
 import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;

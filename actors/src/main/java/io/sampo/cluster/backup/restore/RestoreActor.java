@@ -1,9 +1,9 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;

@@ -1,11 +1,11 @@
 package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.api.collections.NewShardKey;
-import io.sampo.cluster.api.collections.ShardKeyProperties;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -9,6 +8,7 @@ import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreOutcome;
 import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.RestoredPointWriter;

@@ -1,11 +1,11 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;

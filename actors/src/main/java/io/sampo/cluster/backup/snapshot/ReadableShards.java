@@ -1,8 +1,8 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.cluster.api.collections.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.actor.ReplicaStateCodec;
 import io.sampo.storage.engine.ValidatedShardSnapshot;

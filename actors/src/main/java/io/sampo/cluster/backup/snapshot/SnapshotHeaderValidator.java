@@ -1,10 +1,10 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.cluster.api.collections.ShardKeyProperties;
 import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader.Kind;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.util.HashSet;

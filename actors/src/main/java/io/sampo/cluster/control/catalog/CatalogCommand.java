@@ -1,7 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.shard.model.ReplicaState;

@@ -1,7 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;

@@ -1,7 +1,5 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.api.backup.RestoreStage;
-import io.sampo.cluster.api.collections.ShardKeyProperties;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardId;

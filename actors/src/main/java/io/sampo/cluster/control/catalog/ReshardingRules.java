@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.EndResharding;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.admission;
 
-import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.settings.ClusterKeys;
@@ -15,6 +14,7 @@ import io.sampo.cluster.data.collection.ReshardingAdmission;
 import io.sampo.cluster.data.collection.ReshardingRequestHandler;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.collection.SchemaWaiter;
+import io.sampo.cluster.data.routing.PeerReadLatencyReport;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.routing.RoutingTable;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.collection;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -8,6 +7,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.runtime.Futures;

@@ -1,7 +1,6 @@
 package io.sampo.cluster.data.incarnation;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sampo.cluster.api.cluster.ReplicaContent;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.membership.PeerBroadcastClient;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.incarnation;
 
-import io.sampo.cluster.api.cluster.ReplicaContent;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.routing;
 
-import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ProfileStep;

@@ -1,9 +1,9 @@
 package io.sampo.cluster.data.routing;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.PersistentMap;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;

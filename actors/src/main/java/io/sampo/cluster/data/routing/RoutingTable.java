@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.routing;
 
-import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;

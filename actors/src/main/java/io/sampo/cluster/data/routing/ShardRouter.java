@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.routing;
 
-import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaHandle;

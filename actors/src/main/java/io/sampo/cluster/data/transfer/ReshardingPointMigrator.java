@@ -1,9 +1,9 @@
 package io.sampo.cluster.data.transfer;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;

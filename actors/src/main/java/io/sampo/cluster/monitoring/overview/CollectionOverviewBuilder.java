@@ -1,7 +1,6 @@
 package io.sampo.cluster.monitoring.overview;
 
 import io.sampo.cluster.api.monitoring.CollectionOverview;
-import io.sampo.cluster.api.monitoring.TransferOrReshardingProgress;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;

@@ -1,8 +1,7 @@
 package io.sampo.cluster.monitoring.overview;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
-import io.sampo.cluster.api.monitoring.PeerResources;
+import io.sampo.cluster.data.routing.PeerReadLatencyReport;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.placement.balance;
 
-import io.sampo.cluster.api.cluster.BalanceStep;
 import io.sampo.cluster.placement.balance.core.BalancePlanner;
+import io.sampo.cluster.placement.balance.core.BalanceStep;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

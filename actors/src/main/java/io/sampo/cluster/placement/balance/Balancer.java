@@ -15,6 +15,7 @@ import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.placement.balance.core.BalancePlanner;
+import io.sampo.cluster.placement.balance.core.BalanceStep;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.placement.balance.core.TransferThrottle;
 import io.sampo.runtime.settings.NodeConfig;

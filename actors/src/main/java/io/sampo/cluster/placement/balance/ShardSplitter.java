@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.balance;
 
-import io.sampo.cluster.api.cluster.ShardSplit;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyRules;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.placement.resharding;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import java.time.Duration;
 
 /** The reaction to a failed resharding stage. */

@@ -1,8 +1,8 @@
 package io.sampo.cluster.placement.resharding;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.actor.VersionVectorCodec;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.standby.remote;
 
-import io.sampo.cluster.api.collections.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.standby.remote;
 
-import io.sampo.cluster.api.collections.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.Promotion;
 import io.sampo.cluster.control.catalog.model.StandbyLink;

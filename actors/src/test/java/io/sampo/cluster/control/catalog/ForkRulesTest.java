@@ -7,7 +7,6 @@ import static io.sampo.shard.model.ReplicaState.DEAD;
 import static io.sampo.shard.model.ReplicaState.PARTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;

@@ -2,7 +2,6 @@ package io.sampo.cluster.control.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.shard.model.ReplicaId;

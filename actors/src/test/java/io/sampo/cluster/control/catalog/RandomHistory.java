@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.JsonPath;

@@ -9,7 +9,6 @@ import static io.sampo.shard.model.ReplicaState.RECOVERY;
 import static io.sampo.shard.model.ReplicaState.RESHARDING_SCALE_DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.DeclareDead;

@@ -9,7 +9,6 @@ import static io.sampo.shard.model.ReplicaState.DEAD;
 import static io.sampo.shard.model.ReplicaState.PARTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.EndResharding;

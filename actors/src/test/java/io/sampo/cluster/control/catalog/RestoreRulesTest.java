@@ -8,7 +8,6 @@ import static io.sampo.shard.model.ReplicaState.DEAD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;

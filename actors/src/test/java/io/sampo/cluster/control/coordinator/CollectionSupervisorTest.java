@@ -11,10 +11,10 @@ import static io.sampo.shard.model.ReplicaState.INITIALIZING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;

@@ -4,11 +4,11 @@ import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.model.PeerId;

@@ -2,7 +2,6 @@ package io.sampo.cluster.data.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.Allocations;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -11,6 +10,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.RandomHistory;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;

@@ -2,7 +2,6 @@ package io.sampo.cluster.data.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.monitoring.PeerReadLatencyReport;
 import io.sampo.cluster.data.routing.ReplicaSelector.Tier;
 import io.sampo.cluster.raft.EventScheduler;
 import io.sampo.shard.replication.ReadFanOutSettings;

@@ -4,7 +4,6 @@ import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortResharding;
@@ -15,6 +14,7 @@ import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;

@@ -3,13 +3,11 @@ package io.sampo.cluster.monitoring.overview;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
-import io.sampo.cluster.api.monitoring.PeerResources;
-import io.sampo.cluster.api.monitoring.TransferOrReshardingProgress;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.PeerId;

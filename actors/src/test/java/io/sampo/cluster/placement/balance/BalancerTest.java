@@ -23,6 +23,7 @@ import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.placement.balance.core.BalanceStep;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.runtime.settings.NodeConfig;

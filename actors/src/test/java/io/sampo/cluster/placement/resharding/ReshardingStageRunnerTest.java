@@ -7,7 +7,6 @@ import static io.sampo.shard.model.ReplicaState.PARTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetReplicaStates;
@@ -15,6 +14,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.MigratedShard;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;

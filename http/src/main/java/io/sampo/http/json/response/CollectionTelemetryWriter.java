@@ -1,12 +1,12 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Local;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Remote;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ShardKey;

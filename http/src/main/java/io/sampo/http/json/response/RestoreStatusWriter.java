@@ -1,9 +1,9 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.api.backup.RestoreStage;
 import io.sampo.cluster.api.backup.RestoresApi;
 import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import java.io.IOException;
 import java.util.List;
 

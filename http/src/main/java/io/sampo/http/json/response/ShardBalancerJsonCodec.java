@@ -3,7 +3,7 @@ package io.sampo.http.json.response;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
-import io.sampo.cluster.api.cluster.BalanceStep;
+import io.sampo.cluster.placement.balance.core.BalanceStep;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;

@@ -1,9 +1,9 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.api.standby.Difference;
 import io.sampo.cluster.api.standby.StandbyApi;
-import io.sampo.cluster.api.standby.StandbyStatus;
+import io.sampo.cluster.standby.Difference;
+import io.sampo.cluster.standby.LinkStatus;
 import java.io.IOException;
 import java.util.List;
 
@@ -13,7 +13,7 @@ public final class StandbyWriter {
 
   private StandbyWriter() {}
 
-  public static void status(StandbyStatus status, JsonGenerator out) throws IOException {
+  public static void status(LinkStatus status, JsonGenerator out) throws IOException {
     JsonObjectWriter.object(
         out,
         fields -> {
@@ -49,7 +49,7 @@ public final class StandbyWriter {
         .optional("remedy", difference.remedy());
   }
 
-  private static void copy(StandbyStatus.Copy copy, JsonObjectWriter fields) throws IOException {
+  private static void copy(LinkStatus.Copy copy, JsonObjectWriter fields) throws IOException {
     fields
         .field("name", copy.name())
         .field("state", copy.state())

@@ -3,8 +3,8 @@ package io.sampo.http.json.response;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import io.sampo.cluster.api.cluster.ReshardingStage;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.List;

@@ -1,10 +1,9 @@
 package io.sampo.cluster.placement.balance.core;
 
-import io.sampo.cluster.api.cluster.BalanceStep;
-import io.sampo.cluster.api.cluster.BalanceStep.Drop;
-import io.sampo.cluster.api.cluster.BalanceStep.Move;
-import io.sampo.cluster.api.cluster.BalanceStep.Remove;
-import io.sampo.cluster.api.cluster.BalanceStep.Replicate;
+import io.sampo.cluster.placement.balance.core.BalanceStep.Drop;
+import io.sampo.cluster.placement.balance.core.BalanceStep.Move;
+import io.sampo.cluster.placement.balance.core.BalanceStep.Remove;
+import io.sampo.cluster.placement.balance.core.BalanceStep.Replicate;
 import io.sampo.cluster.placement.balance.core.SimulatedReplicaPlacement.Shard;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;

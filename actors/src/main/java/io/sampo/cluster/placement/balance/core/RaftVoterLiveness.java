@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.balance.core;
 
-import io.sampo.cluster.api.cluster.BalanceStep;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.List;

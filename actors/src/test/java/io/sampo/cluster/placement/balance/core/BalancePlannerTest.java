@@ -3,11 +3,10 @@ package io.sampo.cluster.placement.balance.core;
 import static io.sampo.cluster.placement.balance.core.GeneratedLayout.good;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.cluster.BalanceStep;
-import io.sampo.cluster.api.cluster.BalanceStep.Drop;
-import io.sampo.cluster.api.cluster.BalanceStep.Move;
-import io.sampo.cluster.api.cluster.BalanceStep.Remove;
-import io.sampo.cluster.api.cluster.BalanceStep.Replicate;
+import io.sampo.cluster.placement.balance.core.BalanceStep.Drop;
+import io.sampo.cluster.placement.balance.core.BalanceStep.Move;
+import io.sampo.cluster.placement.balance.core.BalanceStep.Remove;
+import io.sampo.cluster.placement.balance.core.BalanceStep.Replicate;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.storage.model.PeerId;

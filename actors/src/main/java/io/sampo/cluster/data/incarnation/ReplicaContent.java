@@ -1,4 +1,4 @@
-package io.sampo.cluster.api.cluster;
+package io.sampo.cluster.data.incarnation;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.HlcPhysicalClock;

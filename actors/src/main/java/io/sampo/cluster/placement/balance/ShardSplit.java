@@ -1,4 +1,4 @@
-package io.sampo.cluster.api.cluster;
+package io.sampo.cluster.placement.balance;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;

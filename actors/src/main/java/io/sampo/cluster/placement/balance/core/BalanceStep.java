@@ -1,4 +1,4 @@
-package io.sampo.cluster.api.cluster;
+package io.sampo.cluster.placement.balance.core;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;

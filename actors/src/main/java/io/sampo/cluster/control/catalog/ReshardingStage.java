@@ -1,4 +1,4 @@
-package io.sampo.cluster.api.cluster;
+package io.sampo.cluster.control.catalog;
 
 /**
  * The stage of a resharding operation. Reads use the old hash ring until {@link

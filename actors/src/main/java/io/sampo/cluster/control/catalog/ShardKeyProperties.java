@@ -1,7 +1,5 @@
-package io.sampo.cluster.api.collections;
+package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;

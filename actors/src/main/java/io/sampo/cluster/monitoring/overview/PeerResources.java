@@ -1,4 +1,4 @@
-package io.sampo.cluster.api.monitoring;
+package io.sampo.cluster.monitoring.overview;
 
 /**
  * The resource usage of one peer. The field names are part of the wire format.

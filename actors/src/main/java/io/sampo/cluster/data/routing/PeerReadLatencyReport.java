@@ -1,4 +1,4 @@
-package io.sampo.cluster.api.monitoring;
+package io.sampo.cluster.data.routing;
 
 import java.util.Comparator;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.sampo.cluster.api.backup;
+package io.sampo.cluster.control.catalog;
 
 import java.util.Locale;
 

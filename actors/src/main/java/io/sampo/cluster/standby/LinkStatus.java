@@ -1,4 +1,4 @@
-package io.sampo.cluster.api.standby;
+package io.sampo.cluster.standby;
 
 import java.util.List;
 import java.util.Objects;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param differences as of the last contact with the remote
  * @param ownCollections the writable collections that would be followed if the remote had them
  */
-public record StandbyStatus(
+public record LinkStatus(
     @Nullable String remote,
     List<String> selected,
     boolean switching,
@@ -25,11 +25,11 @@ public record StandbyStatus(
     List<Copy> collections,
     List<Difference> differences,
     List<String> ownCollections) {
-  public static final StandbyStatus PRIMARY =
-      new StandbyStatus(null, List.of(), false, null, null, null, List.of(), List.of(), List.of());
+  public static final LinkStatus PRIMARY =
+      new LinkStatus(null, List.of(), false, null, null, null, List.of(), List.of(), List.of());
 
   /** A leader of 0.3.0 leaves out the last two lists. */
-  public StandbyStatus {
+  public LinkStatus {
     differences = Objects.requireNonNullElse(differences, List.of());
     ownCollections = Objects.requireNonNullElse(ownCollections, List.of());
   }

@@ -1,4 +1,4 @@
-package io.sampo.cluster.api.monitoring;
+package io.sampo.cluster.monitoring.overview;
 
 import io.sampo.cluster.api.cluster.TransferProgress;
 import java.time.Duration;

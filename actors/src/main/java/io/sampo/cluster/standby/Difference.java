@@ -1,6 +1,5 @@
-package io.sampo.cluster.api.standby;
+package io.sampo.cluster.standby;
 
-import io.sampo.cluster.standby.Site;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
