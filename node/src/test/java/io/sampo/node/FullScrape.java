@@ -168,17 +168,10 @@ final class FullScrape {
         List.of(new ReplicaLagTracker.Lag("c", new ShardId(0), new PeerId(2), 1)),
         List.of(new NodeHealth.RunningTransfer("c", transfer, progress)),
         List.of(
-            new ScheduleStatus(
-                "daily",
-                new BackupSchedule(List.of(), 86_400, 0, 7, false),
-                Instant.EPOCH,
-                Duration.ZERO,
-                null,
-                null,
-                null)),
-        List.of(new ArchivesApi.Status("c", SELF, 1L, 1, null, null)),
+            new ScheduleStatus("daily", List.of(), 86_400, 0, 7, false, Instant.EPOCH, 0, false, null, null, null)),
+        List.of(new ArchivesApi.Status("c", SELF.value(), 1.0, false, null, null, 1)),
         List.of(
             new RecallReport(
-                "c", "v", false, 1, 0, 1, 0.9, List.of(new RecallReport.Beam(20, 64)))));
+                "c", "v", false, 1, 0, 1, 0.9, List.of(new RecallReport.Beam(20, 64)), false)));
   }
 }

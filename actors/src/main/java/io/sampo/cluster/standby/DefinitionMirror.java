@@ -127,7 +127,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
                 .collections()
                 .createShardKey(
                     entry.name(),
-                    NewShardKey.copyOf(key, entry.config()),
+                    key.toRequest(entry.config()),
                     null,
                     command -> site.inTerm(collection, term, List.of(command))));
       }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.standby;
 
+import io.sampo.cluster.api.standby.StandbyStatus;
+import java.util.Locale;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +26,12 @@ public record Difference(Kind kind, String name, String description, @Nullable S
     POINTS
   }
 
+  StandbyStatus.Difference describe() {
+    return new StandbyStatus.Difference(kind.name().toLowerCase(Locale.ROOT), name, description, remedy);
+  }
+
   /** Rejects a switchover if any of the differences changes what clients read. */
-  public static void checkSwitchover(List<Difference> differences) {
+  static void checkSwitchover(List<Difference> differences) {
     var visible = differences.stream().filter(one -> one.kind() != Kind.REPLICAS).toList();
     if (!visible.isEmpty()) {
       throw Site.rejected(

@@ -1,5 +1,6 @@
 package io.sampo.cluster.standby;
 
+import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
@@ -44,7 +45,7 @@ final class LinkDriver implements Runnable {
    * @param definition what following will change besides the points
    */
   private record Divergence(
-      StandbyRole role, LinkStatus.Unsent unsent, Optional<Difference> definition) {}
+      StandbyRole role, StandbyStatus.Unsent unsent, Optional<Difference> definition) {}
 
   private final Site site;
   private final Remote remote;
@@ -253,7 +254,7 @@ final class LinkDriver implements Runnable {
             ? remote.call(new SourceRequest.GetHistory(source.id())).received()
             : null;
     var unsent =
-        new LinkStatus.Unsent(
+        new StandbyStatus.Unsent(
             received == null
                 ? null
                 : ChangeStream.cursorOf(entry.name(), FeedCursor.decode(received)));
@@ -300,7 +301,7 @@ final class LinkDriver implements Runnable {
   /** Returns what this driver knows beyond the catalog. */
   StatusReporter.Observed observed() {
     var known = listing;
-    var unsent = new HashMap<UUID, LinkStatus.Unsent>();
+    var unsent = new HashMap<UUID, StandbyStatus.Unsent>();
     var differences = new ArrayList<>(monitor.differences());
     var counted =
         differences.stream()

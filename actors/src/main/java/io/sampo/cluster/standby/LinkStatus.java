@@ -1,11 +1,13 @@
 package io.sampo.cluster.standby;
 
+import java.util.Locale;
+import io.sampo.cluster.api.standby.StandbyStatus;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a cluster's link to another.
+ * The state of a cluster's link to another. The component names are part of the peer protocol.
  *
  * @param remote {@code null} unless the cluster is a standby
  * @param selected the names that are followed; empty for all
@@ -64,8 +66,17 @@ public record LinkStatus(
       @Nullable Long lagMillis,
       long copiedPoints,
       @Nullable String error,
-      @Nullable Unsent unsent) {}
+      StandbyStatus.@Nullable Unsent unsent) {
+    private StandbyStatus.Copy describe() {
+      return new StandbyStatus.Copy(name, state.name().toLowerCase(Locale.ROOT), lagMillis == null ? null : lagMillis / 1e3, copiedPoints, error, unsent);
+    }
+  }
 
-  /** The writes that the remote may lack: those after a cursor, or any if that is {@code null}. */
-  public record Unsent(@Nullable String cursor) {}
+  /** Describes the link for clients. */
+  StandbyStatus describe() {
+    return new StandbyStatus(remote == null ? "primary" : "standby", remote, switching, peer, error,
+        collections.stream().map(Copy::describe).toList(),
+        remote == null ? null : differences.stream().map(Difference::describe).toList(), selected, ownCollections);
+  }
+
 }

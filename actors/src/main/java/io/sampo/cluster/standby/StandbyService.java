@@ -1,5 +1,6 @@
 package io.sampo.cluster.standby;
 
+import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -86,8 +87,8 @@ public final class StandbyService implements StandbyApi {
   }
 
   @Override
-  public CompletionStage<LinkStatus> status() {
-    return run(this::currentStatus);
+  public CompletionStage<StandbyStatus> status() {
+    return run(() -> currentStatus().describe());
   }
 
   private LinkStatus currentStatus() {
@@ -288,7 +289,7 @@ public final class StandbyService implements StandbyApi {
           var own = new StoredPoints(site, entry.uuid(), null, Reservation.UNLIMITED).digest();
           var theirs = Site.await(source);
           return new Comparison(
-              entry.name(), own.points(), own.summary(), theirs.points(), theirs.summary());
+              own.summary().equals(theirs.summary()), own.points(), own.summary(), theirs.points(), theirs.summary());
         });
   }
 

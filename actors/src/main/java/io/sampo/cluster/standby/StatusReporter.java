@@ -1,5 +1,6 @@
 package io.sampo.cluster.standby;
 
+import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
@@ -31,7 +32,7 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
       @Nullable Listing listing,
       Map<UUID, Follower> followers,
       Map<String, LinkDriver.Obstacle> obstacles,
-      Map<UUID, LinkStatus.Unsent> unsent,
+      Map<UUID, StandbyStatus.Unsent> unsent,
       List<Difference> differences) {
     static Observed nothing(@Nullable Long peer, String error) {
       return new Observed(peer, error, null, null, Map.of(), Map.of(), Map.of(), List.of());

@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.access.Rights;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -189,8 +190,7 @@ class ActorChaosTest {
 
     boolean struck = strikeWhile(() -> !isWhole(), start, strike);
 
-    assertThat(peers.getFirst().node().snapshots().restores().get("c").restore().stage())
-        .isEqualTo(RestoreStage.FINISHED);
+    assertThat(peers.getFirst().node().snapshots().restores().get("c", Rights.ALL).stage()).isEqualTo("finished");
     assertThat(BackupsTest.points(peers.getFirst(), "c")).isEqualTo(before);
     return struck;
   }

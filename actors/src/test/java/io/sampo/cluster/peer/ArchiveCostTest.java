@@ -63,7 +63,7 @@ class ArchiveCostTest extends ArchiveFixture {
       Polling.await(
           () ->
               clock.millis() - since
-                  > Objects.requireNonNull(archives(peer).localStatus().getFirst().ageMillis())
+                  > Objects.requireNonNull(archives(peer).localStatus().getFirst().ageSec()) * 1e3
                       + 100);
     }
   }

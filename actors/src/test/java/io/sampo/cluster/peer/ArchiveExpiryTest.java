@@ -206,7 +206,7 @@ class ArchiveExpiryTest extends ArchiveFixture {
     node.create(1, 1, null);
     write(node, "c", 0, 50, 1);
     archive(node, 3600);
-    long firstMoment = ranges(node).getFirst().fromMillis();
+    long firstMoment = ranges(node).getFirst().from().toEpochMilli();
     write(node, "c", 0, 10, 2);
     awaitArchived(node);
     clockOffsetMillis.addAndGet(Duration.ofMinutes(61).toMillis());
@@ -216,14 +216,14 @@ class ArchiveExpiryTest extends ArchiveFixture {
     delete(node, 3);
     var retained = state(node);
     awaitArchived(node);
-    assertThat(ranges(node).getFirst().fromMillis()).isEqualTo(firstMoment);
+    assertThat(ranges(node).getFirst().from().toEpochMilli()).isEqualTo(firstMoment);
     var oldest = get(backups.list()).getFirst().name();
 
     clockOffsetMillis.addAndGet(Duration.ofMinutes(40).toMillis());
     Polling.await(
         () -> get(backups.list()).stream().noneMatch(backup -> backup.name().equals(oldest)));
 
-    assertThat(ranges(node).getFirst().fromMillis()).isBetween(firstMoment + 1, retained.millis());
+    assertThat(ranges(node).getFirst().from().toEpochMilli()).isBetween(firstMoment + 1, retained.millis());
     assertThat(storedFiles("archives")).noneMatch(name -> name.startsWith("0000000000_"));
     assertRestores(node, retained);
     get(node.node().collections().delete("c", null));

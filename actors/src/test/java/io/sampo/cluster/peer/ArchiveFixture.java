@@ -195,7 +195,7 @@ abstract class ArchiveFixture {
   /** Waits until the present is restorable, and returns its time. */
   long awaitArchived(TestNode peer) {
     long now = clock.millis();
-    Polling.await(() -> ranges(peer).stream().anyMatch(range -> range.toMillis() > now));
+    Polling.await(() -> ranges(peer).stream().anyMatch(range -> range.to().toEpochMilli() > now));
     return now;
   }
 

@@ -1,5 +1,7 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.storage.model.PeerId;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.points;
 import static io.sampo.cluster.peer.BackupsTest.write;
@@ -64,7 +66,7 @@ class ArchivesTest extends ArchiveFixture {
       Polling.await(
           () -> entry(first).resharding() == null && entry(first).shards().size() == shards);
     }
-    var lost = peer(Objects.requireNonNull(get(archives(first).status()).getFirst().peer()));
+    var lost = peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
     var other = peers.stream().filter(peer -> !peer.equals(lost)).findFirst().orElseThrow();
     for (var shard : entry(other).shardIds()) {
       write(other, "c", 0, 100, 20 + shard.value());
@@ -76,12 +78,12 @@ class ArchivesTest extends ArchiveFixture {
     lost.close();
     write(other, "c", 380, 420, 30);
     states.add(state(other));
-    Polling.await(() -> get(archives(other).status()).getFirst().ageMillis() != null);
+    Polling.await(() -> get(archives(other).status()).getFirst().ageSec() != null);
 
     assertThat(ranges(other)).hasSize(1);
     var back = start(lost.id().value(), lost.port(), ResidencySettings.UNLIMITED);
     Polling.await(
-        () -> get(archives(back).status()).stream().allMatch(status -> status.ageMillis() != null));
+        () -> get(archives(back).status()).stream().allMatch(status -> status.ageSec() != null));
     states.forEach(state -> assertRestores(other, state));
     assertThat(other.node().catalog().resolve("r2").orElseThrow().shards()).hasSize(4);
   }
@@ -173,7 +175,7 @@ class ArchivesTest extends ArchiveFixture {
     var progress = restarted.node().snapshots().restores();
     Polling.await(() -> progress.list().isEmpty());
 
-    assertThat(progress.get("r").restore().stage()).isEqualTo(RestoreStage.FINISHED);
+    assertThat(progress.get("r", Rights.ALL).stage()).isEqualTo("finished");
     assertThat(points(restarted, "r")).isEqualTo(last.points());
     write(restarted, "c", 0, 5, 4);
     assertRestores(restarted, state(restarted));
@@ -192,10 +194,10 @@ class ArchivesTest extends ArchiveFixture {
     } finally {
       release.complete(null);
     }
-    Polling.await(() -> restores.get("r").restore().error() != null);
-    var step = restores.get("r").restore().step();
-    assertThat(step.stage()).isEqualTo(RestoreStage.REPLAYING);
-    assertThat(step.done()).isEqualTo(1000);
+    Polling.await(() -> restores.get("r", Rights.ALL).error() != null);
+    var status = restores.get("r", Rights.ALL);
+    assertThat(status.stage()).isEqualTo("replaying");
+    assertThat(status.shardsDone()).isEqualTo(1000);
     return call;
   }
 
@@ -204,7 +206,7 @@ class ArchivesTest extends ArchiveFixture {
     var first = start(1, 2);
     first.create(1, 1, ShardingMethod.CUSTOM);
     archive(first, 3600);
-    var archiving = peer(Objects.requireNonNull(get(archives(first).status()).getFirst().peer()));
+    var archiving = peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
 
     for (int key = 0; key < 30; key++) {
       var wanted = new NewShardKey(new ShardKey.Name("k" + key), 2, 1 + key / 2 % 2, null, null);
@@ -218,7 +220,7 @@ class ArchivesTest extends ArchiveFixture {
       assertThat(ranges(archiving))
           .as("after key %d: %s", key, status)
           .singleElement()
-          .matches(range -> range.toMillis() >= now);
+          .matches(range -> range.to().toEpochMilli() >= now);
     }
   }
 
@@ -257,7 +259,7 @@ class ArchivesTest extends ArchiveFixture {
     write(node, "c", 0, 2, 3);
 
     assertThat(ranges(node).getFirst().endReason()).startsWith("gap");
-    long inGap = ranges(node).getFirst().toMillis() + 1;
+    long inGap = ranges(node).getFirst().to().toEpochMilli() + 1;
     assertThatThrownBy(() -> assertRestores(node, new State(inGap, List.of())))
         .hasMessageContaining("Restorable are: ");
     assertRestores(node, state(node));
@@ -270,7 +272,7 @@ class ArchivesTest extends ArchiveFixture {
     first.create(1, 1, null);
     archive(first, 3600);
     var shard = new ShardId(0);
-    var archiving = peer(Objects.requireNonNull(get(archives(first).status()).getFirst().peer()));
+    var archiving = peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
     moveAway(first, shard, archiving);
     var lost = holder(first, shard);
     write(first, "c", 0, 20, 0);

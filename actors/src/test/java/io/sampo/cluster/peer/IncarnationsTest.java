@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import java.util.Objects;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -109,7 +110,7 @@ class IncarnationsTest {
     stop(3);
     restart(2);
     Polling.await(() -> replicas(1).getFirst().isOpen() && replicas(1).getLast().isLost());
-    assertThat(replicas(1).getFirst().content()).extracting(ReplicaContent::points).isEqualTo(100L);
+    assertThat(replicas(1).getFirst().pointsCount()).isEqualTo(100L);
     Polling.await(() -> peer(1).node().metadataPlane().peers().isUpToDate());
 
     get(promotions.promote("c", SHARD, peer(2).id(), TestNode.PATIENCE));
@@ -133,7 +134,7 @@ class IncarnationsTest {
     stop(3);
     LocalDisk.INSTANCE.delete(folder.resolve("peer-3/collections"));
     restart(3);
-    Polling.await(() -> replicas(1).getLast().content() != null);
+    Polling.await(() -> replicas(1).getLast().status().matches("open|set_aside"));
 
     get(backups.restore(backup.name(), List.of()));
     restart(2);
@@ -181,7 +182,7 @@ class IncarnationsTest {
   }
 
   private List<ReplicaPromotionApi.Replica> replicas(int id) {
-    return get(peer(id).node().promotions().replicas("c", SHARD));
+    return get(peer(id).node().promotions().replicas("c", SHARD)).replicas();
   }
 
   private void awaitState(int id, ReplicaState state) {
@@ -195,11 +196,11 @@ class IncarnationsTest {
             replicas(1).stream()
                 .allMatch(
                     one ->
-                        one.state() == ReplicaState.ACTIVE && one.isOpen() && one.behind() == 0));
+                        one.state().equals("Active") && one.isOpen() && Objects.equals(one.operationsBehind(), 0L)));
     assertThat(replicas(1))
         .allSatisfy(
             one ->
-                assertThat(one.content()).extracting(ReplicaContent::points).isEqualTo(expected));
+                assertThat(one.pointsCount()).isEqualTo(expected));
   }
 
   private void upsert(int id, long from, long to) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.access.Rights;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -333,8 +334,7 @@ class LocalSnapshotsTest {
             .metadata()
             .catalog()
             .await(state -> state.busyCollections().isEmpty(), PATIENCE));
-    assertThat(node().snapshots().restores().get("c").restore().stage())
-        .isEqualTo(RestoreStage.FINISHED);
+    assertThat(node().snapshots().restores().get("c", Rights.ALL).stage()).isEqualTo("finished");
     assertThat(points("c")).isEqualTo(before);
   }
 

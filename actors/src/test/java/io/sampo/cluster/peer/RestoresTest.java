@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.access.Rights;
 import static io.sampo.cluster.peer.BackupsTest.backup;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.points;
@@ -75,9 +76,9 @@ class RestoresTest {
     leaving.close();
 
     Polling.await(() -> entry(first).runningRestore().isEmpty());
-    var restore = first.node().snapshots().restores().get("c").restore();
-    assertThat(restore.stage()).isEqualTo(RestoreStage.FINISHED);
-    assertThat(restore.step().peer()).isNotEqualTo(leaving.id());
+    var restore = first.node().snapshots().restores().get("c", Rights.ALL);
+    assertThat(restore.stage()).isEqualTo("finished");
+    assertThat(restore.peerId()).isNotEqualTo(leaving.id().value());
     assertThat(entry(first).shards().values())
         .containsOnly(
             Map.of(1L, ReplicaState.ACTIVE, 2L, ReplicaState.ACTIVE, 3L, ReplicaState.DEAD));
@@ -99,8 +100,7 @@ class RestoresTest {
 
     assertThat(restores.list())
         .singleElement()
-        .extracting(status -> status.restore().step())
-        .isEqualTo(new RestoreEntry.Step(first.id(), RestoreStage.VALIDATING, 0, 2));
+        .extracting(status -> List.of(status.peerId(), status.stage(), status.shardsDone(), status.shardsTotal())).isEqualTo(List.of(first.id().value(), "validating", 0, 2));
     assertThatThrownBy(() -> write(second, "c", 500, 501, 1))
         .hasMessageContaining("c is being restored");
     assertThatThrownBy(() -> points(second, "c")).hasMessageContaining("c is being restored");

@@ -1,9 +1,9 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.http.json.request.BackupRequestReader;
-import io.sampo.http.json.response.ArchiveWriter;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -27,11 +27,11 @@ public final class ArchiveRoutes {
   }
 
   private CompletionStage<RestResponse> list() {
-    return RestResponseFactory.later(snapshots.archives().list(), ArchiveWriter::archives);
+    return RestResponseFactory.later(snapshots.archives().list(), ApiJson::write);
   }
 
   private CompletionStage<RestResponse> status() {
-    return RestResponseFactory.later(snapshots.archives().status(), ArchiveWriter::statuses);
+    return RestResponseFactory.later(snapshots.archives().status(), ApiJson::write);
   }
 
   private CompletionStage<RestResponse> delete(RestCall call) {
@@ -47,6 +47,6 @@ public final class ArchiveRoutes {
         () ->
             RestResponseFactory.later(
                 snapshots.archives().restore(request.collection(), request.at(), request.name()),
-                ArchiveWriter::restored));
+                ApiJson::write));
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.http.json.request.BackupRequestReader;
@@ -35,7 +36,7 @@ public final class BackupRoutes {
   }
 
   private CompletionStage<RestResponse> list() {
-    return RestResponseFactory.later(snapshots.backups().list(), SnapshotInfoWriter::backups);
+    return RestResponseFactory.later(snapshots.backups().list(), ApiJson::write);
   }
 
   private CompletionStage<RestResponse> create(RestCall call) {
@@ -44,7 +45,7 @@ public final class BackupRoutes {
         call,
         () ->
             RestResponseFactory.later(
-                snapshots.backups().create(wanted), SnapshotInfoWriter::backup));
+                snapshots.backups().create(wanted), ApiJson::write));
   }
 
   private CompletionStage<RestResponse> restore(RestCall call) {
@@ -60,13 +61,11 @@ public final class BackupRoutes {
 
   private CompletionStage<RestResponse> verify(RestCall call) {
     return RestResponseFactory.later(
-        snapshots.backups().verify(name(call)), SnapshotInfoWriter::verification);
+        snapshots.backups().verify(name(call)), ApiJson::write);
   }
 
   private CompletionStage<RestResponse> listSchedules() {
-    return RestResponseFactory.later(
-        CompletableFuture.completedStage(snapshots.backups().schedules().list()),
-        SnapshotInfoWriter::schedules);
+    return RestResponseFactory.of(snapshots.backups().schedules().list());
   }
 
   private CompletionStage<RestResponse> putSchedule(RestCall call) {

@@ -1,5 +1,8 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.api.cluster.ShardDigests;
+import io.sampo.http.json.request.ClusterOperationReader;
+import io.sampo.cluster.api.json.ApiJson;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sampo.cluster.api.access.RequiredAccess;
@@ -7,7 +10,6 @@ import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.response.ClusterStatusWriter;
-import io.sampo.http.json.response.ShardBalancerJsonCodec;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -100,12 +102,12 @@ public final class ClusterRoutes {
   }
 
   private CompletionStage<RestResponse> plan(RestCall call) {
-    return RestResponseFactory.later(cluster.plan(), ShardBalancerJsonCodec::plan);
+    return RestResponseFactory.later(cluster.plan(), ApiJson::write);
   }
 
   private CompletionStage<RestResponse> balance(RestCall call) {
     return RestResponseFactory.bool(
-        cluster.balance(RequestBodyParser.read(call, ShardBalancerJsonCodec::auto).orElse(null)));
+        cluster.balance(RequestBodyParser.read(call, ClusterOperationReader::balanceMode).orElse(null)));
   }
 
   private static String quoted(String text) {
@@ -113,8 +115,7 @@ public final class ClusterRoutes {
   }
 
   private CompletionStage<RestResponse> metadataKeys(RestCall call) {
-    var keys = cluster.metadataKeys();
-    return RestResponseFactory.now(out -> ClusterStatusWriter.keys(keys, out));
+    return RestResponseFactory.of(cluster.metadataKeys());
   }
 
   private CompletionStage<RestResponse> metadata(RestCall call) {
@@ -157,7 +158,7 @@ public final class ClusterRoutes {
   /** Returns the content digests of this peer's replicas. Qdrant does not have this endpoint. */
   private CompletionStage<RestResponse> digests(RestCall call) {
     return RestResponseFactory.later(
-        cluster.digests(RequestParamParser.collection(call)), ClusterStatusWriter::digests);
+        cluster.digests(RequestParamParser.collection(call)).thenApply(ShardDigests::of), ApiJson::write);
   }
 
   private CompletionStage<RestResponse> collection(RestCall call) {

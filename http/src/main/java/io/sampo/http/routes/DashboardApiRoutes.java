@@ -1,12 +1,12 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.api.access.Permissions;
+import java.util.Map;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
-import io.sampo.http.json.response.ClusterOverviewJsonWriter;
-import io.sampo.http.json.response.EventAndRequestHistoryWriter;
-import io.sampo.http.json.response.PermissionsJsonWriter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,16 +33,11 @@ public final class DashboardApiRoutes {
   }
 
   private CompletionStage<RestResponse> access(RestCall call) {
-    return RestResponseFactory.now(
-        out -> PermissionsJsonWriter.write(call.rights(), authRequired, out));
+    return RestResponseFactory.of(Permissions.of(call.rights(), authRequired));
   }
 
   private CompletionStage<RestResponse> overview(RestCall call) {
-    return api.overview()
-        .thenApply(
-            overview ->
-                budgeted(
-                    call, out -> ClusterOverviewJsonWriter.write(overview, call.rights(), out)));
+    return api.overview(call.rights()).thenApply(overview -> budgeted(call, overview));
   }
 
   private CompletionStage<RestResponse> events(RestCall call) {
@@ -57,17 +52,17 @@ public final class DashboardApiRoutes {
             .limit(limit)
             .toList();
     return CompletableFuture.completedStage(
-        budgeted(call, out -> EventAndRequestHistoryWriter.events(events, out)));
+        budgeted(call, Map.of("events", events)));
   }
 
   private CompletionStage<RestResponse> history(RestCall call) {
     return api.history()
         .thenApply(
-            history -> budgeted(call, out -> EventAndRequestHistoryWriter.history(history, out)));
+            history -> budgeted(call, history));
   }
 
   /** Returns a response whose serialized JSON counts against the request's memory reservation. */
-  private static RestResponse budgeted(RestCall call, JsonValueWriter result) {
-    return new RestResponse.Pages(JsonFragmentWriter.of(result), call.memory());
+  private static RestResponse budgeted(RestCall call, Object result) {
+    return new RestResponse.Pages(JsonFragmentWriter.of(out -> ApiJson.write(result, out)), call.memory());
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.http.routes;
 
+import java.util.Map;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
 import io.sampo.cluster.api.requests.SlowRequestLog;
@@ -7,7 +8,6 @@ import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.request.DiagnosticsRequestReader;
 import io.sampo.http.json.response.DiagnosticsResponseWriter;
 import io.sampo.http.json.response.MemoryReportWriter;
-import io.sampo.http.json.response.RecallWriter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -56,7 +56,7 @@ public final class DiagnosticRoutes {
 
   private CompletionStage<RestResponse> recall(RestCall call) {
     var reports = diagnostics.recall(RequestParamParser.collection(call));
-    return RestResponseFactory.now(out -> RecallWriter.write(reports, out));
+    return RestResponseFactory.of(Map.of("searches", reports));
   }
 
   private CompletionStage<RestResponse> logger() {

@@ -1,5 +1,7 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.api.points.ModelShape;
+import io.sampo.cluster.api.json.ApiJson;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.points.InferenceApi;
@@ -26,32 +28,16 @@ public final class InferenceRoutes {
   public static List<Route> of(InferenceApi api) {
     var routes = new InferenceRoutes(api);
     return List.of(
-        Route.withoutBody(RequiredAccess.ANY, "GET", "/inference/models", _ -> routes.models()),
+        Route.withoutBody(RequiredAccess.ANY, "GET", "/inference/models", _ -> RestResponseFactory.of(api.models())),
         Route.withBody(RequiredAccess.MANAGE, "POST", "/inference/describe", routes::describe));
   }
 
-  private CompletionStage<RestResponse> models() {
-    var models = api.models();
-    return RestResponseFactory.now(
-        out -> {
-          out.writeStartObject();
-          writeNames("embedding", models.embedding(), out);
-          writeNames("reranking", models.reranking(), out);
-          out.writeBooleanField("inference_service", models.hasInferenceService());
-          out.writeEndObject();
-        });
-  }
 
-  private static void writeNames(String field, List<String> names, JsonGenerator out)
-      throws IOException {
-    out.writeFieldName(field);
-    out.writeArray(names.toArray(String[]::new), 0, names.size());
-  }
 
   private CompletionStage<RestResponse> describe(RestCall call) {
     var probe = RequestBodyParser.read(call, (json, _) -> readProbe(json));
     return RestResponseFactory.later(
-        api.embed(probe, call.inference()), InferenceRoutes::writeShape);
+        api.embed(probe, call.inference()).thenApply(ModelShape::of), ApiJson::write);
   }
 
   private static InferenceInput readProbe(Json json) {
@@ -63,23 +49,4 @@ public final class InferenceRoutes {
         options == null ? Map.of() : options);
   }
 
-  private static void writeShape(VectorValue vector, JsonGenerator out) throws IOException {
-    out.writeStartObject();
-    switch (vector) {
-      case VectorValue.Dense(var values) -> {
-        out.writeStringField("type", "dense");
-        out.writeNumberField("size", values.length);
-      }
-      case VectorValue.Multi(_, var dimension) -> {
-        out.writeStringField("type", "multi");
-        out.writeNumberField("size", dimension);
-      }
-      case VectorValue.Sparse _ -> {
-        out.writeStringField("type", "sparse");
-        out.writeNullField("size");
-      }
-      case VectorValue.Pending pending -> throw pending.unresolved();
-    }
-    out.writeEndObject();
-  }
 }

@@ -1,9 +1,9 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.http.json.request.ClusterOperationReader;
-import io.sampo.http.json.response.ShardReplicasWriter;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +31,7 @@ public final class ReplicaPromotionRoutes {
     return RestResponseFactory.later(
         promotions.replicas(
             RequestParamParser.collection(call), new ShardId(RequestParamParser.shard(call))),
-        ShardReplicasWriter::replicas);
+        ApiJson::write);
   }
 
   private static CompletionStage<RestResponse> promote(

@@ -1,5 +1,6 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.api.json.ApiJson;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.http.json.JsonValueWriter;
 import java.io.IOException;
@@ -11,6 +12,11 @@ final class RestResponseFactory {
 
   static CompletionStage<RestResponse> now(JsonValueWriter result) {
     return CompletableFuture.completedFuture(new RestResponse.Result(result));
+  }
+
+  /** Responds with a record of the API, or a list or map of them. */
+  static CompletionStage<RestResponse> of(Object result) {
+    return now(out -> ApiJson.write(result, out));
   }
 
   static CompletionStage<RestResponse> accepted() {

@@ -1,5 +1,6 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.backup.SnapshotSource;
@@ -156,7 +157,7 @@ public final class SnapshotRoutes {
   }
 
   private CompletionStage<RestResponse> manifest(RestCall call) {
-    return RestResponseFactory.later(snapshots.manifest(shard(call)), SnapshotInfoWriter::manifest);
+    return RestResponseFactory.later(snapshots.manifest(shard(call)), ApiJson::write);
   }
 
   private CompletionStage<RestResponse> passOthers(RestCall call) {

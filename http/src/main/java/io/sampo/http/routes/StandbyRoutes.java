@@ -1,10 +1,10 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.response.StandbyWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +28,7 @@ public final class StandbyRoutes {
             RequiredAccess.READ_ALL,
             "GET",
             "/standby",
-            _ -> RestResponseFactory.later(standby.status(), StandbyWriter::status)),
+            _ -> RestResponseFactory.later(standby.status(), ApiJson::write)),
         Route.withBody(RequiredAccess.MANAGE, "PUT", "/standby", routes::follow),
         Route.withoutBody(
             RequiredAccess.MANAGE,
@@ -57,7 +57,7 @@ public final class StandbyRoutes {
             call ->
                 RestResponseFactory.later(
                     standby.compare(RequestParamParser.collection(call)),
-                    StandbyWriter::comparison)));
+                    ApiJson::write)));
   }
 
   private CompletionStage<RestResponse> follow(RestCall call) {

@@ -8,7 +8,6 @@ import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
-import io.sampo.cluster.api.cluster.BalanceReport.Planned;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.api.cluster.ClusterStatus.RaftInfo;
@@ -161,20 +160,15 @@ class ClusterRoutesTest {
 
   @Test
   void thePlanIsToldInTheWordsOfCommands() {
-    var shard = new ReplicaId(new UUID(0, 1), new ShardId(4));
-    var peers = new TreeMap<PeerId, Integer>(ReplicaSet.BY_ID);
-    peers.put(TWO, 3);
-    cluster.plan =
-        new BalanceReport(
-            BalanceMode.PLAN,
-            List.of(
-                new Planned(new BalanceStep.Move(shard, ONE, TWO, "it is full"), false),
-                new Planned(new BalanceStep.Drop(shard, ONE, "too many"), true),
-                new Planned(new BalanceStep.Remove(TWO, "it is empty"), true)),
-            List.of(new ShardSplit("c", null, 8, "too large")),
-            Map.of(shard, "c"),
-            1,
-            peers);
+    long one = ONE.value();
+    long two = TWO.value();
+    cluster.plan = new BalanceReport(BalanceMode.PLAN, 1, List.of(
+        new BalanceReport.Step("move_shard", "c", 4, null, null, one, two, null, "it is full", false),
+        new BalanceReport.Step("drop_replica", "c", 4, null, null, null, null, one, "too many", true),
+        new BalanceReport.Step("remove_peer", null, null, null, null, null, null, two, "it is empty", true),
+        new BalanceReport.Step("start_resharding", "c", null, 8, null, null, null, null, "too large", false)),
+        List.of(new BalanceReport.Drain(two, 3)));
+
     assertThat(get("/cluster/plan"))
         .isEqualTo(
             """

@@ -39,11 +39,11 @@ final class HealthMetrics {
               "sampo_backup_age_seconds",
               "Age of the schedule's last good backup, or of the schedule if it has none.")
           .withTag("schedule", name)
-          .update((double) status.age().toSeconds());
+          .update((double) status.ageSec());
       kamon
           .gauge("sampo_backup_interval_seconds", "Time between the runs of a backup schedule.")
           .withTag("schedule", name)
-          .update((double) status.schedule().intervalSec());
+          .update((double) status.intervalSec());
     }
   }
 
@@ -59,12 +59,12 @@ final class HealthMetrics {
               "sampo_archive_age_seconds",
               "Time since the newest restorable moment, on the peer that archives the collection.")
           .withTag("collection", name)
-          .update(Objects.requireNonNullElse(status.ageMillis(), 0L) / 1e3);
+          .update(Objects.requireNonNullElse(status.ageSec(), 0.0));
       kamon
           .gauge(
               "sampo_archive_interval_seconds", "Time between two chunks of archived operations.")
           .withTag("collection", name)
-          .update(status.intervalMillis() / 1e3);
+          .update(status.intervalSec());
       kamon
           .gauge(
               "sampo_archive_damaged",

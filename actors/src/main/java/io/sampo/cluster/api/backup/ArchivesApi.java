@@ -1,5 +1,7 @@
 package io.sampo.cluster.api.backup;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import java.time.Instant;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.UUID;
@@ -8,49 +10,39 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The archived operations of collections, and restores to a moment. Any peer serves the archives of
- * all reachable peers. Times are epoch milliseconds. Thread-safe.
+ * all reachable peers. Thread-safe.
  */
 public interface ArchivesApi {
   /**
    * What can be restored of one collection.
    *
    * @param id the collection's id, which differs if the name is reused
-   * @param isActive true if this cluster is archiving the collection
+   * @param active true if this cluster is archiving the collection
    */
   record Archive(
-      UUID id, String collection, boolean isActive, long retainSec, List<Range> ranges) {}
+      UUID id, String collection, boolean active, long retainSec, List<Range> ranges) {}
 
   /**
    * Moments that can all be restored, with both ends included.
    *
    * @param endReason why the range no longer grows, if that is recorded
    */
-  record Range(long fromMillis, long toMillis, @Nullable String endReason) {}
+  record Range(Instant from, Instant to, @Nullable String endReason) {}
 
   /**
    * How current the archive of a collection is.
    *
-   * @param peer the peer that archives it, if there is one
-   * @param ageMillis the time since the newest restorable moment or, without one, since archiving
+   * @param peerId the peer that archives it, if there is one
+   * @param ageSec the time since the newest restorable moment or, without one, since archiving
    *     began; {@code null} if that peer does not respond
    * @param damage a lost or damaged file, or a second writer, that was found within the last day
+   * @param intervalSec the time between two chunks, for metrics
    */
-  record Status(
-      String collection,
-      @Nullable PeerId peer,
-      @Nullable Long ageMillis,
-      long intervalMillis,
-      @Nullable String error,
-      @Nullable String damage) {
-    private static final long MAX_AGE_MILLIS = 300_000;
+  record Status(String collection, @Nullable Long peerId, @Nullable Double ageSec, boolean overdue,
+      @Nullable String error, @Nullable String damage, @JsonIgnore double intervalSec) {}
 
-    public boolean overdue() {
-      return ageMillis == null || ageMillis > Math.max(MAX_AGE_MILLIS, 2 * intervalMillis);
-    }
-  }
-
-  /** The outcome of a restore of {@code source} into the new {@code collection}. */
-  record Restored(String source, String collection, long atMillis) {}
+  /** The outcome of a restore of {@code collection} under the new name {@code as}. */
+  record Restored(String collection, Instant at, String as) {}
 
   /** Lists the archives by collection name, including those of deleted collections. */
   CompletionStage<List<Archive>> list();

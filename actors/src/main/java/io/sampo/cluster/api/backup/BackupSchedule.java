@@ -38,9 +38,4 @@ public record BackupSchedule(
     }
   }
 
-  /** Returns the first scheduled time that is later than {@code time}. */
-  public Instant firstRunAfter(Instant time) {
-    long elapsedIntervals = Math.floorDiv(time.getEpochSecond() - offsetSec, intervalSec);
-    return Instant.ofEpochSecond((elapsedIntervals + 1) * intervalSec + offsetSec);
-  }
 }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.api.backup;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Instant;
 import io.sampo.cluster.backup.schedule.BackupSchedules;
 import java.util.List;
 import java.util.UUID;
@@ -13,40 +15,22 @@ import org.jspecify.annotations.Nullable;
  */
 public interface BackupsApi {
   /**
-   * The description of a backup returned to clients.
+   * A stored backup. It holds each shard as of one moment between {@code startedAt} and {@code
+   * capturedAt}, which are {@code null} for a backup of an earlier release.
    *
-   * @param createdMillis when the backup was stored
+   * @param creationTime when it was stored, in the server's time zone
    * @param sizeBytes total size of the files that it references
    * @param addedBytes size of the files that no earlier backup contained
-   * @param origin {@code null} for a backup of an earlier release
+   * @param schedule {@code null} unless a schedule took it
+   * @param archive the id of the collection whose archive has it as a base, if any
    */
-  record Backup(
-      String name,
-      long createdMillis,
-      List<String> collections,
-      long sizeBytes,
-      long addedBytes,
-      @Nullable Origin origin) {}
+  record Backup(String name, String creationTime, List<String> collections, @JsonProperty("size") long sizeBytes,
+      @JsonProperty("added") long addedBytes, @Nullable String schedule, @Nullable UUID archive,
+      @Nullable Instant startedAt, @Nullable Instant capturedAt) {}
 
-  /**
-   * When and why a backup was taken. It holds each shard as of one moment between the two times.
-   *
-   * @param archive the id of the collection whose archive has this backup as a base
-   */
-  record Origin(
-      long startedMillis,
-      long capturedMillis,
-      @Nullable String schedule,
-      @Nullable UUID scheduleId,
-      @Nullable UUID archive) {}
 
   /** What a successful verification has read. */
-  record Verification(int shards, int files, long sizeBytes) {
-    public Verification plus(Verification other) {
-      return new Verification(
-          shards + other.shards, files + other.files, sizeBytes + other.sizeBytes);
-    }
-  }
+  record Verification(int shards, int files, @JsonProperty("size") long sizeBytes) {}
 
   /**
    * Backs up all writes acknowledged so far, without blocking reads or writes.

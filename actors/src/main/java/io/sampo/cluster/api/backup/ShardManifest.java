@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
@@ -18,17 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param files the keys of the shard's files
  * @param indexes a hash of the payload index definitions, or {@code null} if unknown
  */
-public record ShardManifest(Set<String> files, @Nullable String indexes) {
+public record ShardManifest(Set<String> files, @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable String indexes) {
   public ShardManifest {
     files = Set.copyOf(files);
   }
 
-  public static ShardManifest of(List<ShardSnapshotFileEntry> files, CollectionEntry collection) {
-    var definitions = CatalogCodec.write(new TreeMap<>(collection.indexes()), Map.class);
-    return new ShardManifest(
-        files.stream().map(ShardSnapshotFileEntry::key).collect(Collectors.toSet()),
-        UUID.nameUUIDFromBytes(definitions).toString());
-  }
 
   /**
    * Returns true if this shard already matches {@code source}, so that no partial snapshot is

@@ -1,5 +1,7 @@
 package io.sampo.cluster.api.cluster;
 
+import io.sampo.storage.model.ShardKey;
+import org.jspecify.annotations.Nullable;
 import io.sampo.cluster.placement.balance.ShardSplit;
 import io.sampo.cluster.placement.balance.core.BalanceStep;
 import io.sampo.shard.model.ReplicaId;
@@ -11,19 +13,19 @@ import java.util.SortedMap;
 /**
  * The balancer's status and planned steps, as reported to operators.
  *
- * @param splits the due splits, which the balancer starts only in mode {@code on}
- * @param collections the collection name of each shard
  * @param transfers the number of running transfers
- * @param draining the peers being drained, with their remaining replica counts
  */
-public record BalanceReport(
-    BalanceMode auto,
-    List<Planned> steps,
-    List<ShardSplit> splits,
-    Map<ReplicaId, String> collections,
-    int transfers,
-    SortedMap<PeerId, Integer> draining) {
+public record BalanceReport(BalanceMode auto, int transfers, List<Step> steps, List<Drain> draining) {
 
-  /** A planned step. The balancer runs it if {@code automatic}, and otherwise suggests it. */
-  public record Planned(BalanceStep step, boolean automatic) {}
+  /**
+   * A planned step, with the arguments that its action takes.
+   *
+   * @param action the cluster operation that would perform it
+   * @param automatic true if the balancer runs it, and false if it only suggests it
+   */
+  public record Step(String action, @Nullable String collection, @Nullable Integer shardId, @Nullable Integer shardNumber,
+      @Nullable ShardKey shardKey, @Nullable Long fromPeerId, @Nullable Long toPeerId, @Nullable Long peerId, String why, boolean automatic) {}
+
+  /** A peer that is being drained. */
+  public record Drain(long peerId, int replicasLeft) {}
 }

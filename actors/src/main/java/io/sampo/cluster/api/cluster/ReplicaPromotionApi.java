@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.cluster;
 
+import java.time.Instant;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.data.incarnation.ReplicaContent;
 import io.sampo.shard.model.ReplicaState;
@@ -15,36 +16,43 @@ import org.jspecify.annotations.Nullable;
  * RejectedException}.
  */
 public interface ReplicaPromotionApi {
+  /** The replicas of a shard, by peer id. */
+  record Replicas(List<Replica> replicas) {}
+
   /**
-   * A replica of a shard.
+   * A replica and, if it is open, what it holds.
    *
-   * @param alive whether its peer sends heartbeats
-   * @param content {@code null} if its peer did not report it
-   * @param behind the number of operations that it lacks and another responding replica has
+   * @param inSync true if it has every acknowledged write, or had until it was lost
+   * @param status {@link #OPEN}, {@link #SET_ASIDE}, {@link #DOWN} or {@link #UNKNOWN}
+   * @param error why it is set aside
+   * @param lastWrite {@code null} if it has none
+   * @param operationsBehind the number of operations that it lacks and another open replica has
    */
-  record Replica(
-      PeerId peer,
-      ReplicaState state,
-      boolean alive,
-      @Nullable ReplicaContent content,
-      long behind) {
-    /** Returns true if the replica has every acknowledged write, or had until it was lost. */
-    public boolean isInSync() {
-      return IncarnationRules.isInSync(state);
-    }
+  record Replica(long peerId, String state, boolean inSync, String status, @Nullable String error,
+      @Nullable Long pointsCount, @Nullable Instant lastWrite, @Nullable Long operationsBehind) {
+    public static final String OPEN = "open";
+    public static final String SET_ASIDE = "set_aside";
+    public static final String DOWN = "down";
+
+    /** Its peer sends heartbeats, but has not reported it in time. */
+    public static final String UNKNOWN = "unknown";
 
     /** Returns true if its peer is down or has set it aside. A slow replica is not lost. */
     public boolean isLost() {
-      return content == null ? !alive : content.damage() != null;
+      return status.equals(DOWN) || status.equals(SET_ASIDE);
     }
 
     public boolean isOpen() {
-      return content != null && content.damage() == null;
+      return status.equals(OPEN);
+    }
+
+    public PeerId peer() {
+      return new PeerId(peerId);
     }
   }
 
-  /** Returns the replicas of a shard by peer id, with what each holds. */
-  CompletionStage<List<Replica>> replicas(String collection, ShardId shard);
+  /** Returns the replicas of a shard, with what each holds. */
+  CompletionStage<Replicas> replicas(String collection, ShardId shard);
 
   /**
    * Makes a stale replica the only Active one, in a new incarnation of the shard. The writes that

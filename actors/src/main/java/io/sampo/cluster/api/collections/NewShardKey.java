@@ -26,18 +26,4 @@ public record NewShardKey(
     placement = placement == null ? null : List.copyOf(placement);
   }
 
-  /** Returns the request for a key's copy in a collection with this configuration. */
-  public static NewShardKey copyOf(ShardKeyProperties key, CollectionConfig config) {
-    var replicas = key.replicas();
-    if (key.unfilled()) {
-      return new NewShardKey(key.key(), key.shards(), replicas, null, ReplicaState.PARTIAL);
-    }
-    // With fewer replicas, the key would reject its own points.
-    return new NewShardKey(
-        key.key(),
-        key.shards(),
-        replicas == null ? null : Math.max(replicas, config.settings().minInSync()),
-        null,
-        null);
-  }
 }

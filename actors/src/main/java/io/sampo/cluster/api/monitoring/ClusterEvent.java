@@ -1,5 +1,7 @@
 package io.sampo.cluster.api.monitoring;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.storage.model.PeerId;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -10,19 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param id a sequence number, which restarts at 1 when this peer restarts
  * @param time when this peer learned of the change
  */
-public record ClusterEvent(long id, Instant time, Change change) {
+public record ClusterEvent(long id, Instant time, @JsonUnwrapped Change change) {
   /** What happened, and to which collection, shard and peer. */
-  public record Change(
-      Kind kind,
-      Severity severity,
-      String message,
-      @Nullable String collection,
-      @Nullable Integer shard,
-      @Nullable Long peer) {
-    public static Change ofPeer(Kind kind, Severity severity, PeerId peer, String predicate) {
-      return new Change(kind, severity, "Peer " + peer + " " + predicate, null, null, peer.value());
-    }
-  }
+  @JsonInclude(JsonInclude.Include.ALWAYS)
+  public record Change(Kind kind, Severity severity, String message, @Nullable String collection, @Nullable Integer shardId, @Nullable Long peerId) {}
 
   /** The severity of a cluster event, which indicates whether an operator may need to act. */
   public enum Severity {

@@ -1,5 +1,7 @@
 package io.sampo.cluster.api.monitoring;
 
+import org.jspecify.annotations.Nullable;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.data.routing.PeerReadLatencyReport;
 import io.sampo.cluster.monitoring.overview.PeerResources;
@@ -9,29 +11,25 @@ import java.util.Optional;
 
 /**
  * One peer's view of all peers and collections. A standalone node lists itself as the only peer.
+ * Only a client with global rights sees the peers, the leader and the coordinator.
  */
-public record ClusterOverview(
-    PeerId self,
-    boolean distributed,
-    Optional<PeerId> leader,
-    Optional<PeerId> coordinator,
-    List<Peer> peers,
-    List<CollectionOverview> collections) {
+@JsonInclude(JsonInclude.Include.ALWAYS)
+public record ClusterOverview(long peerId, boolean distributed, @Nullable Long leader, @Nullable Long coordinator, List<Peer> peers, List<CollectionOverview> collections) {
+
   /**
    * A member of the cluster.
    *
-   * @param registration empty on a standalone node
-   * @param zone empty text if none is set
-   * @param resources empty if the peer did not respond
-   * @param reads empty if no other peer has read from it recently
+   * @param uri {@code null} on a standalone node, like {@code version}
+   * @param voter {@code null} only from a server of an earlier release, where all peers vote
+   * @param readLatencySec {@code null} if no other peer has read from it recently
+   * @param slow true if reads avoid it
+   * @param resources {@code null} if it did not respond
    */
-  public record Peer(
-      PeerId id,
-      Optional<ClusterStatus.Peer> registration,
-      String zone,
-      boolean up,
-      boolean draining,
-      boolean listener,
-      Optional<PeerResources> resources,
-      Optional<PeerReadLatencyReport> reads) {}
+  @JsonInclude(JsonInclude.Include.ALWAYS)
+  public record Peer(long peerId, @Nullable String uri, @Nullable String version, @Nullable String zone, boolean up, @Nullable Boolean voter,
+      boolean draining, boolean listener, @Nullable Double readLatencySec, boolean slow, @Nullable Resources resources) {}
+
+  /** The resource usage of a peer. A size is 0 if it is unknown. */
+  public record Resources(int cpus, double cpuLoad, long diskUsedBytes, long diskTotalBytes, long memoryUsedBytes, long memoryTotalBytes,
+      long heapUsedBytes, long heapMaxBytes, double requestsPerSec, long uptimeSec) {}
 }

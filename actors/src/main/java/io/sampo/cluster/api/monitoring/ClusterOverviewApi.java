@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.monitoring;
 
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.ClusterWideResult;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -9,12 +10,12 @@ import java.util.concurrent.CompletionStage;
  * for polling, and also work on a standalone node. Thread-safe.
  */
 public interface ClusterOverviewApi {
-  /** Returns all peers and replicas. Peers that do not respond in time have no statistics. */
-  CompletionStage<ClusterOverview> overview();
+  /** Returns the peers and replicas that a client may see. Peers that do not respond in time have no statistics. */
+  CompletionStage<ClusterOverview> overview(Rights rights);
 
   /** Returns the latest events that this peer has observed, newest first. */
   List<ClusterEvent> events();
 
   /** Returns the recent request statistics of all peers by time interval, oldest first. */
-  CompletionStage<ClusterWideResult<RequestIntervalStats>> history();
+  CompletionStage<RequestRates> history();
 }

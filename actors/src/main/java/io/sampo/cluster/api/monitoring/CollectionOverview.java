@@ -1,10 +1,10 @@
 package io.sampo.cluster.api.monitoring;
 
 import io.sampo.cluster.api.cluster.TransferProgress;
-import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.monitoring.overview.TransferOrReshardingProgress;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sampo.storage.model.CollectionInfo;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.shard.ShardStatusAndSize;
@@ -16,50 +16,34 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection with the statistics of its replicas.
+ * A collection with the statistics of its replicas. Its totals count one serving replica per shard.
+ * Only a client that may inspect it sees its shards, transfers and resharding.
  *
- * @param total the collection's totals, counting one serving replica per shard; its status is red
- *     if a shard has no reachable serving replica
- * @param transfers the progress by transfer number, where known
+ * @param status red if a shard has no reachable serving replica
  */
-public record CollectionOverview(
-    CollectionEntry entry,
-    List<String> aliases,
-    ShardStatusAndSize total,
-    List<Shard> shards,
-    Map<Long, TransferProgress> transfers,
-    Optional<TransferOrReshardingProgress> resharding) {
-  /** Returns the totals of the shards of these keys. */
-  public ShardStatusAndSize totalOf(Set<ShardKey> keys) {
-    return sum(shards.stream().filter(shard -> shard.key() != null && keys.contains(shard.key())));
-  }
+@JsonInclude(JsonInclude.Include.ALWAYS)
+public record CollectionOverview(String name, List<String> aliases, CollectionInfo.Status status, long pointsCount, long sizeBytes, int replicationFactor,
+    List<Shard> shards, List<Transfer> transfers, @Nullable Resharding resharding) {
 
-  public static ShardStatusAndSize sum(Stream<Shard> shards) {
-    return shards
-        .flatMap(shard -> shard.share().stream())
-        .reduce(
-            new ShardStatusAndSize(Status.GREEN, 0, 0),
-            (sum, next) ->
-                new ShardStatusAndSize(
-                    sum.status().compareTo(next.status()) < 0 ? next.status() : sum.status(),
-                    sum.points() + next.points(),
-                    sum.bytes() + next.bytes()));
-  }
+  /** A shard; {@code shardKey} is {@code null} with automatic sharding. */
+  @JsonInclude(JsonInclude.Include.ALWAYS)
+  public record Shard(int shardId, @Nullable ShardKey shardKey, List<Replica> replicas) {}
 
   /**
-   * A shard; {@code key} is {@code null} with automatic sharding.
+   * A replica. Its sizes are {@code null} if it has not started or its peer did not respond.
    *
-   * @param share what it adds to the totals; empty while resharding routes no reads to it
-   */
-  public record Shard(
-      int id, @Nullable ShardKey key, List<Replica> replicas, Optional<ShardStatusAndSize> share) {}
-
-  /**
-   * A replica.
-   *
-   * @param summary empty if it has not started or its peer did not respond
    * @param closed true if its files are closed because it is idle
    */
-  public record Replica(
-      PeerId peer, ReplicaState state, Optional<ShardStatusAndSize> summary, boolean closed) {}
+  @JsonInclude(JsonInclude.Include.ALWAYS)
+  public record Replica(long peerId, String state, @Nullable Long pointsCount, @Nullable Long sizeBytes, boolean closed) {}
+
+  public record Transfer(@JsonUnwrapped TransferInfo transfer, TransferProgress.Stage stage, Progress progress) {}
+
+  public record Resharding(@JsonUnwrapped ReshardingInfo resharding, String stage, Progress progress) {}
+
+  /** The progress of a transfer or resharding. The amounts may be estimates, or unknown. */
+  @JsonInclude(JsonInclude.Include.ALWAYS)
+  public record Progress(double elapsedSec, @Nullable Unit unit, @Nullable Long done, @Nullable Long total, @Nullable Double etaSec) {}
+
+  public enum Unit { POINTS, BYTES }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.points;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.RejectedException;
@@ -22,7 +23,7 @@ public interface InferenceApi {
    *
    * @param hasInferenceService whether other models go to {@code inference.address}
    */
-  record Models(List<String> embedding, List<String> reranking, boolean hasInferenceService) {}
+  record Models(List<String> embedding, List<String> reranking, @JsonProperty("inference_service") boolean hasInferenceService) {}
 
   Models models();
 

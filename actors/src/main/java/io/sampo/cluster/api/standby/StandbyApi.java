@@ -1,6 +1,5 @@
 package io.sampo.cluster.api.standby;
 
-import io.sampo.cluster.standby.LinkStatus;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import java.util.List;
@@ -12,10 +11,9 @@ import java.util.concurrent.CompletionStage;
  */
 public interface StandbyApi {
   /** One collection's content on both sides, with summaries of its digests. */
-  record Comparison(
-      String collection, long points, String digest, long sourcePoints, String sourceDigest) {}
+  record Comparison(boolean equal, long pointsCount, String digest, long sourcePointsCount, String sourceDigest) {}
 
-  CompletionStage<LinkStatus> status();
+  CompletionStage<StandbyStatus> status();
 
   /**
    * Starts following a remote's collections or aliases, all if none is named, or changes what is

@@ -21,20 +21,7 @@ public record QuotaConfig(
     @Nullable Integer releaseMarginPercent) {
   public static final QuotaConfig NONE = new QuotaConfig(false, null, null, null);
 
-  private static final int DEFAULT_MARGIN = 5;
 
-  /** Returns true if the percentages are in the ranges that the API accepts. */
-  public boolean hasValidLimits() {
-    return isPercent(maxResidentMemoryPercent, 1)
-        && isPercent(maxDiskUsagePercent, 1)
-        && isPercent(releaseMarginPercent, 0);
-  }
 
-  private static boolean isPercent(@Nullable Integer value, int min) {
-    return value == null || (value >= min && value <= 100);
-  }
 
-  public int margin() {
-    return releaseMarginPercent == null ? DEFAULT_MARGIN : releaseMarginPercent;
-  }
 }

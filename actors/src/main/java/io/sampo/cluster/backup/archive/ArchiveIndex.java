@@ -87,7 +87,7 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
                         .map(
                             one ->
                                 new ArchivesApi.Range(
-                                    one.fromMillis(), one.toMillis(), one.endReason()))
+                                    Instant.ofEpochMilli(one.fromMillis()), Instant.ofEpochMilli(one.toMillis()), one.endReason()))
                         .toList()))
         .toList();
   }

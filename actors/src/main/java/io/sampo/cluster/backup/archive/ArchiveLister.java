@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.backup.incremental.ArchiverStatus;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.backup.incremental.BackupPeers;
 import io.sampo.cluster.backup.incremental.BackupRequest;
@@ -84,16 +85,16 @@ record ArchiveLister(
   }
 
   List<ArchivesApi.Status> status() {
-    var known = new HashMap<UUID, ArchivesApi.Status>();
+    var known = new HashMap<UUID, ArchiverStatus>();
     archiving().forEach(one -> known.put(one.collection(), one.status()));
     return archivers.collections().stream()
-        .map(entry -> Objects.requireNonNullElseGet(known.get(entry.uuid()), () -> unknown(entry)))
+        .map(entry -> Objects.requireNonNullElseGet(known.get(entry.uuid()), () -> unknown(entry))).map(ArchiverStatus::describe)
         .toList();
   }
 
-  private ArchivesApi.Status unknown(CollectionEntry entry) {
+  private ArchiverStatus unknown(CollectionEntry entry) {
     var peer = archivers.peerOf(entry.uuid()).orElse(null);
-    return new ArchivesApi.Status(
+    return new ArchiverStatus(
         entry.name(),
         peer,
         null,

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.backup.incremental.BackupPeers;
@@ -105,7 +106,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   @Override
   public List<Status> localStatus() {
-    return archivers.describe().stream().map(BackupRequest.Archiving::status).toList();
+    return archivers.describe().stream().map(archiving -> archiving.status().describe()).toList();
   }
 
   @Override
@@ -191,7 +192,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   }
 
   @Override
-  public BackupsApi.Verification verify(UUID collection, String backup) {
+  public VerifiedContent verify(UUID collection, String backup) {
     return verifier.verify(collection, backup);
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.storage.io.StorageException;
@@ -15,7 +16,7 @@ record ArchiveVerifier(
     ArchiveContext node, Archivers archivers, ArchiverClient client, ArchiveLister lister) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveVerifier.class);
 
-  BackupsApi.Verification verify(UUID collection, String backup) {
+  VerifiedContent verify(UUID collection, String backup) {
     var active = lister.archiving();
     for (var chain : node.repository().chainsOf(collection)) {
       for (var base : chain.bases()) {
@@ -37,7 +38,7 @@ record ArchiveVerifier(
         }
       }
     }
-    return new BackupsApi.Verification(0, 0, 0);
+    return new VerifiedContent(0, 0, 0);
   }
 
   void inspectBases() {

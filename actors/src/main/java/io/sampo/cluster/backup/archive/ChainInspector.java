@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ record ChainInspector(ArchiveContext node) {
    *
    * @param storedMillis a moment up to which the chain is known to have had chunks
    */
-  BackupsApi.Verification verify(Chain chain, Chain.Base base, long storedMillis) {
+  VerifiedContent verify(Chain chain, Chain.Base base, long storedMillis) {
     long until = chain.supersededMillis(base);
     var line = node.repository().chunks().line(chain, base.chunk(), until);
     var batch = new ArrayList<StoredChunk>();
@@ -78,6 +79,6 @@ record ChainInspector(ArchiveContext node) {
       throw ReplayPlan.lacks(
           chain, line.end().chunk(), Math.max(line.completeMillis(), base.capturedMillis()));
     }
-    return new BackupsApi.Verification(0, line.chunks().size(), bytes);
+    return new VerifiedContent(0, line.chunks().size(), bytes);
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.backup.incremental.ArchiverStatus;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CollectionChange;
@@ -367,7 +368,7 @@ final class CollectionArchiver {
         chain == null ? null : chain.writer().id(),
         newest,
         chain == null ? 0 : chain.writer().lastChunk().completeMillis(),
-        new ArchivesApi.Status(
+        new ArchiverStatus(
             entry.name(),
             node.self(),
             Math.max(0, node.nowMillis() - newest),

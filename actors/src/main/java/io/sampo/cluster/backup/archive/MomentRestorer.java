@@ -37,7 +37,7 @@ record MomentRestorer(
                     .thenApply(
                         _ ->
                             new Restored(
-                                selected.range().name(), name, selected.request().atMillis())));
+                                selected.range().name(), Instant.ofEpochMilli(selected.request().atMillis()), name)));
   }
 
   /** Returns empty for the latest moment. */

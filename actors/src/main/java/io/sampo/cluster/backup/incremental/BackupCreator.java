@@ -94,12 +94,12 @@ record BackupCreator(
       CompletableFuture<Boolean> byOwner) {}
 
   /** Backs up the named collections, or all if none is named. */
-  BackupsApi.Backup create(List<String> named, Optional<StoredBackupSchedule> schedule) {
+  StoredBackup create(List<String> named, Optional<StoredBackupSchedule> schedule) {
     return create(named, schedule, null, (_, _) -> {});
   }
 
   /** Backs up one collection for its archive; the checks can reject it before a file is stored. */
-  BackupsApi.Backup createBase(
+  StoredBackup createBase(
       CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
     return create(
         List.of(entry.name()),
@@ -144,7 +144,7 @@ record BackupCreator(
         .collect(Collectors.toSet());
   }
 
-  private BackupsApi.Backup create(
+  private StoredBackup create(
       List<String> named,
       Optional<StoredBackupSchedule> schedule,
       @Nullable UUID archive,
@@ -154,7 +154,7 @@ record BackupCreator(
     var pinned = pin(named);
     try {
       var origin =
-          new BackupsApi.Origin(
+          new StoredBackup.Origin(
               started,
               clock.millis(),
               schedule.map(StoredBackupSchedule::name).orElse(null),
@@ -310,7 +310,7 @@ record BackupCreator(
     return entries.stream().flatMap(entry -> state.collection(entry.uuid()).stream()).toList();
   }
 
-  private BackupDescriptor describe(Pinned pinned, BackupsApi.Origin origin) {
+  private BackupDescriptor describe(Pinned pinned, StoredBackup.Origin origin) {
     var byCollection =
         pinned.shards().stream()
             .collect(Collectors.groupingBy(shard -> shard.pinned().entry().uuid()));

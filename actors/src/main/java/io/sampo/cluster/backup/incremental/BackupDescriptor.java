@@ -41,7 +41,7 @@ record BackupDescriptor(
     long addedBytes,
     List<CollectionBackup> collections,
     Map<String, String> aliases,
-    BackupsApi.@Nullable Origin origin) {
+    StoredBackup.@Nullable Origin origin) {
   static final long SHARED_POOL = 0;
 
   /**

@@ -1,7 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
 import io.sampo.cluster.api.backup.BackupsApi;
-import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.cluster.backup.snapshot.JsonMemoryEstimator;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
@@ -49,7 +48,7 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
       DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss", Locale.ROOT);
 
   /** Describes the valid backups, except for those named in {@code known}. */
-  List<Backup> list(Set<String> known) {
+  List<StoredBackup> list(Set<String> known) {
     return descriptors(ROOT).stream()
         .filter(file -> !known.contains(nameOf(file)))
         .flatMap(file -> readIfValid(file).map(descriptor -> describe(file, descriptor)).stream())
@@ -99,11 +98,11 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
 
   /** Returns the collection whose archive has taken a backup. */
   Optional<UUID> archiveOf(StoredFile file) {
-    return readIfValid(file).map(BackupDescriptor::origin).map(BackupsApi.Origin::archive);
+    return readIfValid(file).map(BackupDescriptor::origin).map(StoredBackup.Origin::archive);
   }
 
   /** Stores a descriptor under an unused name, which makes the backup visible. */
-  Backup publish(BackupDescriptor descriptor, PeerId creator, Instant now) {
+  StoredBackup publish(BackupDescriptor descriptor, PeerId creator, Instant now) {
     for (var time = now.atZone(ZoneId.systemDefault()); ; time = time.plusSeconds(1)) {
       var name = ROOT + "/" + SECOND.format(time) + "-" + creator + SUFFIX;
       if (store.find(name).isEmpty()) {
@@ -222,8 +221,8 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
     return name.substring(0, name.length() - SUFFIX.length());
   }
 
-  private static Backup describe(StoredFile file, BackupDescriptor descriptor) {
-    return new Backup(
+  private static StoredBackup describe(StoredFile file, BackupDescriptor descriptor) {
+    return new StoredBackup(
         nameOf(file),
         file.written().toEpochMilli(),
         descriptor.collectionNames(),

@@ -61,7 +61,7 @@ public sealed interface BackupRequest<R> {
     }
   }
 
-  record Listing(List<BackupsApi.Backup> backups) {}
+  record Listing(List<StoredBackup> backups) {}
 
   record DamagedFiles(List<String> keys) {}
 
@@ -110,10 +110,10 @@ public sealed interface BackupRequest<R> {
   record Restore(String backup, List<String> collections) implements BooleanRequest {}
 
   /** Verifies a backup in the peer's store. */
-  record Verify(String backup) implements BackupRequest<BackupsApi.Verification> {
+  record Verify(String backup) implements BackupRequest<VerifiedContent> {
     @Override
-    public Class<BackupsApi.Verification> responseType() {
-      return BackupsApi.Verification.class;
+    public Class<VerifiedContent> responseType() {
+      return VerifiedContent.class;
     }
   }
 
@@ -239,7 +239,7 @@ public sealed interface BackupRequest<R> {
       @Nullable UUID chain,
       long newestMillis,
       long storedMillis,
-      ArchivesApi.Status status) {}
+      ArchiverStatus status) {}
 
   record ArchivingList(List<Archiving> collections) {}
 

@@ -98,7 +98,7 @@ public final class BackupService implements BackupsApi {
      *
      * @return their number and size
      */
-    Verification verify(UUID collection, String base);
+    VerifiedContent verify(UUID collection, String base);
 
     /** Has the archives record which of their bases are damaged. Blocks, and never throws. */
     void inspectBases();
@@ -163,18 +163,22 @@ public final class BackupService implements BackupsApi {
 
   @Override
   public CompletionStage<Backup> create(List<String> collections) {
-    return exclusively(() -> creator.create(collections, Optional.empty()));
+    return exclusively(() -> creator.create(collections, Optional.empty()).describe());
   }
 
-  CompletionStage<Backup> create(StoredBackupSchedule stored) {
+  CompletionStage<StoredBackup> create(StoredBackupSchedule stored) {
     return exclusively(() -> creator.create(stored.schedule().collections(), Optional.of(stored)));
   }
 
   @Override
   public CompletionStage<List<Backup>> list() {
+    return listStored().thenApply(all -> all.stream().map(StoredBackup::describe).toList());
+  }
+
+  CompletionStage<List<StoredBackup>> listStored() {
     return shortTask(
         () -> {
-          var byName = new TreeMap<String, Backup>();
+          var byName = new TreeMap<String, StoredBackup>();
           repository.list(Set.of()).forEach(backup -> byName.put(backup.name(), backup));
           for (var listing :
               peers.askOthers(new BackupRequest.ListBackups(byName.keySet())).byPeer().values()) {
@@ -187,7 +191,7 @@ public final class BackupService implements BackupsApi {
   }
 
   /** Prefers the time in the descriptor, because copying a store changes the times of its files. */
-  private static long takenMillis(Backup backup) {
+  private static long takenMillis(StoredBackup backup) {
     return backup.origin() == null ? backup.createdMillis() : backup.origin().capturedMillis();
   }
 
@@ -239,7 +243,7 @@ public final class BackupService implements BackupsApi {
    * @param check may reject the shards
    * @param room may reject the bytes that other peers would add to this peer's store
    */
-  public Backup createBase(
+  public StoredBackup createBase(
       CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
     return exclusively(() -> creator.createBase(entry, check, room)).toCompletableFuture().join();
   }
@@ -322,7 +326,7 @@ public final class BackupService implements BackupsApi {
     restores.get().restore(source);
   }
 
-  private Verification verifyHere(String backup) {
+  private VerifiedContent verifyHere(String backup) {
     var all = new RestoreEntry.Source.Backup(backup, List.of());
     try (var source = source(node.ids().get(), all, Optional.empty(), null)) {
       var verification = source.check();
@@ -389,7 +393,7 @@ public final class BackupService implements BackupsApi {
 
   @Override
   public CompletionStage<Verification> verify(String backup) {
-    return route(backup, new BackupRequest.Verify(backup));
+    return route(backup, new BackupRequest.Verify(backup)).thenApply(read -> new Verification(read.shards(), read.files(), read.sizeBytes()));
   }
 
   @Override

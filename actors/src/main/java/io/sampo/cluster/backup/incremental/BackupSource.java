@@ -134,7 +134,7 @@ public final class BackupSource implements RestoreSource {
   }
 
   /** Makes the checks that need no download, and returns what the backup holds. */
-  public BackupsApi.Verification check() {
+  public VerifiedContent check() {
     try {
       var state =
           catalog.filter(_ -> target == null).map(Catalog::state).orElse(CatalogState.EMPTY);
@@ -149,7 +149,7 @@ public final class BackupSource implements RestoreSource {
         throw lacks(file.key(), "missing");
       }
     }
-    return new BackupsApi.Verification(shards.size(), files.size(), descriptor.sizeBytes());
+    return new VerifiedContent(shards.size(), files.size(), descriptor.sizeBytes());
   }
 
   private List<ShardSnapshotFileEntry> files() {
@@ -173,7 +173,7 @@ public final class BackupSource implements RestoreSource {
 
   /** Returns the collection whose archive has taken the backup. */
   Optional<UUID> archive() {
-    return Optional.ofNullable(descriptor.origin()).map(BackupsApi.Origin::archive);
+    return Optional.ofNullable(descriptor.origin()).map(StoredBackup.Origin::archive);
   }
 
   @Override

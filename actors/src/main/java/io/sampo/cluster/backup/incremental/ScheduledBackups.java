@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import java.util.List;
@@ -12,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 public record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps {
   @Override
   public CompletionStage<String> backUp(StoredBackupSchedule stored) {
-    var created = backups.create(stored).thenApply(Backup::name);
+    var created = backups.create(stored).thenApply(StoredBackup::name);
     return stored.schedule().verify() ? created.thenCompose(this::verified) : created;
   }
 
@@ -32,7 +31,7 @@ public record ScheduledBackups(BackupService backups) implements BackupScheduler
   @Override
   public CompletionStage<Void> expire(StoredBackupSchedule stored, String newest) {
     return backups
-        .list()
+        .listStored()
         .thenCompose(
             all -> {
               CompletionStage<Boolean> deleted = CompletableFuture.completedStage(true);
@@ -50,12 +49,12 @@ public record ScheduledBackups(BackupService backups) implements BackupScheduler
    * backups.
    */
   static List<String> expired(
-      List<Backup> oldestFirst, UUID schedule, long keepLast, String newest) {
+      List<StoredBackup> oldestFirst, UUID schedule, long keepLast, String newest) {
     var own =
         oldestFirst.reversed().stream()
             .filter(
                 backup -> backup.origin() != null && schedule.equals(backup.origin().scheduleId()))
-            .map(Backup::name)
+            .map(StoredBackup::name)
             .toList();
     return own.stream()
         .filter(name -> !name.equals(newest))

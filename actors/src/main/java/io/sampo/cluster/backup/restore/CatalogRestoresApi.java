@@ -1,5 +1,8 @@
 package io.sampo.cluster.backup.restore;
 
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import java.time.Instant;
 import io.sampo.cluster.api.backup.RestoresApi;
 import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -28,23 +31,34 @@ public record CatalogRestoresApi(
   @Override
   public List<Status> list() {
     return catalog.state().collections().values().stream()
-        .flatMap(entry -> status(entry).stream())
-        .filter(status -> status.restore().needsAttention())
+        .filter(entry -> entry.restore() != null && entry.restore().needsAttention())
+        .map(entry -> status(entry, true))
         .toList();
   }
 
   @Override
-  public Status get(String collection) {
-    return status(SnapshotCollectionResolver.entry(catalog.state(), collection))
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.NotFound(
-                        "Collection `" + collection + "` has not been restored")));
+  public Status get(String collection, Rights rights) {
+    var entry = SnapshotCollectionResolver.entry(catalog.state(), collection);
+    if (entry.restore() == null) {
+      throw new RejectedException(new Rejection.NotFound("Collection `" + collection + "` has not been restored"));
+    }
+    return status(entry, rights.isGlobal());
   }
 
-  private static Optional<Status> status(CollectionEntry entry) {
-    return Optional.ofNullable(entry.restore()).map(restore -> new Status(entry.name(), restore));
+  private static Status status(CollectionEntry entry, boolean namesSource) {
+    record Origin(String kind, @Nullable Instant at, @Nullable String name) {}
+    var restore = Objects.requireNonNull(entry.restore());
+    var job = restore.job();
+    var origin =
+        switch (job.source()) {
+          case RestoreEntry.Source.Backup backup -> new Origin("backup", null, backup.name());
+          case RestoreEntry.Source.Fork fork -> new Origin("collection", null, fork.name());
+          case RestoreEntry.Source.Archive archive -> new Origin("archive", Instant.ofEpochMilli(archive.atMillis()), archive.name());
+          case RestoreEntry.Source.Snapshot() -> new Origin("snapshot", null, null);
+        };
+    return new Status(job.id(), entry.name(), origin.kind(), origin.at(), namesSource ? origin.name() : null, restore.stage().label(),
+        restore.step().done(), restore.step().total(), job.position() + (restore.stage() == RestoreStage.FINISHED ? 1 : 0),
+        job.collections(), restore.step().peer().value(), restore.created(), restore.error() == null ? null : restore.error().text());
   }
 
   @Override

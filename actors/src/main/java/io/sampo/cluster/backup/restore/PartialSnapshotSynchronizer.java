@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
+import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.backup.ShardManifest;
@@ -78,7 +79,7 @@ public final class PartialSnapshotSynchronizer {
   }
 
   private ShardManifest manifest(SnapshotScope.OfShard shard, PinnedReplicaFiles held) {
-    return ShardManifest.of(
+    return SnapshotCreator.manifest(
         ShardSnapshotFileEntry.of(held.manifest()),
         SnapshotCollectionResolver.entry(catalog.state(), shard.collection()));
   }

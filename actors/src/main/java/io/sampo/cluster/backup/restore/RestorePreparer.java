@@ -65,7 +65,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
         var wanted =
             new ShardKeyProperties(key.key(), key.shards().size(), false, replicas.get(key.key()));
         join(
-            node.points().createShardKey(entry.name(), NewShardKey.copyOf(wanted, entry.config())));
+            node.points().createShardKey(entry.name(), wanted.toRequest(entry.config())));
       }
     }
   }
@@ -77,7 +77,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
       if (key.unfilled() && entry.key(key.key()).isEmpty()) {
         join(
             node.collections()
-                .createShardKey(entry.name(), NewShardKey.copyOf(key, entry.config()), null));
+                .createShardKey(entry.name(), key.toRequest(entry.config()), null));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.schedule;
 
+import java.time.temporal.ChronoUnit;
 import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.control.catalog.CatalogCodec;
@@ -142,10 +143,18 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
     if (last.isAfter(now.plusSeconds(schedule().intervalSec()).plus(RETRY_DELAY))) {
       return now; // a clock was wrong, which must not suspend backups
     }
-    var regular = schedule().firstRunAfter(last);
+    var regular = firstRunAfter(last);
     return lastRun.get().error() == null
         ? regular
         : Collections.min(List.of(regular, last.plus(RETRY_DELAY)));
+  }
+
+  /** Returns the first scheduled time that is later than {@code time}. */
+  private Instant firstRunAfter(Instant time) {
+    long intervalSec = schedule().intervalSec();
+    long offsetSec = schedule().offsetSec();
+    long elapsedIntervals = Math.floorDiv(time.getEpochSecond() - offsetSec, intervalSec);
+    return Instant.ofEpochSecond((elapsedIntervals + 1) * intervalSec + offsetSec);
   }
 
   ScheduleStatus status(CatalogState state, Instant now) {
@@ -153,11 +162,10 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
     var age =
         Duration.between(
             success.orElseGet(() -> Instant.ofEpochMilli(definition.createdMillis())), now);
-    return new ScheduleStatus(
-        name,
-        schedule(),
-        nextRun(now),
-        age.isNegative() ? Duration.ZERO : age,
+    long ageSec = Math.max(0, age.toSeconds());
+    var schedule = schedule();
+    return new ScheduleStatus(name, schedule.collections(), schedule.intervalSec(), schedule.offsetSec(), schedule.keepLast(), schedule.verify(),
+        nextRun(now).truncatedTo(ChronoUnit.SECONDS), ageSec, ageSec > 2 * schedule.intervalSec(),
         lastGood().map(GoodBackup::name).orElse(null),
         success.orElse(null),
         supervisor(state).isEmpty()

@@ -1,5 +1,9 @@
 package io.sampo.cluster.backup.snapshot;
 
+import java.util.UUID;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -104,7 +108,7 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
       // A server of 0.3.0 knows its files by their checksums.
       for (var keys : Keys.values()) {
         var files = ShardSnapshotFileEntry.of(manifest, keys);
-        if (known.isUpToDateWith(ShardManifest.of(files, capture.parts().getFirst().entry()))) {
+        if (known.isUpToDateWith(manifest(files, capture.parts().getFirst().entry()))) {
           return Optional.empty();
         }
         files.stream()
@@ -251,5 +255,14 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
     }
     CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).join();
     return all.stream().map(CompletableFuture::join).toList();
+  }
+
+
+  /** Describes a shard by its files and its collection's payload indexes. */
+  public static ShardManifest manifest(List<ShardSnapshotFileEntry> files, CollectionEntry collection) {
+    var definitions = CatalogCodec.write(new TreeMap<>(collection.indexes()), Map.class);
+    return new ShardManifest(
+        files.stream().map(ShardSnapshotFileEntry::key).collect(Collectors.toSet()),
+        UUID.nameUUIDFromBytes(definitions).toString());
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
@@ -27,6 +29,20 @@ public record ShardKeyProperties(
         key.shards().size(),
         unfilled,
         unfilled || replicas != entry.config().params().replicationFactor() ? replicas : null);
+  }
+
+  /** Returns the request that creates the key in a collection with this configuration. */
+  public NewShardKey toRequest(CollectionConfig config) {
+    if (unfilled) {
+      return new NewShardKey(key, shards, replicas, null, ReplicaState.PARTIAL);
+    }
+    // With fewer replicas, the key would reject its own points.
+    return new NewShardKey(
+        key,
+        shards,
+        replicas == null ? null : Math.max(replicas, config.settings().minInSync()),
+        null,
+        null);
   }
 
   /** A replica that is being moved counts once. */

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.incarnation;
 
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard;
@@ -82,7 +83,7 @@ public record ShardIncarnations(
       return List.of();
     }
     return join(replicas(entry, shard)).stream()
-        .filter(replica -> replica.isInSync() && replica.content() != null && replica.isLost())
+        .filter(replica -> replica.inSync() && replica.status().equals(Replica.SET_ASIDE))
         .map(Replica::peer)
         .filter(peer -> !peer.equals(self))
         .toList();
@@ -98,8 +99,8 @@ public record ShardIncarnations(
   }
 
   @Override
-  public CompletionStage<List<Replica>> replicas(String collection, ShardId shard) {
-    return entry(collection, shard).thenCompose(entry -> replicas(entry, shard));
+  public CompletionStage<Replicas> replicas(String collection, ShardId shard) {
+    return entry(collection, shard).thenCompose(entry -> replicas(entry, shard)).thenApply(Replicas::new);
   }
 
   private CompletionStage<List<Replica>> replicas(CollectionEntry entry, ShardId shard) {
@@ -112,20 +113,23 @@ public record ShardIncarnations(
                       .map(ReplicaContent::versionVector)
                       .reduce(VersionVector.NONE, VersionVector::with)
                       .size();
-              var replicas = new ArrayList<Replica>();
-              entry
-                  .shards()
-                  .getOrDefault(shard.value(), Map.of())
-                  .forEach(
-                      (id, state) -> {
-                        var peer = new PeerId(id);
-                        var content = contents.get(peer);
-                        long behind = content == null ? 0 : known - content.versionVector().size();
-                        replicas.add(
-                            new Replica(peer, state, peers.isAlive(peer), content, behind));
-                      });
-              return replicas;
+              return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
+                  .map(one -> describe(one.getKey(), one.getValue(), contents.get(new PeerId(one.getKey())), known))
+                  .toList();
             });
+  }
+
+  /** Describes a replica; {@code known} counts the operations that any responding replica has. */
+  private Replica describe(long peer, ReplicaState state, @Nullable ReplicaContent content, long known) {
+    boolean inSync = IncarnationRules.isInSync(state);
+    if (content == null) {
+      var status = peers.isAlive(new PeerId(peer)) ? Replica.UNKNOWN : Replica.DOWN;
+      return new Replica(peer, state.label(), inSync, status, null, null, null, null);
+    }
+    if (content.damage() != null) {
+      return new Replica(peer, state.label(), inSync, Replica.SET_ASIDE, content.damage(), null, null, null);
+    }
+    return new Replica(peer, state.label(), inSync, Replica.OPEN, null, content.points(), content.lastWrite(), known - content.versionVector().size());
   }
 
   @Override
@@ -155,7 +159,7 @@ public record ShardIncarnations(
 
   /** Returns the promotion of the replica on {@code peer}, or throws if it must not happen. */
   private Renewal promotion(List<Replica> replicas, ShardId shard, PeerId peer) {
-    var inSync = replicas.stream().filter(Replica::isInSync).toList();
+    var inSync = replicas.stream().filter(Replica::inSync).toList();
     for (var replica : inSync) {
       if (!replica.isLost()) {
         throw rejected(

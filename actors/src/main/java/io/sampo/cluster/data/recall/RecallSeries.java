@@ -17,6 +17,12 @@ final class RecallSeries {
 
   static final int MAX_LIMIT = MAX_LIMITS[MAX_LIMITS.length - 1];
 
+  /** Without a target, recall is low below this value. */
+  private static final double LOW_RECALL = 0.9;
+
+  /** With a target, recall is low if it is this far below. */
+  private static final double TOLERANCE = 0.01;
+
   /** Searches write the time of their use this rarely, so that they share no changing memory. */
   private static final long USE_PRECISION_NANOS = 1_000_000_000;
 
@@ -114,7 +120,12 @@ final class RecallSeries {
                 observed.standardError(),
                 observed.samples(),
                 target,
-                beams));
+                beams, isLow(target)));
+  }
+
+  private boolean isLow(double target) {
+    return observed.samples() >= BeamCurve.MIN_SAMPLES
+        && observed.mean() + 2 * observed.standardError() < (target > 0 ? target - TOLERANCE : LOW_RECALL);
   }
 
   private static int classOf(int limit) {

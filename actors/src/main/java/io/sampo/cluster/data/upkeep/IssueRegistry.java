@@ -149,7 +149,7 @@ public final class IssueRegistry {
     all.addAll(differing.values());
     repairs.ifPresent(repaired -> all.addAll(repaired.list(state)));
     recall.get().stream()
-        .filter(RecallReport::isLow)
+        .filter(RecallReport::low)
         .forEach(low -> all.add(new Issue.LowRecall(low, clock.instant())));
     clockSkews.get().forEach((peer, ahead) -> all.add(new ClockSkew(peer, ahead, clock.instant())));
     for (var entry : state.collections().values()) {

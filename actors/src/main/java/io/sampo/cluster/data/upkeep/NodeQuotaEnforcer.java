@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.upkeep;
 
+import java.util.Objects;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
@@ -24,6 +25,7 @@ public final class NodeQuotaEnforcer {
   private static final Logger LOG = LoggerFactory.getLogger(NodeQuotaEnforcer.class);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final long FRESH_NANOS = 1_000_000_000;
+  private static final int DEFAULT_MARGIN_PERCENT = 5;
 
   private final QuotaConfig initial;
   private final Store store;
@@ -80,7 +82,7 @@ public final class NodeQuotaEnforcer {
   private static Optional<QuotaConfig> parse(String text) {
     try {
       var config = JSON.readValue(text, QuotaConfig.class);
-      if (config != null && config.hasValidLimits()) {
+      if (config != null && hasValidLimits(config)) {
         return Optional.of(config);
       }
     } catch (JsonProcessingException e) {
@@ -88,6 +90,20 @@ public final class NodeQuotaEnforcer {
     }
     LOG.warn("Ignoring the stored quota configuration, which is invalid. PUT /quotas replaces it.");
     return Optional.empty();
+  }
+
+  private static boolean hasValidLimits(QuotaConfig config) {
+    return isPercent(config.maxResidentMemoryPercent(), 1)
+        && isPercent(config.maxDiskUsagePercent(), 1)
+        && isPercent(config.releaseMarginPercent(), 0);
+  }
+
+  private static boolean isPercent(@Nullable Integer value, int min) {
+    return value == null || (value >= min && value <= 100);
+  }
+
+  private static int margin(QuotaConfig config) {
+    return Objects.requireNonNullElse(config.releaseMarginPercent(), DEFAULT_MARGIN_PERCENT);
   }
 
   /** Replaces the quota configuration on all nodes. */
@@ -140,7 +156,7 @@ public final class NodeQuotaEnforcer {
       return Optional.empty();
     }
     var now = refreshState(config);
-    int margin = config.margin();
+    int margin = margin(config);
     return ResourceQuotaState.ofCollection(now.memory(), ofCollection)
         .or(() -> memory.rejection(now.memory(), config.maxResidentMemoryPercent(), margin))
         .or(() -> disk.rejection(now.disk(), config.maxDiskUsagePercent(), margin));
@@ -167,7 +183,7 @@ public final class NodeQuotaEnforcer {
       measuredAt = time;
     }
     boolean on = config.enabled();
-    int margin = config.margin();
+    int margin = margin(config);
     memory = memory.at(now.memory(), on ? config.maxResidentMemoryPercent() : null, margin);
     disk = disk.at(now.disk(), on ? config.maxDiskUsagePercent() : null, margin);
     return now;

@@ -52,8 +52,8 @@ final class CatalogDiffEventBuilder {
       if (before.contains(peer) != after.contains(peer)) {
         changes.add(
             after.contains(peer)
-                ? Change.ofPeer(Kind.DRAIN_STARTED, INFO, peer, "is being drained")
-                : Change.ofPeer(Kind.DRAIN_CANCELLED, INFO, peer, "is no longer being drained"));
+                ? PeerLivenessSnapshot.change(Kind.DRAIN_STARTED, INFO, peer, "is being drained")
+                : PeerLivenessSnapshot.change(Kind.DRAIN_CANCELLED, INFO, peer, "is no longer being drained"));
       }
     }
   }

@@ -1,5 +1,8 @@
 package io.sampo.cluster.monitoring.overview;
 
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.monitoring.RequestRates;
+import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ClusterWideResult;
 import io.sampo.cluster.api.cluster.TransferProgress;
@@ -7,7 +10,6 @@ import io.sampo.cluster.api.monitoring.ClusterEvent;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
-import io.sampo.cluster.api.monitoring.RequestIntervalStats;
 import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -51,9 +53,12 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
 
   private final Dependencies dependencies;
   private final LocalReplicaStatsCollector local;
-  private final SingleFlight<ClusterOverview> overview = new SingleFlight<>(this::collectOverview);
-  private final SingleFlight<ClusterWideResult<RequestIntervalStats>> history =
+  private final SingleFlight<Survey> survey = new SingleFlight<>(this::collectSurvey);
+  private final SingleFlight<RequestRates> history =
       new SingleFlight<>(this::collectHistory);
+
+  /** What all concurrent callers share, whatever their rights. */
+  private record Survey(CatalogState catalog, Set<PeerId> alive, Map<PeerId, PeerStatsReport> reports, Map<Long, TransferProgress> transfers) {}
 
   record ReportRequest() {}
 
@@ -96,8 +101,8 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
   }
 
   @Override
-  public CompletionStage<ClusterOverview> overview() {
-    return overview.run();
+  public CompletionStage<ClusterOverview> overview(Rights rights) {
+    return survey.run().thenApply(found -> overview(found, rights));
   }
 
   @Override
@@ -106,11 +111,11 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
   }
 
   @Override
-  public CompletionStage<ClusterWideResult<RequestIntervalStats>> history() {
+  public CompletionStage<RequestRates> history() {
     return history.run();
   }
 
-  private CompletionStage<ClusterWideResult<RequestIntervalStats>> collectHistory() {
+  private CompletionStage<RequestRates> collectHistory() {
     long end = dependencies.requests().currentInterval();
     return dependencies
         .queries()
@@ -121,8 +126,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
                   Stream.concat(
                       dependencies.requests().before(end).stream(),
                       remote.byPeer().values().stream().flatMap(peer -> peer.samples().stream()));
-              return new ClusterWideResult<>(
-                  RequestIntervalStats.sum(samples, end), remote.missing());
+              return RequestRatesBuilder.build(samples, end, remote.missing());
             },
             dependencies.executor());
   }
@@ -132,7 +136,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
         dependencies.resources().get(), local.report(), dependencies.readLatencies().get());
   }
 
-  private CompletionStage<ClusterOverview> collectOverview() {
+  private CompletionStage<Survey> collectSurvey() {
     return dependencies
         .queries()
         .askOthers(REPORT, new ReportRequest(), PEER_TIMEOUT)
@@ -152,69 +156,46 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
     return CompletableFuture.allOf(pending).handle((_, _) -> progress);
   }
 
-  private ClusterOverview assemble(
-      PeerBroadcastClient.Responses<PeerStatsReport> remote,
-      Map<Long, TransferProgress> transfers) {
+  private Survey assemble(PeerBroadcastClient.Responses<PeerStatsReport> remote, Map<Long, TransferProgress> transfers) {
     var reports = new HashMap<>(remote.byPeer());
     reports.put(dependencies.self(), localReport());
-    var catalog = dependencies.catalog().state();
-    var status = dependencies.cluster().status();
-    var alive = Set.copyOf(dependencies.peers().alive());
-    var balancer = BalancerState.of(catalog.keys());
-    var reads =
-        PeerReadLatencyReport.combine(
-            reports.values().stream().flatMap(report -> report.reads().stream()));
-    var peers =
-        dependencies.peers().known().stream()
-            .sorted(ReplicaSet.BY_ID)
-            .map(
-                peer ->
-                    new ClusterOverview.Peer(
-                        peer,
-                        status.map(known -> known.peers().get(peer)),
-                        balancer.traits(peer).zone(),
-                        alive.contains(peer),
-                        balancer.draining().contains(peer),
-                        balancer.traits(peer).listener(),
-                        Optional.ofNullable(reports.get(peer)).map(PeerStatsReport::resources),
-                        Optional.ofNullable(reads.get(peer.value()))))
-            .toList();
-    return new ClusterOverview(
-        dependencies.self(),
-        status.isPresent(),
-        status.flatMap(known -> known.raft().leader()),
-        dependencies.coordinator().get().filter(alive::contains),
-        peers,
-        collections(catalog, alive, reports, transfers));
+    return new Survey(dependencies.catalog().state(), Set.copyOf(dependencies.peers().alive()), reports, transfers);
   }
 
-  private List<CollectionOverview> collections(
-      CatalogState catalog,
-      Set<PeerId> alive,
-      Map<PeerId, PeerStatsReport> reports,
-      Map<Long, TransferProgress> transfers) {
-    var aliases =
-        catalog.aliases().keySet().stream()
-            .collect(Collectors.groupingBy(alias -> catalog.aliases().get(alias)));
-    var collections = new ArrayList<CollectionOverview>();
-    for (var entry : catalog.collections().values()) {
-      var summarizer = new CollectionOverviewBuilder(entry, alive, reports);
-      var resharding =
-          Optional.ofNullable(entry.resharding())
-              .map(
-                  change ->
-                      new TransferOrReshardingProgress(
-                          local.reshardingTime(entry), summarizer.migrated(change)));
-      var shards = summarizer.shards();
-      collections.add(
-          new CollectionOverview(
-              entry,
-              aliases.getOrDefault(entry.name(), List.of()),
-              CollectionOverview.sum(shards.stream()),
-              shards,
-              transfers,
-              resharding));
+  private ClusterOverview overview(Survey found, Rights rights) {
+    var status = dependencies.cluster().status();
+    var leader = status.flatMap(known -> known.raft().leader());
+    var coordinator = dependencies.coordinator().get().filter(found.alive()::contains);
+    boolean global = rights.isGlobal();
+    return new ClusterOverview(dependencies.self().value(), status.isPresent(),
+        global ? leader.map(PeerId::value).orElse(null) : null, global ? coordinator.map(PeerId::value).orElse(null) : null,
+        global ? peers(found, status) : List.of(), collections(found, rights));
+  }
+
+  private List<ClusterOverview.Peer> peers(Survey found, Optional<ClusterStatus> status) {
+    var balancer = BalancerState.of(found.catalog().keys());
+    var latencies = PeerReadLatencyReport.combine(found.reports().values().stream().flatMap(report -> report.reads().stream()));
+    var peers = new ArrayList<ClusterOverview.Peer>();
+    for (var peer : dependencies.peers().known().stream().sorted(ReplicaSet.BY_ID).toList()) {
+      var member = status.map(known -> known.peers().get(peer));
+      var traits = balancer.traits(peer);
+      var reads = latencies.get(peer.value());
+      var report = found.reports().get(peer);
+      peers.add(new ClusterOverview.Peer(peer.value(), member.map(ClusterStatus.Peer::uri).orElse(null), member.map(ClusterStatus.Peer::version).orElse(null),
+          traits.zone().isEmpty() ? null : traits.zone(), found.alive().contains(peer), member.map(ClusterStatus.Peer::voter).orElse(true),
+          balancer.draining().contains(peer), traits.listener(), reads == null ? null : reads.nanos() / 1e9, reads != null && reads.slow(),
+          report == null ? null : report.resources().describe()));
     }
-    return collections;
+    return peers;
+  }
+
+  private List<CollectionOverview> collections(Survey found, Rights rights) {
+    var catalog = found.catalog();
+    var aliases = catalog.aliases().keySet().stream().collect(Collectors.groupingBy(alias -> catalog.aliases().get(alias)));
+    return catalog.collections().values().stream()
+        .filter(entry -> rights.lists(entry.name()))
+        .map(entry -> new CollectionOverviewBuilder(entry, found.alive(), found.reports())
+            .build(rights, aliases.getOrDefault(entry.name(), List.of()), found.transfers(), local.reshardingTime(entry)))
+        .toList();
   }
 }

@@ -1,5 +1,11 @@
 package io.sampo.cluster.monitoring.overview;
 
+import io.sampo.cluster.api.cluster.TransferProgress;
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.control.catalog.IncarnationRules;
+import java.time.Duration;
+import java.util.stream.Collectors;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
@@ -25,18 +31,66 @@ import java.util.stream.Stream;
  */
 record CollectionOverviewBuilder(
     CollectionEntry entry, Set<PeerId> alive, Map<PeerId, PeerStatsReport> reports) {
-  List<CollectionOverview.Shard> shards() {
+  private static final TransferProgress JUST_STARTED =
+      new TransferProgress(TransferProgress.Stage.TRANSFERRING, Duration.ZERO, Optional.empty());
+
+  /**
+   * Returns what a client may see of the collection.
+   *
+   * @param transfers the progress by transfer number, where known
+   * @param reshardingTime the time since a running resharding started
+   */
+  CollectionOverview build(Rights rights, List<String> aliases, Map<Long, TransferProgress> transfers, Duration reshardingTime) {
+    boolean inspects = rights.rejection(RequiredAccess.INSPECT, entry.name()).isEmpty();
+    var total = total(rights.shardKeys(entry.name()).map(this::shardsOf).orElseGet(entry.shards()::keySet));
+    var change = entry.resharding();
+    return new CollectionOverview(entry.name(), aliases.stream().filter(rights::lists).toList(), total.status(), total.points(), total.bytes(),
+        entry.config().params().replicationFactor(), inspects ? shards() : List.of(),
+        inspects ? transfers(transfers) : List.of(), inspects && change != null ? resharding(change, reshardingTime) : null);
+  }
+
+  private Set<Integer> shardsOf(Set<ShardKey> keys) {
+    return entry.keys().stream().filter(key -> keys.contains(key.key())).flatMap(key -> key.shards().stream()).collect(Collectors.toSet());
+  }
+
+  /** Sums one serving replica of each of the shards that reads are routed to. */
+  ShardStatusAndSize total(Set<Integer> shards) {
+    return shards.stream().filter(this::isRead).map(this::serving)
+        .reduce(
+            new ShardStatusAndSize(Status.GREEN, 0, 0),
+            (sum, next) ->
+                new ShardStatusAndSize(
+                    sum.status().compareTo(next.status()) < 0 ? next.status() : sum.status(),
+                    sum.points() + next.points(),
+                    sum.bytes() + next.bytes()));
+  }
+
+  private List<CollectionOverview.Shard> shards() {
     var keys = new HashMap<Integer, ShardKey>();
     entry.keys().forEach(key -> key.shards().forEach(shard -> keys.put(shard, key.key())));
     return entry.shards().keySet().stream()
-        .map(
-            shard ->
-                new CollectionOverview.Shard(
-                    shard,
-                    keys.get(shard),
-                    replicas(shard).toList(),
-                    isRead(shard) ? Optional.of(serving(shard)) : Optional.empty()))
+        .map(shard -> new CollectionOverview.Shard(shard, keys.get(shard), replicas(shard).map(replica -> describe(replica, shard)).toList()))
         .toList();
+  }
+
+  private CollectionOverview.Replica describe(Map.Entry<Long, ReplicaState> replica, int shard) {
+    var report = report(replica.getKey(), shard);
+    var summary = report.map(PeerStatsReport.Replica::summary);
+    return new CollectionOverview.Replica(replica.getKey(), replica.getValue().label(), summary.map(ShardStatusAndSize::points).orElse(null),
+        summary.map(ShardStatusAndSize::bytes).orElse(null), report.filter(PeerStatsReport.Replica::closed).isPresent());
+  }
+
+  private List<CollectionOverview.Transfer> transfers(Map<Long, TransferProgress> known) {
+    return entry.transfers().stream()
+        .map(transfer -> {
+          var progress = known.getOrDefault(transfer.number(), JUST_STARTED);
+          return new CollectionOverview.Transfer(transfer.info(), progress.stage(), TransferOrReshardingProgress.of(progress).describe());
+        })
+        .toList();
+  }
+
+  private CollectionOverview.Resharding resharding(ReshardingEntry change, Duration elapsed) {
+    return new CollectionOverview.Resharding(change.info(), change.stage().label(), new TransferOrReshardingProgress(elapsed, migrated(change)).describe());
   }
 
   /** Compares the moving points that have arrived with those that their sources hold. */
@@ -70,7 +124,7 @@ record CollectionOverviewBuilder(
             total.map(
                 all ->
                     new TransferOrReshardingProgress.Amount(
-                        TransferOrReshardingProgress.Unit.POINTS, some, all)));
+                        CollectionOverview.Unit.POINTS, some, all)));
   }
 
   /**
@@ -84,7 +138,7 @@ record CollectionOverviewBuilder(
             .flatMap(
                 shard ->
                     replicas(shard)
-                        .flatMap(replica -> report(replica.peer(), shard).flatMap(value).stream())
+                        .flatMap(replica -> report(replica.getKey(), shard).flatMap(value).stream())
                         .max(Long::compare)
                         .stream())
             .toList();
@@ -105,13 +159,12 @@ record CollectionOverviewBuilder(
   private ShardStatusAndSize serving(int shard) {
     var serving =
         replicas(shard)
-            .filter(replica -> alive.contains(replica.peer()))
+            .filter(replica -> alive.contains(new PeerId(replica.getKey())))
             .filter(
-                replica ->
-                    replica.state().mayLeadWrites() || replica.state() == ReplicaState.INITIALIZING)
+                replica -> IncarnationRules.isInSync(replica.getValue()))
             .toList();
     return serving.stream()
-        .flatMap(replica -> report(replica.peer(), shard).map(this::owned).stream())
+        .flatMap(replica -> report(replica.getKey(), shard).map(this::owned).stream())
         .max(
             Comparator.comparingLong(ShardStatusAndSize::points)
                 .thenComparing(ShardStatusAndSize::status))
@@ -134,21 +187,12 @@ record CollectionOverviewBuilder(
         all.status(), staying, Math.round((double) all.bytes() / all.points() * staying));
   }
 
-  private Stream<CollectionOverview.Replica> replicas(int shard) {
-    return entry.shards().getOrDefault(shard, Map.of()).entrySet().stream()
-        .map(
-            replica -> {
-              var peer = new PeerId(replica.getKey());
-              return new CollectionOverview.Replica(
-                  peer,
-                  replica.getValue(),
-                  report(peer, shard).map(PeerStatsReport.Replica::summary),
-                  report(peer, shard).filter(PeerStatsReport.Replica::closed).isPresent());
-            });
+  private Stream<Map.Entry<Long, ReplicaState>> replicas(int shard) {
+    return entry.shards().getOrDefault(shard, Map.of()).entrySet().stream();
   }
 
-  private Optional<PeerStatsReport.Replica> report(PeerId peer, int shard) {
-    return Optional.ofNullable(reports.get(peer))
+  private Optional<PeerStatsReport.Replica> report(long peer, int shard) {
+    return Optional.ofNullable(reports.get(new PeerId(peer)))
         .flatMap(report -> report.replica(entry.uuid(), shard));
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.monitoring.overview;
 
+import io.sampo.cluster.api.monitoring.ClusterEvent;
 import static io.sampo.cluster.api.monitoring.ClusterEvent.Severity.INFO;
 import static io.sampo.cluster.api.monitoring.ClusterEvent.Severity.WARNING;
 
@@ -17,29 +18,35 @@ public record PeerLivenessSnapshot(
     var changes = new ArrayList<Change>();
     for (var peer : known) {
       if (!before.known.contains(peer)) {
-        changes.add(Change.ofPeer(Kind.PEER_JOINED, INFO, peer, "joined the cluster"));
+        changes.add(change(Kind.PEER_JOINED, INFO, peer, "joined the cluster"));
       } else if (alive.contains(peer) != before.alive.contains(peer)) {
         changes.add(
             alive.contains(peer)
-                ? Change.ofPeer(Kind.PEER_UP, INFO, peer, "is reachable")
-                : Change.ofPeer(Kind.PEER_DOWN, WARNING, peer, "is unreachable"));
+                ? change(Kind.PEER_UP, INFO, peer, "is reachable")
+                : change(Kind.PEER_DOWN, WARNING, peer, "is unreachable"));
       }
     }
     for (var peer : before.known) {
       if (!known.contains(peer)) {
-        changes.add(Change.ofPeer(Kind.PEER_REMOVED, INFO, peer, "left the cluster"));
+        changes.add(change(Kind.PEER_REMOVED, INFO, peer, "left the cluster"));
       }
     }
     if (!leader.equals(before.leader)) {
       changes.add(
           leader.isPresent()
-              ? Change.ofPeer(Kind.LEADER_CHANGED, INFO, leader.get(), "is the Raft leader")
-              : Change.ofPeer(
+              ? change(Kind.LEADER_CHANGED, INFO, leader.get(), "is the Raft leader")
+              : change(
                   Kind.LEADER_LOST,
                   WARNING,
                   before.leader.orElseThrow(),
                   "is no longer the Raft leader"));
     }
     return changes;
+  }
+
+
+  /** Returns the change of a peer, whose message ends with {@code predicate}. */
+  static Change change(Kind kind, ClusterEvent.Severity severity, PeerId peer, String predicate) {
+    return new Change(kind, severity, "Peer " + peer + " " + predicate, null, null, peer.value());
   }
 }

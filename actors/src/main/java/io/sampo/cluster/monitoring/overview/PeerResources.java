@@ -1,5 +1,6 @@
 package io.sampo.cluster.monitoring.overview;
 
+import io.sampo.cluster.api.monitoring.ClusterOverview;
 /**
  * The resource usage of one peer. The field names are part of the wire format.
  *
@@ -20,5 +21,12 @@ public record PeerResources(
   /** The used and the total size of a resource; both are 0 if unknown. */
   public record Capacity(long usedBytes, long totalBytes) {
     public static final Capacity UNKNOWN = new Capacity(0, 0);
+  }
+
+
+  /** Describes the usage for clients. */
+  ClusterOverview.Resources describe() {
+    return new ClusterOverview.Resources(cpus, cpuLoad, disk.usedBytes(), disk.totalBytes(), memory.usedBytes(), memory.totalBytes(),
+        heap.usedBytes(), heap.totalBytes(), requestsPerSecond, uptimeSeconds);
   }
 }

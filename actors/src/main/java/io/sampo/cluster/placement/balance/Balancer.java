@@ -380,31 +380,24 @@ public final class Balancer {
     var repairs =
         BalancePlanner.plan(
             now.layout(auto == BalanceMode.ON), auto == BalanceMode.ON, MAX_REPORTED_STEPS);
-    var steps = new ArrayList<Planned>();
-    repairs.forEach(step -> steps.add(new Planned(step, true)));
+    var describer = new StepDescriber(id -> now.catalog().collection(id).orElseThrow().name());
+    var steps = new ArrayList<BalanceReport.Step>();
+    repairs.forEach(step -> steps.add(describer.describe(step, true)));
     if (auto == BalanceMode.PLAN) {
       BalancePlanner.plan(now.layout(true), true, MAX_REPORTED_STEPS).stream()
           .filter(step -> !repairs.contains(step))
-          .forEach(step -> steps.add(new Planned(step, false)));
+          .forEach(step -> steps.add(describer.describe(step, false)));
     }
-    var names = new HashMap<ReplicaId, String>();
-    now.catalog()
-        .collections()
-        .values()
-        .forEach(
-            entry ->
-                entry.shardIds().forEach(shard -> names.put(entry.replica(shard), entry.name())));
-    var draining = new TreeMap<PeerId, Integer>(ReplicaSet.BY_ID);
-    now.balancerState().draining().stream()
-        .filter(now.known()::contains)
-        .forEach(peer -> draining.put(peer, now.heldBy(peer).size()));
-    return new BalanceReport(
-        auto,
-        steps,
-        auto == BalanceMode.OFF ? List.of() : splits,
-        names,
-        now.transfers().size(),
-        draining);
+    if (auto != BalanceMode.OFF) {
+      splits.forEach(split -> steps.add(describer.describe(split, auto == BalanceMode.ON)));
+    }
+    var draining =
+        now.balancerState().draining().stream()
+            .filter(now.known()::contains)
+            .sorted(ReplicaSet.BY_ID)
+            .map(peer -> new BalanceReport.Drain(peer.value(), now.heldBy(peer).size()))
+            .toList();
+    return new BalanceReport(auto, now.transfers().size(), steps, draining);
   }
 
   /** Sets the cluster-wide balancing mode; {@code null} restores each peer's configured mode. */

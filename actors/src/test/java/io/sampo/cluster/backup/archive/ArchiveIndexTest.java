@@ -51,7 +51,7 @@ class ArchiveIndexTest {
 
   private static List<String> listed(ArchiveIndex index) {
     return index.archives(_ -> true).getFirst().ranges().stream()
-        .map(range -> range.fromMillis() + "-" + range.toMillis())
+        .map(range -> range.from().toEpochMilli() + "-" + range.to().toEpochMilli())
         .toList();
   }
 

@@ -35,13 +35,13 @@ class ScheduledBackupsTest {
     assertThat(ScheduledBackups.expired(all, OWN, 1, "b")).containsExactly("a");
   }
 
-  private static BackupsApi.Backup backup(String name, @Nullable UUID schedule) {
-    return new BackupsApi.Backup(
+  private static StoredBackup backup(String name, @Nullable UUID schedule) {
+    return new StoredBackup(
         name,
         0,
         List.of(),
         0,
         0,
-        schedule == null ? null : new BackupsApi.Origin(0, 0, "nightly", schedule, null));
+        schedule == null ? null : new StoredBackup.Origin(0, 0, "nightly", schedule, null));
   }
 }

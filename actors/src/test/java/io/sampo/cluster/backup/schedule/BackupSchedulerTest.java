@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.schedule;
 
+import java.time.Duration;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.after;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.with;
@@ -59,11 +60,11 @@ class BackupSchedulerTest implements BackupScheduler.Steps {
     assertThat(pollAt("2026-01-02T03:00:00Z")).isEqualTo(2);
     runs.getLast().complete("b");
     assertThat(pollAt("2026-01-09T10:00:00Z")).isEqualTo(3);
-    assertThat(status().isOverdue()).isTrue();
+    assertThat(status().overdue()).isTrue();
     runs.getLast().complete("c");
 
-    assertThat(status().isOverdue()).isFalse();
-    assertThat(status().nextRun()).isEqualTo("2026-01-10T03:00:00Z");
+    assertThat(status().overdue()).isFalse();
+    assertThat(status().nextRunAt()).isEqualTo("2026-01-10T03:00:00Z");
     assertThat(expiredAfter).containsExactly("a", "b", "c");
   }
 
@@ -74,7 +75,7 @@ class BackupSchedulerTest implements BackupScheduler.Steps {
     runs.getLast().completeExceptionally(new IllegalStateException("no bucket"));
 
     assertThat(status().lastError()).isEqualTo("no bucket");
-    assertThat(status().age()).hasHours(15);
+    assertThat(status().ageSec()).isEqualTo(Duration.ofHours(15).toSeconds());
     assertThat(status().lastBackup()).isEqualTo("a");
     assertThat(expiredAfter).containsExactly("a");
     assertThat(pollAt("2026-01-02T03:00:59Z")).isEqualTo(2);

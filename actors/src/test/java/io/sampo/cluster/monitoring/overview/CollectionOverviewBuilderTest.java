@@ -52,9 +52,7 @@ class CollectionOverviewBuilderTest {
   }
 
   private static ShardStatusAndSize total(Set<PeerId> alive, Map<PeerId, PeerStatsReport> reports) {
-    return CollectionOverview.sum(
-        new CollectionOverviewBuilder(CatalogFixtures.entry(TWO_SHARDS), alive, reports)
-            .shards().stream());
+    return new CollectionOverviewBuilder(CatalogFixtures.entry(TWO_SHARDS), alive, reports).total(Set.of(0, 1));
   }
 
   private static TransferOrReshardingProgress resharding(boolean up, PeerStatsReport report) {
@@ -109,7 +107,7 @@ class CollectionOverviewBuilderTest {
       var summarizer =
           new CollectionOverviewBuilder(
               CatalogFixtures.entry(state), Set.of(ONE), Map.of(ONE, report(800, 240, 260)));
-      assertThat(CollectionOverview.sum(summarizer.shards().stream()))
+      assertThat(summarizer.total(summarizer.entry().shards().keySet()))
           .as("%s", next)
           .isEqualTo(new ShardStatusAndSize(Status.GREEN, 800, 8000));
     }

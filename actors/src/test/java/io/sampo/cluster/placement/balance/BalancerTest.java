@@ -1,5 +1,7 @@
 package io.sampo.cluster.placement.balance;
 
+import java.util.Objects;
+import io.sampo.cluster.api.cluster.BalanceReport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -284,7 +286,7 @@ class BalancerTest {
     look(balancer, 20);
     assertThat(replicas()).containsOnly(Set.of(1L, 2L));
     var report = balancer.report().toCompletableFuture().join();
-    assertThat(report.steps()).hasSize(4).noneMatch(Planned::automatic);
+    assertThat(report.steps()).hasSize(4).noneMatch(BalanceReport.Step::automatic);
 
     balancer.change(BalanceMode.ON).toCompletableFuture().join();
     look(balancer, 20);
@@ -479,8 +481,7 @@ class BalancerTest {
         look(balancer, 2);
         assertThat(replicas()).containsExactly(Set.of(1L, 2L));
         assertThat(balancer.report().toCompletableFuture().join().steps())
-            .extracting(Planned::step)
-            .noneMatch(BalanceStep.Drop.class::isInstance);
+            .extracting(BalanceReport.Step::action).doesNotContain("drop_replica");
       }
     }
   }
@@ -497,9 +498,7 @@ class BalancerTest {
 
     look(balancer, 100);
 
-    assertThat(balancer.report().toCompletableFuture().join().splits())
-        .hasSize(proposed)
-        .allMatch(split -> split.shardNumber() == 8);
+    assertThat(balancer.report().toCompletableFuture().join().steps()).filteredOn(step -> step.action().equals("start_resharding")).hasSize(proposed).allMatch(split -> Objects.equals(split.shardNumber(), 8));
     assertThat(splits).hasSize(started);
   }
 

@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import java.util.Optional;
+import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
@@ -271,4 +273,27 @@ public final class ClusterOperationReader {
                 .map(state -> "`" + state.label() + "`")
                 .collect(Collectors.joining(", ", "one of ", "")));
   }
+
+
+  /** Reads the shard balancer's mode; empty means that each peer uses its configured default. */
+  public static Optional<BalanceMode> balanceMode(Json json, FieldValidationContext at) {
+    var fields = JsonObjectAccessor.of(json, "Balance").only("auto");
+    if (!fields.has("auto")) {
+      throw new JsonFormatException("missing field `auto`");
+    }
+    return Optional.ofNullable(
+        fields.optional("auto", value -> mode(JsonValueConverters.text(value))));
+  }
+
+  private static BalanceMode mode(String text) {
+    return BalanceMode.of(text)
+        .orElseThrow(
+            () ->
+                new JsonFormatException(
+                    "unknown variant `" + text + "`, expected one of `off`, `plan`, `on`"));
+  }
+
+
+
+
 }

@@ -100,13 +100,6 @@ public final class ClusterStatusWriter {
     }
   }
 
-  public static void keys(List<String> keys, JsonGenerator out) throws IOException {
-    out.writeStartArray();
-    for (var key : keys) {
-      out.writeString(key);
-    }
-    out.writeEndArray();
-  }
 
   /** Writes the replicas, transfers and resharding of a collection. */
   public static void collection(CollectionClusterInfo collection, JsonGenerator out)
@@ -186,23 +179,6 @@ public final class ClusterStatusWriter {
         .field("method", transfer.method().label());
   }
 
-  /** Writes the content digest of each local replica. */
-  public static void digests(Map<Integer, Digest> digests, JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(
-        out,
-        all -> {
-          out.writeArrayFieldStart("shards");
-          for (var shard : digests.entrySet()) {
-            JsonObjectWriter.object(
-                out,
-                one ->
-                    one.field("shard_id", shard.getKey())
-                        .field("points_count", shard.getValue().points())
-                        .field("digest", shard.getValue().summary()));
-          }
-          out.writeEndArray();
-        });
-  }
 
   /** Writes the telemetry collected from all peers. */
   public static void telemetry(

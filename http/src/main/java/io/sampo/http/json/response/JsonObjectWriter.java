@@ -15,10 +15,6 @@ final class JsonObjectWriter {
     this.out = out;
   }
 
-  @FunctionalInterface
-  interface ItemWriter<T> {
-    void write(T item, JsonObjectWriter fields) throws IOException;
-  }
 
   @FunctionalInterface
   interface Writer {
@@ -70,16 +66,6 @@ final class JsonObjectWriter {
     return this;
   }
 
-  /** Writes an array with one object per item. */
-  <T> JsonObjectWriter objects(String name, List<T> items, ItemWriter<T> writer)
-      throws IOException {
-    out.writeArrayFieldStart(name);
-    for (var item : items) {
-      object(out, fields -> writer.write(item, fields));
-    }
-    out.writeEndArray();
-    return this;
-  }
 
   JsonGenerator out() {
     return out;

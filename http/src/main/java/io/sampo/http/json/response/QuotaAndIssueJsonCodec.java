@@ -1,5 +1,6 @@
 package io.sampo.http.json.response;
 
+import io.sampo.cluster.api.upkeep.RecallReport;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
@@ -179,7 +180,7 @@ public final class QuotaAndIssueJsonCodec {
               .field("description", setting.description())
               .object("solution", all -> all.field("refactor", setting.remedy()));
       case Issue.DamagedVectors damaged -> damagedVectors(damaged, members);
-      case Issue.LowRecall(var report, _) -> RecallWriter.issue(report, members);
+      case Issue.LowRecall(var report, _) -> lowRecall(report, members);
       case Issue.TooManyCollections(var collections, _) ->
           members
               .field("id", "TOO_MANY_COLLECTIONS/")
@@ -222,6 +223,22 @@ public final class QuotaAndIssueJsonCodec {
                     repair.outcome().description(),
                     repair.points(),
                     issue.hasMorePoints() ? ", and more that the log names" : ""))
+        .object("solution", all -> all.field("refactor", remedy));
+  }
+
+  private static void lowRecall(RecallReport report, JsonObjectWriter members) throws IOException {
+    var kind = report.filtered() ? "filtered" : "unfiltered";
+    var vector = report.vector().isEmpty() ? "" : ", vector `" + report.vector() + "`,";
+    var remedy =
+        report.target() == 0
+            ? "Set `sampo_recall` in the collection's metadata, or raise `hnsw_ef`"
+            : "Send no `hnsw_ef`, so that `sampo_recall` applies. If no beam reaches it, rescore quantized vectors with more oversampling, or raise `m`";
+    members
+        .field("id", "LOW_RECALL/" + report.collection() + "/" + report.vector() + "/" + kind)
+        .field(
+            "description",
+            "The %s searches of `%s`%s find %d %% of the nearest points"
+                .formatted(kind, report.collection(), vector, Math.round(100 * report.recall())))
         .object("solution", all -> all.field("refactor", remedy));
   }
 

@@ -1,0 +1,40 @@
+package io.sampo.cluster.backup.incremental;
+
+import java.time.ZoneId;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import java.util.Locale;
+import java.util.List;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import io.sampo.cluster.api.backup.BackupsApi;
+/**
+ * A backup in a peer's store. The component names are part of the peer protocol, and those of
+ * {@link Origin} also of the descriptor.
+ *
+ * @param createdMillis when the backup was stored
+ * @param origin {@code null} for a backup of an earlier release
+ */
+public record StoredBackup(String name, long createdMillis, List<String> collections, long sizeBytes, long addedBytes, @Nullable Origin origin) {
+  private static final DateTimeFormatter SECOND = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
+
+  /**
+   * When and why a backup was taken. It holds each shard as of one moment between the two times.
+   *
+   * @param archive the id of the collection whose archive has this backup as a base
+   */
+  public record Origin(
+      long startedMillis,
+      long capturedMillis,
+      @Nullable String schedule,
+      @Nullable UUID scheduleId,
+      @Nullable UUID archive) {}
+
+  /** Describes the backup for clients. */
+  BackupsApi.Backup describe() {
+    return new BackupsApi.Backup(name, SECOND.format(Instant.ofEpochMilli(createdMillis).atZone(ZoneId.systemDefault())),
+        collections, sizeBytes, addedBytes, origin == null ? null : origin.schedule(), origin == null ? null : origin.archive(),
+        origin == null ? null : Instant.ofEpochMilli(origin.startedMillis()),
+        origin == null ? null : Instant.ofEpochMilli(origin.capturedMillis()));
+  }
+}

@@ -1,0 +1,51 @@
+package io.sampo.runtime;
+
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import java.time.Instant;
+import java.io.IOException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.DeserializationContext;
+/**
+ * The Jackson mappers that need no types of their own. They are shared, so never configure one:
+ * derive a reader or a writer from it. Thread-safe.
+ */
+public final class JsonMappers {
+  /** Jackson's defaults, for trees and for values that only one class reads and writes. */
+  public static final ObjectMapper PLAIN = new ObjectMapper();
+
+  private JsonMappers() {}
+
+  /** Returns the mapper of messages between peers, which a standalone node need not build. */
+  public static ObjectMapper peers() {
+    return Peers.MAPPER;
+  }
+
+  /**
+   * Starts a mapper for records that other releases also read and write: it skips unknown fields,
+   * and an {@link Instant} is ISO 8601 text.
+   */
+  public static JsonMapper.Builder lenient() {
+    return JsonMapper.builder()
+        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        .addModule(
+            new SimpleModule("instants")
+                .addSerializer(Instant.class, ToStringSerializer.instance)
+                .addDeserializer(Instant.class, new InstantDeserializer()));
+  }
+
+  private static final class Peers {
+    static final ObjectMapper MAPPER = lenient().build();
+  }
+
+  private static final class InstantDeserializer extends JsonDeserializer<Instant> {
+    @Override
+    public Instant deserialize(JsonParser in, DeserializationContext context) throws IOException {
+      return Instant.parse(in.getText());
+    }
+  }
+}
