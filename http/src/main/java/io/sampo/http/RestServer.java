@@ -2,10 +2,10 @@ package io.sampo.http;
 
 import io.sampo.cluster.api.access.TenantPointsApi;
 import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ServiceKeys;
-import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.http.routes.ArchiveRoutes;
 import io.sampo.http.routes.BackupRoutes;
 import io.sampo.http.routes.ChangeRoutes;
@@ -58,13 +58,13 @@ public final class RestServer {
       ActorSystem<?> system,
       RestSettings settings,
       RestServerDependencies apis,
-      NodeTelemetry telemetry) {
+      TelemetryApi telemetry) {
     var routes = routes(settings, apis, telemetry);
     return bind(system, settings, routes, apis.dashboard(), telemetry.rest());
   }
 
   static List<Route> routes(
-      RestSettings settings, RestServerDependencies apis, NodeTelemetry telemetry) {
+      RestSettings settings, RestServerDependencies apis, TelemetryApi telemetry) {
     var routes = new ArrayList<Route>();
     routes.addAll(
         HealthAndVersionRoutes.of(settings.identity(), settings.serving(), apis.cluster()));
@@ -92,7 +92,7 @@ public final class RestServer {
 
   /** Starts a server for metrics and health checks. The stage completes when the port is bound. */
   public static CompletionStage<ServerBinding> startMetrics(
-      ActorSystem<?> system, RestSettings settings, ClusterApi cluster, NodeTelemetry telemetry) {
+      ActorSystem<?> system, RestSettings settings, ClusterApi cluster, TelemetryApi telemetry) {
     var routes = new ArrayList<>(HealthAndVersionRoutes.health(settings.serving(), cluster));
     routes.add(TelemetryRoutes.metricsOnly(telemetry, metricsPrefix(settings)));
     return bind(system, settings, routes, Optional.empty(), telemetry.rest());

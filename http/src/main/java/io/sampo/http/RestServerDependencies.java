@@ -10,7 +10,7 @@ import io.sampo.cluster.api.monitoring.DiagnosticsApi;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.standby.StandbyApi;
-import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.api.upkeep.UpkeepApi;
 import java.util.Optional;
 
 /** The dependencies of the REST server: the node's APIs and the dashboard's static files. */
@@ -22,7 +22,7 @@ public record RestServerDependencies(
     ClusterApi cluster,
     ReplicaPromotionApi promotions,
     SnapshotsApi snapshots,
-    QuotaAndIssueServices upkeep,
+    UpkeepApi upkeep,
     DiagnosticsApi diagnostics,
     ClusterOverviewApi overview,
     StandbyApi standby,

@@ -13,11 +13,11 @@ import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
+import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.standby.StandbyApi;
-import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.http.routes.Route;
 import io.sampo.runtime.settings.NodeConfig;
@@ -252,7 +252,7 @@ class RestAccessTest {
         CLUSTER,
         nothing(ReplicaPromotionApi.class),
         nothing(SnapshotsApi.class),
-        UpkeepFixture.upkeep(),
+        new UpkeepFixture(),
         nothing(DiagnosticsApi.class),
         nothing(ClusterOverviewApi.class),
         nothing(StandbyApi.class),
@@ -277,7 +277,7 @@ class RestAccessTest {
         .method(parts[0], BodyPublishers.ofString(parts[0].equals("GET") ? "" : "{}"));
   }
 
-  private static NodeTelemetry telemetry() {
+  private static TelemetryApi telemetry() {
     return TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES);
   }
 

@@ -104,7 +104,7 @@ class RestConnectionTest {
                     cluster,
                     fake(ReplicaPromotionApi.class),
                     fake(SnapshotsApi.class),
-                    UpkeepFixture.upkeep(),
+                    new UpkeepFixture(),
                     fake(DiagnosticsApi.class),
                     fake(ClusterOverviewApi.class),
                     fake(StandbyApi.class),

@@ -124,7 +124,7 @@ class RestServerTest {
                     CLUSTER,
                     fake(ReplicaPromotionApi.class, UnsupportedOperationException::new),
                     fake(SnapshotsApi.class, UnsupportedOperationException::new),
-                    UpkeepFixture.upkeep(),
+                    new UpkeepFixture(),
                     fake(DiagnosticsApi.class, UnsupportedOperationException::new),
                     fake(ClusterOverviewApi.class, UnsupportedOperationException::new),
                     fake(StandbyApi.class, UnsupportedOperationException::new),

@@ -110,7 +110,7 @@ class SlowClientsTest {
                 cluster,
                 fake(ReplicaPromotionApi.class),
                 fake(SnapshotsApi.class),
-                UpkeepFixture.upkeep(),
+                new UpkeepFixture(),
                 fake(DiagnosticsApi.class),
                 fake(ClusterOverviewApi.class),
                 fake(StandbyApi.class),

@@ -2,6 +2,7 @@ package io.sampo.http;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Local;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Remote;
@@ -9,18 +10,16 @@ import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
 import io.sampo.cluster.api.monitoring.HostTelemetry;
 import io.sampo.cluster.api.monitoring.ProcessTelemetry;
 import io.sampo.cluster.api.monitoring.StaticNodeInfo;
+import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.monitoring.TelemetryApi;
+import io.sampo.cluster.api.monitoring.TelemetryApi.View;
 import io.sampo.cluster.api.requests.DurationRecorder;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.api.upkeep.QuotaStatus;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
-import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
-import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
-import io.sampo.cluster.monitoring.telemetry.CollectionTelemetryProvider;
-import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
-import io.sampo.cluster.monitoring.telemetry.NodeTelemetry.View;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
@@ -56,6 +55,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Telemetry of one peer in a three-peer cluster, with a two-shard collection. The first shard has a
@@ -79,50 +79,62 @@ public final class TelemetryFixture {
   }
 
   /** Returns the peer's telemetry as the service that the server calls. */
-  public static NodeTelemetry telemetry(
+  public static TelemetryApi telemetry(
       ClusterApi cluster, ResponseMetricsRecorder rest, ResponseMetricsRecorder grpc) {
-    return new NodeTelemetry(
-        new NodeTelemetry.Dependencies(
-            new StaticNodeInfo(
-                new UUID(1, 2),
-                NOW,
-                "1.19.0",
-                "sampo 0.1.0",
-                true,
-                NodeConfig.DEFAULTS
-                    .with(StorageKeys.MAX_COLLECTIONS, Optional.of(100L))
-                    .with(StorageKeys.SEARCH_THREADS, 2)
-                    .with(ClusterKeys.ENABLED, true)
-                    .with(ClusterKeys.RESHARDING_ENABLED, false)),
-            new OneCollection(),
-            cluster,
-            rest,
-            grpc,
-            () ->
-                new ProcessTelemetry(
-                    new ProcessTelemetry.Memory(5, 4, 3, 2, 1),
-                    OptionalLong.of(40),
-                    OptionalLong.of(500),
-                    OptionalLong.empty(),
-                    OptionalLong.of(60),
-                    OptionalLong.of(1024),
-                    OptionalLong.of(7),
-                    OptionalLong.of(8)),
-            () ->
-                new HostTelemetry(
-                    "debian",
-                    "12",
-                    HostTelemetry.ContainerRuntime.NONE,
-                    2,
-                    OptionalLong.of(9),
-                    OptionalLong.empty(),
-                    "avx",
-                    true),
-            () ->
-                new NodeQuotaEnforcer.Status(
-                    new QuotaConfig(true, 80, null, null), ResourceUsage.UNKNOWN, true, null),
-            () -> OptionalLong.of(4096),
-            (_, _) -> CompletableFuture.completedStage("sampo_own 1\n")));
+    return new OneCollection(cluster, rest, grpc);
+  }
+
+  private record OneCollection(
+      ClusterApi cluster, ResponseMetricsRecorder rest, ResponseMetricsRecorder grpc)
+      implements TelemetryApi {
+    @Override
+    public CompletionStage<View> view(boolean withCollections, @Nullable Duration timeout) {
+      return CompletableFuture.completedStage(
+          new View(
+              new StaticNodeInfo(
+                  new UUID(1, 2),
+                  NOW,
+                  "1.19.0",
+                  "sampo 0.1.0",
+                  true,
+                  NodeConfig.DEFAULTS
+                      .with(StorageKeys.MAX_COLLECTIONS, Optional.of(100L))
+                      .with(StorageKeys.SEARCH_THREADS, 2)
+                      .with(ClusterKeys.ENABLED, true)
+                      .with(ClusterKeys.RESHARDING_ENABLED, false)),
+              1,
+              withCollections ? List.of(things()) : List.of(),
+              cluster.status(),
+              Map.of(),
+              rest.responses("things"::equals),
+              grpc.responses("things"::equals),
+              new ProcessTelemetry(
+                  new ProcessTelemetry.Memory(5, 4, 3, 2, 1),
+                  OptionalLong.of(40),
+                  OptionalLong.of(500),
+                  OptionalLong.empty(),
+                  OptionalLong.of(60),
+                  OptionalLong.of(1024),
+                  OptionalLong.of(7),
+                  OptionalLong.of(8)),
+              new HostTelemetry(
+                  "debian",
+                  "12",
+                  HostTelemetry.ContainerRuntime.NONE,
+                  2,
+                  OptionalLong.of(9),
+                  OptionalLong.empty(),
+                  "avx",
+                  true),
+              new QuotaStatus(
+                  new QuotaConfig(true, 80, null, null), ResourceUsage.UNKNOWN, true, null),
+              OptionalLong.of(4096)));
+    }
+
+    @Override
+    public CompletionStage<String> own(View view, TelemetryAnonymizationMode anonymity) {
+      return CompletableFuture.completedStage("sampo_own 1\n");
+    }
   }
 
   /** Returns a recorder with sample responses, including a 500 ms upsert and a rejected one. */
@@ -155,23 +167,6 @@ public final class TelemetryFixture {
     return cluster;
   }
 
-  private record OneCollection() implements CollectionTelemetryProvider {
-    @Override
-    public int collectionCount() {
-      return 1;
-    }
-
-    @Override
-    public boolean exists(String nameOrAlias) {
-      return nameOrAlias.equals("things");
-    }
-
-    @Override
-    public CompletionStage<List<CollectionTelemetry>> collections() {
-      return CompletableFuture.completedFuture(List.of(things()));
-    }
-  }
-
   private static CollectionTelemetry things() {
     return new CollectionTelemetry(
         "things",
@@ -197,7 +192,7 @@ public final class TelemetryFixture {
                 Optional.empty(),
                 List.of(remote()),
                 new TreeMap<>(Map.of(22L, ReplicaState.DEAD)))),
-        List.of(new TransferEntry(5, 0, 11, 33, true, TransferMethod.STREAM_RECORDS)));
+        List.of(new TransferInfo(5, 0, null, 11, 33, true, TransferMethod.STREAM_RECORDS)));
   }
 
   private static CollectionConfig config() {
@@ -261,8 +256,6 @@ public final class TelemetryFixture {
     updates.record(3_000_000, true);
     updates.record(1_000_000, false);
     return new Remote(
-        OTHER,
-        new RemoteCallMetricsRecorder.Calls(
-            new DurationRecorder(InstantSource.fixed(NOW)).durations(), updates.durations()));
+        OTHER, new DurationRecorder(InstantSource.fixed(NOW)).durations(), updates.durations());
   }
 }

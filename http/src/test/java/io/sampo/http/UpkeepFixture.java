@@ -1,51 +1,42 @@
 package io.sampo.http;
 
+import io.sampo.cluster.api.upkeep.Issue;
+import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.api.upkeep.QuotaStatus;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
-import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.data.upkeep.IssueRegistry;
-import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
-import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
-import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
-import java.time.Duration;
-import java.time.InstantSource;
+import io.sampo.cluster.api.upkeep.UpkeepApi;
+import io.sampo.storage.model.PeerId;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
-/** Quota and issue services for a node without data. */
-final class UpkeepFixture {
-  private UpkeepFixture() {}
+/** The quotas and issues of a node without data. */
+final class UpkeepFixture implements UpkeepApi {
+  private volatile QuotaConfig quotas = QuotaConfig.NONE;
 
-  static QuotaAndIssueServices upkeep() {
-    var kept = new AtomicReference<@Nullable String>();
-    var store =
-        new NodeQuotaEnforcer.Store() {
-          @Override
-          public Optional<String> read() {
-            return Optional.ofNullable(kept.get());
-          }
+  @Override
+  public List<Issue> listIssues() {
+    return List.of();
+  }
 
-          @Override
-          public CompletionStage<Boolean> write(String json) {
-            kept.set(json);
-            return CompletableFuture.completedFuture(true);
-          }
-        };
-    var quotas =
-        new NodeQuotaEnforcer(
-            QuotaConfig.NONE, store, () -> ResourceUsage.UNKNOWN, System::nanoTime);
-    return new QuotaAndIssueServices(
-        quotas,
-        new PeerQuotaChecker(
-            quotas, () -> CompletableFuture.completedFuture(Map.of()), System::nanoTime),
-        new IssueRegistry(
-            () -> CatalogState.EMPTY,
-            _ -> Optional.empty(),
-            InstantSource.system(),
-            Duration.ofSeconds(1)));
+  @Override
+  public void clearIssues() {}
+
+  @Override
+  public QuotaStatus quotaStatus() {
+    return new QuotaStatus(quotas, ResourceUsage.UNKNOWN, null, null);
+  }
+
+  @Override
+  public CompletionStage<Map<PeerId, PeerUsage>> peerUsage() {
+    return CompletableFuture.completedStage(Map.of());
+  }
+
+  @Override
+  public CompletionStage<Boolean> setQuotas(QuotaConfig config) {
+    quotas = config;
+    return CompletableFuture.completedStage(true);
   }
 }

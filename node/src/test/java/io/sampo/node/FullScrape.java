@@ -1,27 +1,25 @@
 package io.sampo.node;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
-import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
 import io.sampo.cluster.api.monitoring.HostTelemetry;
 import io.sampo.cluster.api.monitoring.ProcessTelemetry;
 import io.sampo.cluster.api.monitoring.StaticNodeInfo;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.StorageKeys;
-import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.api.upkeep.QuotaStatus;
 import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
-import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
-import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.inference.InferenceMetrics;
 import io.sampo.cluster.monitoring.diagnostics.NodeHealth;
-import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.cluster.peer.NodeMetrics;
 import io.sampo.cluster.standby.LinkStatus;
 import io.sampo.http.metrics.NodeMetricsRenderer;
@@ -95,12 +93,12 @@ final class FullScrape {
             names);
   }
 
-  private static NodeTelemetry.View view() {
+  private static TelemetryApi.View view() {
     var recorder = new ResponseMetricsRecorder(InstantSource.fixed(Instant.EPOCH));
     recorder.record("PUT /collections/{collection_name}/points", 200, 1, true, "c");
     recorder.record("/qdrant.Points/Upsert", 0, 1, true, "c");
     var responses = recorder.responses(_ -> true);
-    return new NodeTelemetry.View(
+    return new TelemetryApi.View(
         new StaticNodeInfo(
             new UUID(0, 0),
             Instant.EPOCH,
@@ -119,8 +117,7 @@ final class FullScrape {
         new ProcessTelemetry(
             new ProcessTelemetry.Memory(1, 1, 1, 1, 1), ONE, ONE, ONE, ONE, ONE, ONE, ONE),
         new HostTelemetry("", "", HostTelemetry.ContainerRuntime.NONE, 1, ONE, ONE, "", true),
-        new NodeQuotaEnforcer.Status(
-            new QuotaConfig(true, 80, null, null), ResourceUsage.UNKNOWN, true, null),
+        new QuotaStatus(new QuotaConfig(true, 80, null, null), ResourceUsage.UNKNOWN, true, null),
         ONE);
   }
 
@@ -153,7 +150,7 @@ final class FullScrape {
   }
 
   private static NodeHealth health() {
-    var transfer = new TransferEntry(1, 0, 1, 2, true, TransferMethod.STREAM_RECORDS);
+    var transfer = new TransferInfo(1, 0, null, 1, 2, true, TransferMethod.STREAM_RECORDS);
     var progress =
         new TransferProgress(
             TransferProgress.Stage.TRANSFERRING,
@@ -168,7 +165,19 @@ final class FullScrape {
         List.of(new ReplicaLagTracker.Lag("c", new ShardId(0), new PeerId(2), 1)),
         List.of(new NodeHealth.RunningTransfer("c", transfer, progress)),
         List.of(
-            new ScheduleStatus("daily", List.of(), 86_400, 0, 7, false, Instant.EPOCH, 0, false, null, null, null)),
+            new ScheduleStatus(
+                "daily",
+                List.of(),
+                86_400,
+                0,
+                7,
+                false,
+                Instant.EPOCH,
+                0,
+                false,
+                null,
+                null,
+                null)),
         List.of(new ArchivesApi.Status("c", SELF.value(), 1.0, false, null, null, 1)),
         List.of(
             new RecallReport(

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup;
 
+import io.sampo.cluster.api.backup.SnapshotCounts;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -7,22 +8,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Counts this peer's snapshot creations and restores per collection. Thread-safe. */
-public final class SnapshotOperationCounters {
-  private final Map<String, Counts> all = new ConcurrentHashMap<>();
+public final class SnapshotOperationCounters implements SnapshotCounts.Source {
+  private final Map<String, SnapshotCounts> all = new ConcurrentHashMap<>();
 
-  /**
-   * The snapshot counters of one collection.
-   *
-   * @param creating snapshots being created
-   * @param restoring snapshots being restored
-   * @param created snapshots created since startup
-   */
-  public record Counts(int creating, int restoring, long created) {
-    public static final Counts NONE = new Counts(0, 0, 0);
-  }
-
-  public Counts of(String collection) {
-    return all.getOrDefault(collection, Counts.NONE);
+  @Override
+  public SnapshotCounts of(String collection) {
+    return all.getOrDefault(collection, SnapshotCounts.NONE);
   }
 
   /**
@@ -30,7 +21,8 @@ public final class SnapshotOperationCounters {
    * and created snapshots.
    */
   public <T> T creating(String collection, Supplier<T> work) {
-    change(collection, old -> new Counts(old.creating() + 1, old.restoring(), old.created()));
+    change(
+        collection, old -> new SnapshotCounts(old.creating() + 1, old.restoring(), old.created()));
     long created = 0;
     try {
       var made = work.get();
@@ -39,7 +31,8 @@ public final class SnapshotOperationCounters {
     } finally {
       long more = created;
       change(
-          collection, old -> new Counts(old.creating() - 1, old.restoring(), old.created() + more));
+          collection,
+          old -> new SnapshotCounts(old.creating() - 1, old.restoring(), old.created() + more));
     }
   }
 
@@ -48,22 +41,22 @@ public final class SnapshotOperationCounters {
    * restores.
    */
   public void restoring(String collection, Runnable work) {
-    change(collection, old -> new Counts(old.creating(), old.restoring() + 1, old.created()));
+    change(
+        collection, old -> new SnapshotCounts(old.creating(), old.restoring() + 1, old.created()));
     try {
       work.run();
     } finally {
-      change(collection, old -> new Counts(old.creating(), old.restoring() - 1, old.created()));
+      change(
+          collection,
+          old -> new SnapshotCounts(old.creating(), old.restoring() - 1, old.created()));
     }
   }
 
-  private void change(String collection, UnaryOperator<Counts> change) {
-    all.compute(collection, (_, old) -> change.apply(old == null ? Counts.NONE : old));
+  private void change(String collection, UnaryOperator<SnapshotCounts> change) {
+    all.compute(collection, (_, old) -> change.apply(old == null ? SnapshotCounts.NONE : old));
   }
 
-  /**
-   * Removes the counters of deleted collections, unless a snapshot operation is still running for
-   * them.
-   */
+  @Override
   public void retainOnly(Set<String> collections) {
     all.entrySet()
         .removeIf(

@@ -2,6 +2,7 @@ package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -35,7 +36,6 @@ import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
-import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.placement.operator.DistributedClusterApi;
@@ -276,7 +276,7 @@ final class ClusterMetadataServices implements MetadataServices {
   }
 
   @Override
-  public Supplier<CompletionStage<Map<PeerId, PeerQuotaChecker.PeerUsage>>> share(
+  public Supplier<CompletionStage<Map<PeerId, PeerUsage>>> share(
       NodeQuotaEnforcer own, Executor executor) {
     var exchange = new PeerQuotaUsageService(network, metadata, peers);
     exchange.serve(own, executor);

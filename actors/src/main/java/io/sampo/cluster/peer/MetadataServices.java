@@ -1,6 +1,7 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.PeerBroadcastClient;
@@ -10,7 +11,6 @@ import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
-import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.raft.RaftGroup;
@@ -67,7 +67,7 @@ interface MetadataServices {
       PeerRequestHandlers.Threads executors);
 
   /** Starts serving this peer's quota usage and returns a function that polls all peers. */
-  default Supplier<CompletionStage<Map<PeerId, PeerQuotaChecker.PeerUsage>>> share(
+  default Supplier<CompletionStage<Map<PeerId, PeerUsage>>> share(
       NodeQuotaEnforcer own, Executor executor) {
     return () -> CompletableFuture.completedFuture(Map.of());
   }

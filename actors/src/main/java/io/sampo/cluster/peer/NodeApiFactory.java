@@ -86,20 +86,17 @@ final class NodeApiFactory {
             new CatalogQuotaStore(catalog, plane.gateway()),
             settings.usage(),
             settings.nanoTime());
-    var upkeep =
-        new QuotaAndIssueServices(
-            quotas,
-            new PeerQuotaChecker(
-                quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
-            new IssueRegistry(
-                catalog::state,
-                data.registry()::find,
-                settings.clock(),
-                settings.get(ServiceKeys.SLOW_QUERY_TIME)));
-    upkeep.issues().watchClocks(plane.peers()::clockSkews);
-    upkeep.issues().watchRecall(data.recall()::reports);
-    upkeep.issues().watchRepairs(data.repairs());
-    return upkeep;
+    return new QuotaAndIssueServices(
+        quotas,
+        new PeerQuotaChecker(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
+        new IssueRegistry(
+            catalog::state,
+            data.registry()::find,
+            plane.peers()::clockSkews,
+            data.recall()::reports,
+            data.repairs(),
+            settings.clock(),
+            settings.get(ServiceKeys.SLOW_QUERY_TIME)));
   }
 
   InferenceApi inference() {

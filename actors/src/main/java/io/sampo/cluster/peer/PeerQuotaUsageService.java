@@ -2,9 +2,9 @@ package io.sampo.cluster.peer;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
-import io.sampo.cluster.data.upkeep.PeerQuotaChecker.PeerUsage;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.SystemScheduler;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.standby;
 
 import io.sampo.cluster.api.standby.StandbyStatus;
-import java.util.Locale;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,8 @@ public record Difference(Kind kind, String name, String description, @Nullable S
   }
 
   StandbyStatus.Difference describe() {
-    return new StandbyStatus.Difference(kind.name().toLowerCase(Locale.ROOT), name, description, remedy);
+    return new StandbyStatus.Difference(
+        kind.name().toLowerCase(Locale.ROOT), name, description, remedy);
   }
 
   /** Rejects a switchover if any of the differences changes what clients read. */

@@ -1,8 +1,8 @@
 package io.sampo.cluster.standby;
 
-import java.util.Locale;
 import io.sampo.cluster.api.standby.StandbyStatus;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -68,15 +68,27 @@ public record LinkStatus(
       @Nullable String error,
       StandbyStatus.@Nullable Unsent unsent) {
     private StandbyStatus.Copy describe() {
-      return new StandbyStatus.Copy(name, state.name().toLowerCase(Locale.ROOT), lagMillis == null ? null : lagMillis / 1e3, copiedPoints, error, unsent);
+      return new StandbyStatus.Copy(
+          name,
+          state.name().toLowerCase(Locale.ROOT),
+          lagMillis == null ? null : lagMillis / 1e3,
+          copiedPoints,
+          error,
+          unsent);
     }
   }
 
   /** Describes the link for clients. */
   StandbyStatus describe() {
-    return new StandbyStatus(remote == null ? "primary" : "standby", remote, switching, peer, error,
+    return new StandbyStatus(
+        remote == null ? "primary" : "standby",
+        remote,
+        switching,
+        peer,
+        error,
         collections.stream().map(Copy::describe).toList(),
-        remote == null ? null : differences.stream().map(Difference::describe).toList(), selected, ownCollections);
+        remote == null ? null : differences.stream().map(Difference::describe).toList(),
+        selected,
+        ownCollections);
   }
-
 }

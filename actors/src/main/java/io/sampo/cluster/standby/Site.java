@@ -170,7 +170,7 @@ public record Site(
     return new RejectedException(new Rejection.ShardUnavailable(why));
   }
 
-  public static RejectedException rejected(String why) {
+  static RejectedException rejected(String why) {
     return new RejectedException(new Rejection.BadRequest(why));
   }
 

@@ -1,7 +1,7 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.api.standby.StandbyApi;
+import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
@@ -289,7 +289,11 @@ public final class StandbyService implements StandbyApi {
           var own = new StoredPoints(site, entry.uuid(), null, Reservation.UNLIMITED).digest();
           var theirs = Site.await(source);
           return new Comparison(
-              own.summary().equals(theirs.summary()), own.points(), own.summary(), theirs.points(), theirs.summary());
+              own.summary().equals(theirs.summary()),
+              own.points(),
+              own.summary(),
+              theirs.points(),
+              theirs.summary());
         });
   }
 

@@ -3,7 +3,7 @@ package io.sampo.cluster.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.backup.SnapshotOperationCounters.Counts;
+import io.sampo.cluster.api.backup.SnapshotCounts;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +12,7 @@ class SnapshotOperationCountersTest {
 
   @Test
   void aSnapshotCountsWhileItIsMadeAndAfterwardsIfItWas() {
-    assertThat(counts.creating("c", () -> counts.of("c"))).isEqualTo(new Counts(1, 0, 0));
+    assertThat(counts.creating("c", () -> counts.of("c"))).isEqualTo(new SnapshotCounts(1, 0, 0));
     assertThatThrownBy(
             () ->
                 counts.creating(
@@ -21,7 +21,7 @@ class SnapshotOperationCountersTest {
                       throw new IllegalStateException("the disk is full");
                     }))
         .hasMessage("the disk is full");
-    assertThat(counts.of("c")).isEqualTo(new Counts(0, 0, 1));
+    assertThat(counts.of("c")).isEqualTo(new SnapshotCounts(0, 0, 1));
   }
 
   @Test
@@ -30,9 +30,9 @@ class SnapshotOperationCountersTest {
         "c",
         () -> {
           counts.retainOnly(Set.of());
-          assertThat(counts.of("c")).isEqualTo(new Counts(0, 1, 0));
+          assertThat(counts.of("c")).isEqualTo(new SnapshotCounts(0, 1, 0));
         });
     counts.retainOnly(Set.of());
-    assertThat(counts.of("c")).isEqualTo(Counts.NONE);
+    assertThat(counts.of("c")).isEqualTo(SnapshotCounts.NONE);
   }
 }

@@ -1,13 +1,12 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.api.access.Rights;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
-import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.peer.ActorChaos.Fault;
 import io.sampo.cluster.peer.ActorChaos.Victim;
 import io.sampo.storage.model.ShardId;
@@ -190,7 +189,8 @@ class ActorChaosTest {
 
     boolean struck = strikeWhile(() -> !isWhole(), start, strike);
 
-    assertThat(peers.getFirst().node().snapshots().restores().get("c", Rights.ALL).stage()).isEqualTo("finished");
+    assertThat(peers.getFirst().node().snapshots().restores().get("c", Rights.ALL).stage())
+        .isEqualTo("finished");
     assertThat(BackupsTest.points(peers.getFirst(), "c")).isEqualTo(before);
     return struck;
   }

@@ -223,7 +223,8 @@ class ArchiveExpiryTest extends ArchiveFixture {
     Polling.await(
         () -> get(backups.list()).stream().noneMatch(backup -> backup.name().equals(oldest)));
 
-    assertThat(ranges(node).getFirst().from().toEpochMilli()).isBetween(firstMoment + 1, retained.millis());
+    assertThat(ranges(node).getFirst().from().toEpochMilli())
+        .isBetween(firstMoment + 1, retained.millis());
     assertThat(storedFiles("archives")).noneMatch(name -> name.startsWith("0000000000_"));
     assertRestores(node, retained);
     get(node.node().collections().delete("c", null));

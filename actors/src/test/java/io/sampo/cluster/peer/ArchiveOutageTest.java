@@ -1,6 +1,5 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.storage.model.PeerId;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.write;
 import static io.sampo.cluster.peer.TestNode.get;
@@ -12,6 +11,7 @@ import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,7 +77,8 @@ class ArchiveOutageTest extends ArchiveFixture {
                 .allMatch(ClusterStatus.Peer::voter));
     first.create(1, 1, null);
     archive(first, 3600);
-    var archiving = peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
+    var archiving =
+        peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
     var other = peers.stream().filter(peer -> !peer.equals(archiving)).findAny().orElseThrow();
     if (holder(first, new ShardId(0)).equals(other)) {
       moveAway(archiving, new ShardId(0), other);
@@ -90,7 +91,8 @@ class ArchiveOutageTest extends ArchiveFixture {
     get(
         ((BackupService.Archives) archives(archiving))
             .handle(new BackupRequest.Flush(entry(archiving).uuid(), 0)));
-    assertThat(ranges(archiving).getFirst().to().toEpochMilli()).isLessThanOrEqualTo(alone.millis());
+    assertThat(ranges(archiving).getFirst().to().toEpochMilli())
+        .isLessThanOrEqualTo(alone.millis());
     assertThat(hasError(archiving, "does not reach a majority")).isTrue();
 
     start(other.id().value(), other.port(), ResidencySettings.UNLIMITED);

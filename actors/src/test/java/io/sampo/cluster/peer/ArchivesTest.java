@@ -1,7 +1,5 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.api.access.Rights;
-import io.sampo.storage.model.PeerId;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.points;
 import static io.sampo.cluster.peer.BackupsTest.write;
@@ -9,6 +7,7 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
@@ -17,10 +16,10 @@ import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.store.S3SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TestBucket;
-import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.data.feed.FeedResult;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.ShardingMethod;
@@ -66,7 +65,8 @@ class ArchivesTest extends ArchiveFixture {
       Polling.await(
           () -> entry(first).resharding() == null && entry(first).shards().size() == shards);
     }
-    var lost = peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
+    var lost =
+        peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
     var other = peers.stream().filter(peer -> !peer.equals(lost)).findFirst().orElseThrow();
     for (var shard : entry(other).shardIds()) {
       write(other, "c", 0, 100, 20 + shard.value());
@@ -206,7 +206,8 @@ class ArchivesTest extends ArchiveFixture {
     var first = start(1, 2);
     first.create(1, 1, ShardingMethod.CUSTOM);
     archive(first, 3600);
-    var archiving = peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
+    var archiving =
+        peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
 
     for (int key = 0; key < 30; key++) {
       var wanted = new NewShardKey(new ShardKey.Name("k" + key), 2, 1 + key / 2 % 2, null, null);
@@ -272,7 +273,8 @@ class ArchivesTest extends ArchiveFixture {
     first.create(1, 1, null);
     archive(first, 3600);
     var shard = new ShardId(0);
-    var archiving = peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
+    var archiving =
+        peer(new PeerId(Objects.requireNonNull(get(archives(first).status()).getFirst().peerId())));
     moveAway(first, shard, archiving);
     var lost = holder(first, shard);
     write(first, "c", 0, 20, 0);

@@ -1,6 +1,5 @@
 package io.sampo.cluster.peer;
 
-import java.util.Objects;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,7 +8,6 @@ import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.incarnation.ReplicaContent;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Payload;
@@ -26,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -196,11 +195,10 @@ class IncarnationsTest {
             replicas(1).stream()
                 .allMatch(
                     one ->
-                        one.state().equals("Active") && one.isOpen() && Objects.equals(one.operationsBehind(), 0L)));
-    assertThat(replicas(1))
-        .allSatisfy(
-            one ->
-                assertThat(one.pointsCount()).isEqualTo(expected));
+                        one.state().equals("Active")
+                            && one.isOpen()
+                            && Objects.equals(one.operationsBehind(), 0L)));
+    assertThat(replicas(1)).allSatisfy(one -> assertThat(one.pointsCount()).isEqualTo(expected));
   }
 
   private void upsert(int id, long from, long to) {

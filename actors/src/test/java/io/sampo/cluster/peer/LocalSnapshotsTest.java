@@ -1,6 +1,5 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.api.access.Rights;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,9 +7,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.ShardManifest;
+import io.sampo.cluster.api.backup.SnapshotCounts;
 import io.sampo.cluster.api.backup.SnapshotEntry;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.backup.SnapshotSource;
@@ -20,15 +21,9 @@ import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.settings.StorageKeys.SnapshotStorage;
-import io.sampo.cluster.backup.SnapshotOperationCounters;
 import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.RestoreStage;
-import io.sampo.cluster.data.collection.CollectionDefaults;
-import io.sampo.cluster.inference.InferenceSettings;
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -143,7 +138,7 @@ class LocalSnapshotsTest {
 
     assertThat(await(node().snapshots().list(C))).containsExactly(first, second);
     assertThat(await(node().telemetry().collections()).getFirst().snapshots())
-        .isEqualTo(new SnapshotOperationCounters.Counts(0, 0, 2));
+        .isEqualTo(new SnapshotCounts(0, 0, 2));
     assertThat(first.name()).matches("c-4711-[-0-9]{19}\\.snapshot");
     assertThat(first.checksum()).hasSize(64);
     assertThat(file(first)).hasSize(first.sizeBytes());

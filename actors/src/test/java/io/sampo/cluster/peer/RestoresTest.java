@@ -1,6 +1,5 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.api.access.Rights;
 import static io.sampo.cluster.peer.BackupsTest.backup;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.points;
@@ -10,11 +9,10 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.backup.store.TestBucket;
-import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo;
@@ -100,7 +98,10 @@ class RestoresTest {
 
     assertThat(restores.list())
         .singleElement()
-        .extracting(status -> List.of(status.peerId(), status.stage(), status.shardsDone(), status.shardsTotal())).isEqualTo(List.of(first.id().value(), "validating", 0, 2));
+        .extracting(
+            status ->
+                List.of(status.peerId(), status.stage(), status.shardsDone(), status.shardsTotal()))
+        .isEqualTo(List.of(first.id().value(), "validating", 0, 2));
     assertThatThrownBy(() -> write(second, "c", 500, 501, 1))
         .hasMessageContaining("c is being restored");
     assertThatThrownBy(() -> points(second, "c")).hasMessageContaining("c is being restored");

@@ -1,6 +1,7 @@
 package io.sampo.grpc.mapping;
 
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
+import io.sampo.cluster.api.cluster.ReshardingInfo;
 import io.sampo.proto.Collections;
 import io.sampo.shard.model.ReplicaState;
 
@@ -36,7 +37,7 @@ public final class ClusterInfoMapper {
     for (var transfer : collection.transfers()) {
       result
           .addShardTransfersBuilder()
-          .setShardId(transfer.shard())
+          .setShardId(transfer.shardId())
           .setFrom(transfer.from())
           .setTo(transfer.to())
           .setSync(transfer.sync());
@@ -47,14 +48,14 @@ public final class ClusterInfoMapper {
           var operation =
               result
                   .addReshardingOperationsBuilder()
-                  .setShardId(resharding.shard())
-                  .setPeerId(resharding.peer())
+                  .setShardId(resharding.shardId())
+                  .setPeerId(resharding.peerId())
                   .setDirection(
-                      resharding.up()
+                      resharding.direction() == ReshardingInfo.Direction.UP
                           ? Collections.ReshardingDirection.Up
                           : Collections.ReshardingDirection.Down);
           OptionalProtoFieldMapper.set(
-              resharding.key(), key -> operation.setShardKey(ShardKeyMapper.key(key)));
+              resharding.shardKey(), key -> operation.setShardKey(ShardKeyMapper.key(key)));
         });
     return result.build();
   }

@@ -1,5 +1,6 @@
 package io.sampo.http.metrics;
 
+import io.sampo.cluster.api.backup.SnapshotCounts;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
@@ -7,9 +8,8 @@ import io.sampo.cluster.api.monitoring.CollectionTelemetry.Local;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
 import io.sampo.cluster.api.monitoring.ProcessTelemetry;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.monitoring.TelemetryApi.View;
 import io.sampo.cluster.api.settings.StorageKeys;
-import io.sampo.cluster.backup.SnapshotOperationCounters.Counts;
-import io.sampo.cluster.monitoring.telemetry.NodeTelemetry.View;
 import io.sampo.storage.shard.ShardStats;
 import java.util.List;
 import java.util.Map;
@@ -167,13 +167,17 @@ public final class NodeMetricsRenderer {
 
   private void snapshots() {
     ofSnapshots(
-        out.gauge("snapshot_creation_running", "Snapshots being created."), Counts::creating);
+        out.gauge("snapshot_creation_running", "Snapshots being created."),
+        SnapshotCounts::creating);
     ofSnapshots(
-        out.gauge("snapshot_recovery_running", "Snapshots being restored."), Counts::restoring);
-    ofSnapshots(out.counter("snapshot_created_total", "Snapshots created."), Counts::created);
+        out.gauge("snapshot_recovery_running", "Snapshots being restored."),
+        SnapshotCounts::restoring);
+    ofSnapshots(
+        out.counter("snapshot_created_total", "Snapshots created."), SnapshotCounts::created);
   }
 
-  private void ofSnapshots(PrometheusTextBuilder.Family family, ToLongFunction<Counts> count) {
+  private void ofSnapshots(
+      PrometheusTextBuilder.Family family, ToLongFunction<SnapshotCounts> count) {
     for (var collection : view.collections()) {
       family.sample(
           count.applyAsLong(collection.snapshots()), "id", anonymity.name(collection.name()));

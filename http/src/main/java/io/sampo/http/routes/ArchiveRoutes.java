@@ -1,8 +1,8 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.backup.SnapshotsApi;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.request.BackupRequestReader;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -1,12 +1,10 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.backup.SnapshotsApi;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.request.BackupRequestReader;
-import io.sampo.http.json.response.SnapshotInfoWriter;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The backup endpoints, which Qdrant does not have. */
@@ -42,10 +40,7 @@ public final class BackupRoutes {
   private CompletionStage<RestResponse> create(RestCall call) {
     var wanted = collections(call);
     return SnapshotRoutes.awaited(
-        call,
-        () ->
-            RestResponseFactory.later(
-                snapshots.backups().create(wanted), ApiJson::write));
+        call, () -> RestResponseFactory.later(snapshots.backups().create(wanted), ApiJson::write));
   }
 
   private CompletionStage<RestResponse> restore(RestCall call) {
@@ -60,8 +55,7 @@ public final class BackupRoutes {
   }
 
   private CompletionStage<RestResponse> verify(RestCall call) {
-    return RestResponseFactory.later(
-        snapshots.backups().verify(name(call)), ApiJson::write);
+    return RestResponseFactory.later(snapshots.backups().verify(name(call)), ApiJson::write);
   }
 
   private CompletionStage<RestResponse> listSchedules() {

@@ -1,14 +1,14 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.cluster.ShardDigests;
-import io.sampo.http.json.request.ClusterOperationReader;
-import io.sampo.cluster.api.json.ApiJson;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.cluster.ShardDigests;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.request.ClusterOperationReader;
 import io.sampo.http.json.response.ClusterStatusWriter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -107,7 +107,8 @@ public final class ClusterRoutes {
 
   private CompletionStage<RestResponse> balance(RestCall call) {
     return RestResponseFactory.bool(
-        cluster.balance(RequestBodyParser.read(call, ClusterOperationReader::balanceMode).orElse(null)));
+        cluster.balance(
+            RequestBodyParser.read(call, ClusterOperationReader::balanceMode).orElse(null)));
   }
 
   private static String quoted(String text) {
@@ -158,7 +159,8 @@ public final class ClusterRoutes {
   /** Returns the content digests of this peer's replicas. Qdrant does not have this endpoint. */
   private CompletionStage<RestResponse> digests(RestCall call) {
     return RestResponseFactory.later(
-        cluster.digests(RequestParamParser.collection(call)).thenApply(ShardDigests::of), ApiJson::write);
+        cluster.digests(RequestParamParser.collection(call)).thenApply(ShardDigests::of),
+        ApiJson::write);
   }
 
   private CompletionStage<RestResponse> collection(RestCall call) {

@@ -1,13 +1,12 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.api.access.Permissions;
-import java.util.Map;
-import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.http.json.JsonFragmentWriter;
-import io.sampo.http.json.JsonValueWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -51,18 +50,16 @@ public final class DashboardApiRoutes {
                         .isEmpty())
             .limit(limit)
             .toList();
-    return CompletableFuture.completedStage(
-        budgeted(call, Map.of("events", events)));
+    return CompletableFuture.completedStage(budgeted(call, Map.of("events", events)));
   }
 
   private CompletionStage<RestResponse> history(RestCall call) {
-    return api.history()
-        .thenApply(
-            history -> budgeted(call, history));
+    return api.history().thenApply(history -> budgeted(call, history));
   }
 
   /** Returns a response whose serialized JSON counts against the request's memory reservation. */
   private static RestResponse budgeted(RestCall call, Object result) {
-    return new RestResponse.Pages(JsonFragmentWriter.of(out -> ApiJson.write(result, out)), call.memory());
+    return new RestResponse.Pages(
+        JsonFragmentWriter.of(out -> ApiJson.write(result, out)), call.memory());
   }
 }

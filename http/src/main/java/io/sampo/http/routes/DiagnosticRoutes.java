@@ -1,6 +1,5 @@
 package io.sampo.http.routes;
 
-import java.util.Map;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
 import io.sampo.cluster.api.requests.SlowRequestLog;
@@ -12,6 +11,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

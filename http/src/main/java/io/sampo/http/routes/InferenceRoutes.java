@@ -1,16 +1,13 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.points.ModelShape;
-import io.sampo.cluster.api.json.ApiJson;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.points.InferenceApi;
+import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.model.InferenceInput;
-import io.sampo.storage.model.VectorValue;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -28,11 +25,13 @@ public final class InferenceRoutes {
   public static List<Route> of(InferenceApi api) {
     var routes = new InferenceRoutes(api);
     return List.of(
-        Route.withoutBody(RequiredAccess.ANY, "GET", "/inference/models", _ -> RestResponseFactory.of(api.models())),
+        Route.withoutBody(
+            RequiredAccess.ANY,
+            "GET",
+            "/inference/models",
+            _ -> RestResponseFactory.of(api.models())),
         Route.withBody(RequiredAccess.MANAGE, "POST", "/inference/describe", routes::describe));
   }
-
-
 
   private CompletionStage<RestResponse> describe(RestCall call) {
     var probe = RequestBodyParser.read(call, (json, _) -> readProbe(json));
@@ -48,5 +47,4 @@ public final class InferenceRoutes {
         fields.required("model", JsonValueConverters::text),
         options == null ? Map.of() : options);
   }
-
 }

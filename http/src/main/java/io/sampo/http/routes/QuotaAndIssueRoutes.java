@@ -3,7 +3,7 @@ package io.sampo.http.routes;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.upkeep.Issue;
-import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.api.upkeep.UpkeepApi;
 import io.sampo.http.json.response.QuotaAndIssueJsonCodec;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 public final class QuotaAndIssueRoutes {
   private QuotaAndIssueRoutes() {}
 
-  public static List<Route> of(QuotaAndIssueServices upkeep) {
+  public static List<Route> of(UpkeepApi upkeep) {
     return List.of(
         Route.withoutBody(
             RequiredAccess.ANY,
@@ -20,7 +20,7 @@ public final class QuotaAndIssueRoutes {
             "/issues",
             call -> {
               var issues =
-                  upkeep.issues().list().stream()
+                  upkeep.listIssues().stream()
                       .filter(issue -> isVisible(issue, call.rights()))
                       .toList();
               return RestResponseFactory.now(out -> QuotaAndIssueJsonCodec.issues(issues, out));
@@ -30,7 +30,7 @@ public final class QuotaAndIssueRoutes {
             "DELETE",
             "/issues",
             _ -> {
-              upkeep.issues().clear();
+              upkeep.clearIssues();
               return RestResponseFactory.now(out -> out.writeBoolean(true));
             }),
         Route.withoutBody(
@@ -38,9 +38,9 @@ public final class QuotaAndIssueRoutes {
             "GET",
             "/quotas",
             _ -> {
-              var status = upkeep.quotas().status();
+              var status = upkeep.quotaStatus();
               return RestResponseFactory.later(
-                  upkeep.peers().all(),
+                  upkeep.peerUsage(),
                   (peers, out) -> QuotaAndIssueJsonCodec.quotas(status, peers, out));
             }),
         Route.withBody(RequiredAccess.MANAGE, "PUT", "/quotas", call -> change(upkeep, call)));
@@ -52,9 +52,9 @@ public final class QuotaAndIssueRoutes {
   }
 
   /** Updates the quotas and waits until this peer applies them, regardless of {@code wait}. */
-  private static CompletionStage<RestResponse> change(QuotaAndIssueServices upkeep, RestCall call) {
+  private static CompletionStage<RestResponse> change(UpkeepApi upkeep, RestCall call) {
     RequestParamParser.bool(call, "wait");
     var config = RequestBodyParser.read(call, QuotaAndIssueJsonCodec::quotas);
-    return RestResponseFactory.bool(upkeep.quotas().change(config));
+    return RestResponseFactory.bool(upkeep.setQuotas(config));
   }
 }

@@ -1,8 +1,8 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.request.ClusterOperationReader;
 import io.sampo.storage.model.ShardId;
 import java.util.List;

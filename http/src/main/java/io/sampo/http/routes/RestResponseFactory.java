@@ -1,7 +1,7 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.json.ApiJson;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.JsonValueWriter;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

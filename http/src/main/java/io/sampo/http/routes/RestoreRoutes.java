@@ -15,13 +15,15 @@ public final class RestoreRoutes {
   public static List<Route> of(SnapshotsApi snapshots) {
     return List.of(
         Route.withoutBody(
-            RequiredAccess.READ_ALL, "GET", "/restores", _ -> RestResponseFactory.of(snapshots.restores().list())),
+            RequiredAccess.READ_ALL,
+            "GET",
+            "/restores",
+            _ -> RestResponseFactory.of(snapshots.restores().list())),
         Route.withoutBody(
             RequiredAccess.INSPECT, "GET", ONE, call -> get(snapshots.restores(), call)),
         Route.withoutBody(
             RequiredAccess.MANAGE, "DELETE", ONE, call -> abort(snapshots.restores(), call)));
   }
-
 
   private static CompletionStage<RestResponse> get(RestoresApi restores, RestCall call) {
     return RestResponseFactory.of(restores.get(RequestParamParser.collection(call), call.rights()));

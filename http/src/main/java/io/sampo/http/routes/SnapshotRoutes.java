@@ -1,10 +1,10 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.cluster.api.backup.SnapshotsApi;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.request.PartialSnapshotRequestReader;
 import io.sampo.http.json.request.SnapshotRecoveryRequestReader;

@@ -1,7 +1,7 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
@@ -56,8 +56,7 @@ public final class StandbyRoutes {
             ONE + "/digests",
             call ->
                 RestResponseFactory.later(
-                    standby.compare(RequestParamParser.collection(call)),
-                    ApiJson::write)));
+                    standby.compare(RequestParamParser.collection(call)), ApiJson::write)));
   }
 
   private CompletionStage<RestResponse> follow(RestCall call) {

@@ -2,7 +2,7 @@ package io.sampo.http.routes;
 
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
-import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
+import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.http.json.response.TelemetryWriter;
 import io.sampo.http.metrics.NodeMetricsRenderer;
 import java.util.List;
@@ -10,16 +10,16 @@ import java.util.concurrent.CompletionStage;
 
 /** The {@code /telemetry} and {@code /metrics} endpoints. */
 public final class TelemetryRoutes {
-  private final NodeTelemetry telemetry;
+  private final TelemetryApi telemetry;
   private final String prefix;
 
-  private TelemetryRoutes(NodeTelemetry telemetry, String prefix) {
+  private TelemetryRoutes(TelemetryApi telemetry, String prefix) {
     this.telemetry = telemetry;
     this.prefix = prefix;
   }
 
   /** Returns the telemetry and metrics routes. All metric names start with {@code prefix}. */
-  public static List<Route> of(NodeTelemetry telemetry, String prefix) {
+  public static List<Route> of(TelemetryApi telemetry, String prefix) {
     var routes = new TelemetryRoutes(telemetry, prefix);
     return List.of(
         Route.withoutBody(RequiredAccess.ANY, "GET", "/telemetry", routes::telemetry),
@@ -27,7 +27,7 @@ public final class TelemetryRoutes {
   }
 
   /** Returns only the metrics route, for the dedicated metrics port. */
-  public static Route metricsOnly(NodeTelemetry telemetry, String prefix) {
+  public static Route metricsOnly(TelemetryApi telemetry, String prefix) {
     return Route.withoutBody(
         RequiredAccess.READ_ALL,
         "GET",

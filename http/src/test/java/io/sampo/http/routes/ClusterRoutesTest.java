@@ -15,19 +15,14 @@ import io.sampo.cluster.api.cluster.ClusterStatus.Role;
 import io.sampo.cluster.api.cluster.ClusterTelemetry;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.cluster.RaftSendFailureStats;
+import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.points.WriteHeaders;
-import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.placement.balance.ShardSplit;
-import io.sampo.cluster.placement.balance.core.BalanceStep;
 import io.sampo.http.FakeCluster;
-import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests the cluster routes against response formats observed from Qdrant. */
@@ -120,8 +114,8 @@ class ClusterRoutesTest {
             List.of(
                 new CollectionClusterInfo.RemoteShard(1, null, TWO, ReplicaState.PARTIAL_SNAPSHOT)),
             List.of(
-                new TransferEntry(5, 1, 7, 8, true, TransferMethod.WAL_DELTA),
-                new TransferEntry(6, 2, 7, 8, false, TransferMethod.WAL_DELTA)),
+                new TransferInfo(5, 1, null, 7, 8, true, TransferMethod.WAL_DELTA),
+                new TransferInfo(6, 2, null, 7, 8, false, TransferMethod.WAL_DELTA)),
             Map.of(
                 6L,
                 new TransferProgress(
@@ -162,12 +156,20 @@ class ClusterRoutesTest {
   void thePlanIsToldInTheWordsOfCommands() {
     long one = ONE.value();
     long two = TWO.value();
-    cluster.plan = new BalanceReport(BalanceMode.PLAN, 1, List.of(
-        new BalanceReport.Step("move_shard", "c", 4, null, null, one, two, null, "it is full", false),
-        new BalanceReport.Step("drop_replica", "c", 4, null, null, null, null, one, "too many", true),
-        new BalanceReport.Step("remove_peer", null, null, null, null, null, null, two, "it is empty", true),
-        new BalanceReport.Step("start_resharding", "c", null, 8, null, null, null, null, "too large", false)),
-        List.of(new BalanceReport.Drain(two, 3)));
+    cluster.plan =
+        new BalanceReport(
+            BalanceMode.PLAN,
+            1,
+            List.of(
+                new BalanceReport.Step(
+                    "move_shard", "c", 4, null, null, one, two, null, "it is full", false),
+                new BalanceReport.Step(
+                    "drop_replica", "c", 4, null, null, null, null, one, "too many", true),
+                new BalanceReport.Step(
+                    "remove_peer", null, null, null, null, null, null, two, "it is empty", true),
+                new BalanceReport.Step(
+                    "start_resharding", "c", null, 8, null, null, null, null, "too large", false)),
+            List.of(new BalanceReport.Drain(two, 3)));
 
     assertThat(get("/cluster/plan"))
         .isEqualTo(

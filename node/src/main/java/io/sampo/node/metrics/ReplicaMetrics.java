@@ -127,7 +127,7 @@ record ReplicaMetrics(MetricBuilding kamon, TelemetryAnonymizationMode anonymity
     var transfer = running.transfer();
     var progress = running.progress();
     var tags =
-        tags(running.collection(), transfer.shard(), transfer.to())
+        tags(running.collection(), transfer.shardId(), transfer.to())
             .withTag("method", transfer.method().label());
     kamon
         .gauge(

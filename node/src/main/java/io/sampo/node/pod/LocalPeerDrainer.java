@@ -1,5 +1,6 @@
 package io.sampo.node.pod;
 
+import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import java.time.Duration;
@@ -32,7 +33,12 @@ public record LocalPeerDrainer(ClusterApi cluster, Runnable closeClientPorts)
       // Wait until consensus stops here: Raft may need this peer's vote to commit its removal.
       return status().thread() instanceof ClusterStatus.ConsensusThread.Stopped;
     }
-    LOG.info("Replicas left to move: {}", await(cluster.plan()).draining().getOrDefault(self, 0));
+    int left =
+        await(cluster.plan()).draining().stream()
+            .filter(drain -> drain.peerId() == self.value())
+            .mapToInt(BalanceReport.Drain::replicasLeft)
+            .sum();
+    LOG.info("Replicas left to move: {}", left);
     return false;
   }
 

@@ -2,7 +2,6 @@ package io.sampo.cluster.api.backup;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.time.Instant;
-import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -19,8 +18,7 @@ public interface ArchivesApi {
    * @param id the collection's id, which differs if the name is reused
    * @param active true if this cluster is archiving the collection
    */
-  record Archive(
-      UUID id, String collection, boolean active, long retainSec, List<Range> ranges) {}
+  record Archive(UUID id, String collection, boolean active, long retainSec, List<Range> ranges) {}
 
   /**
    * Moments that can all be restored, with both ends included.
@@ -38,8 +36,14 @@ public interface ArchivesApi {
    * @param damage a lost or damaged file, or a second writer, that was found within the last day
    * @param intervalSec the time between two chunks, for metrics
    */
-  record Status(String collection, @Nullable Long peerId, @Nullable Double ageSec, boolean overdue,
-      @Nullable String error, @Nullable String damage, @JsonIgnore double intervalSec) {}
+  record Status(
+      String collection,
+      @Nullable Long peerId,
+      @Nullable Double ageSec,
+      boolean overdue,
+      @Nullable String error,
+      @Nullable String damage,
+      @JsonIgnore double intervalSec) {}
 
   /** The outcome of a restore of {@code collection} under the new name {@code as}. */
   record Restored(String collection, Instant at, String as) {}

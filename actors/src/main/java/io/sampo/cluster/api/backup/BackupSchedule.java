@@ -3,7 +3,6 @@ package io.sampo.cluster.api.backup;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 
@@ -37,5 +36,4 @@ public record BackupSchedule(
           new Rejection.BadInput("%s must be from %d to %d".formatted(field, min, max)));
     }
   }
-
 }

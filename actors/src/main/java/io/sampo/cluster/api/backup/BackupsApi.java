@@ -2,7 +2,6 @@ package io.sampo.cluster.api.backup;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
-import io.sampo.cluster.backup.schedule.BackupSchedules;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -24,10 +23,16 @@ public interface BackupsApi {
    * @param schedule {@code null} unless a schedule took it
    * @param archive the id of the collection whose archive has it as a base, if any
    */
-  record Backup(String name, String creationTime, List<String> collections, @JsonProperty("size") long sizeBytes,
-      @JsonProperty("added") long addedBytes, @Nullable String schedule, @Nullable UUID archive,
-      @Nullable Instant startedAt, @Nullable Instant capturedAt) {}
-
+  record Backup(
+      String name,
+      String creationTime,
+      List<String> collections,
+      @JsonProperty("size") long sizeBytes,
+      @JsonProperty("added") long addedBytes,
+      @Nullable String schedule,
+      @Nullable UUID archive,
+      @Nullable Instant startedAt,
+      @Nullable Instant capturedAt) {}
 
   /** What a successful verification has read. */
   record Verification(int shards, int files, @JsonProperty("size") long sizeBytes) {}
@@ -60,5 +65,5 @@ public interface BackupsApi {
    */
   CompletionStage<Verification> verify(String backup);
 
-  BackupSchedules schedules();
+  SchedulesApi schedules();
 }

@@ -1,11 +1,10 @@
 package io.sampo.cluster.api.backup;
 
-import java.util.UUID;
 import io.sampo.cluster.api.access.Rights;
-import java.time.Instant;
-import io.sampo.cluster.control.catalog.RestoreEntry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -15,22 +14,35 @@ public interface RestoresApi {
    * A collection's running or last restore.
    *
    * @param id is the same for all collections of one request
-   * @param source {@code backup}, {@code snapshot}, {@code archive} or, for a fork, {@code collection}
+   * @param source {@code backup}, {@code snapshot}, {@code archive} or, for a fork, {@code
+   *     collection}
    * @param at the moment, if the source is an archive
    * @param name of the source; {@code null} for a snapshot
    * @param shardsDone the shards that have passed the stage; in a replay, the chunks
    * @param peerId the peer that does the work
    * @param error why a step is being repeated, or why the restore has ended early
    */
-  record Status(UUID id, String collection, String source, @Nullable Instant at, @Nullable String name, String stage,
-      int shardsDone, int shardsTotal, int collectionsDone, int collectionsTotal, long peerId, boolean createsCollection, @Nullable String error) {}
+  record Status(
+      UUID id,
+      String collection,
+      String source,
+      @Nullable Instant at,
+      @Nullable String name,
+      String stage,
+      int shardsDone,
+      int shardsTotal,
+      int collectionsDone,
+      int collectionsTotal,
+      long peerId,
+      boolean createsCollection,
+      @Nullable String error) {}
 
   /** Lists the restores that are running, or have failed and left their collection incomplete. */
   List<Status> list();
 
   /**
-   * Returns a collection's running or last restore, or throws a not-found error. It names the source
-   * only to a client with global rights.
+   * Returns a collection's running or last restore, or throws a not-found error. It names the
+   * source only to a client with global rights.
    */
   Status get(String collection, Rights rights);
 

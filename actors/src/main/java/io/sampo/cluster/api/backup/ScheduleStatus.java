@@ -1,8 +1,7 @@
 package io.sampo.cluster.api.backup;
 
-import java.util.List;
-import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,5 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param overdue true if there has been no good backup for two intervals
  * @param lastError why the last run failed, or why none can start
  */
-public record ScheduleStatus(String name, List<String> collections, long intervalSec, long offsetSec, long keepLast, boolean verify,
-    Instant nextRunAt, long ageSec, boolean overdue, @Nullable String lastBackup, @Nullable Instant lastSuccessAt, @Nullable String lastError) {}
+public record ScheduleStatus(
+    String name,
+    List<String> collections,
+    long intervalSec,
+    long offsetSec,
+    long keepLast,
+    boolean verify,
+    Instant nextRunAt,
+    long ageSec,
+    boolean overdue,
+    @Nullable String lastBackup,
+    @Nullable Instant lastSuccessAt,
+    @Nullable String lastError) {}

@@ -1,21 +1,16 @@
 package io.sampo.cluster.api.cluster;
 
 import io.sampo.storage.model.ShardKey;
-import org.jspecify.annotations.Nullable;
-import io.sampo.cluster.placement.balance.ShardSplit;
-import io.sampo.cluster.placement.balance.core.BalanceStep;
-import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.model.PeerId;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The balancer's status and planned steps, as reported to operators.
  *
  * @param transfers the number of running transfers
  */
-public record BalanceReport(BalanceMode auto, int transfers, List<Step> steps, List<Drain> draining) {
+public record BalanceReport(
+    BalanceMode auto, int transfers, List<Step> steps, List<Drain> draining) {
 
   /**
    * A planned step, with the arguments that its action takes.
@@ -23,8 +18,17 @@ public record BalanceReport(BalanceMode auto, int transfers, List<Step> steps, L
    * @param action the cluster operation that would perform it
    * @param automatic true if the balancer runs it, and false if it only suggests it
    */
-  public record Step(String action, @Nullable String collection, @Nullable Integer shardId, @Nullable Integer shardNumber,
-      @Nullable ShardKey shardKey, @Nullable Long fromPeerId, @Nullable Long toPeerId, @Nullable Long peerId, String why, boolean automatic) {}
+  public record Step(
+      String action,
+      @Nullable String collection,
+      @Nullable Integer shardId,
+      @Nullable Integer shardNumber,
+      @Nullable ShardKey shardKey,
+      @Nullable Long fromPeerId,
+      @Nullable Long toPeerId,
+      @Nullable Long peerId,
+      String why,
+      boolean automatic) {}
 
   /** A peer that is being drained. */
   public record Drain(long peerId, int replicasLeft) {}

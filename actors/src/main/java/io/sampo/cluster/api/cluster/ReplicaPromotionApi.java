@@ -1,12 +1,9 @@
 package io.sampo.cluster.api.cluster;
 
-import java.time.Instant;
-import io.sampo.cluster.control.catalog.IncarnationRules;
-import io.sampo.cluster.data.incarnation.ReplicaContent;
-import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +25,15 @@ public interface ReplicaPromotionApi {
    * @param lastWrite {@code null} if it has none
    * @param operationsBehind the number of operations that it lacks and another open replica has
    */
-  record Replica(long peerId, String state, boolean inSync, String status, @Nullable String error,
-      @Nullable Long pointsCount, @Nullable Instant lastWrite, @Nullable Long operationsBehind) {
+  record Replica(
+      long peerId,
+      String state,
+      boolean inSync,
+      String status,
+      @Nullable String error,
+      @Nullable Long pointsCount,
+      @Nullable Instant lastWrite,
+      @Nullable Long operationsBehind) {
     public static final String OPEN = "open";
     public static final String SET_ASIDE = "set_aside";
     public static final String DOWN = "down";

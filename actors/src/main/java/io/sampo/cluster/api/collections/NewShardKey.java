@@ -1,10 +1,8 @@
 package io.sampo.cluster.api.collections;
 
-import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
-import io.sampo.storage.schema.CollectionConfig;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,5 +23,4 @@ public record NewShardKey(
   public NewShardKey {
     placement = placement == null ? null : List.copyOf(placement);
   }
-
 }

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's resharding request. */
 public sealed interface ReshardingControlRequest {
+  /** Resharding gives no collection more shards than this. */
+  int MAX_SHARDS = 1024;
+
   /**
    * Starts resharding, which adds shards or removes the last ones. At least one of {@code up} and
    * {@code shardNumber} is set.

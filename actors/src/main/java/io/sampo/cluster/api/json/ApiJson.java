@@ -1,50 +1,55 @@
 package io.sampo.cluster.api.json;
 
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import io.sampo.storage.model.ShardKey;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.databind.MapperFeature;
-import java.util.Locale;
-import java.util.List;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import io.sampo.runtime.JsonMappers;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import java.io.IOException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.sampo.runtime.JsonMappers;
+import io.sampo.storage.model.ShardKey;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+
 /**
  * Binds the records of the API to the JSON of Sampo's own responses, for the server and the
  * commands alike. Thread-safe.
  *
  * <p>Fields are a record's components, in their order and in snake case. One that is {@code null}
- * is omitted, unless it has {@link JsonInclude}. Enum constants are in lower case. A reader may be of another release than the
- * writer, so it skips unknown fields, and reads a missing list as empty and an unknown constant as
- * {@code null}. A word that the commands print is therefore a {@code String}.
+ * is omitted, unless it has {@link JsonInclude}. Enum constants are in lower case. A reader may be
+ * of another release than the writer, so it skips unknown fields, and reads a missing list as empty
+ * and an unknown constant as {@code null}. A word that the commands print is therefore a {@code
+ * String}.
  */
 public final class ApiJson {
   private static final ObjectMapper MAPPER =
       JsonMappers.lenient()
           .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-          .defaultPropertyInclusion(JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+          .defaultPropertyInclusion(
+              JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
           .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-          .withConfigOverride(List.class, list -> list.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
+          .withConfigOverride(
+              List.class,
+              list -> list.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
           .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
           .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
-          .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE, SerializationFeature.WRAP_EXCEPTIONS)
+          .disable(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
           .addModule(
               new SimpleModule("api")
                   .addSerializer(Enum.class, new EnumSerializer())
@@ -79,14 +84,16 @@ public final class ApiJson {
   /** Jackson's own lower case depends on the default locale. */
   private static final class EnumSerializer extends JsonSerializer<Object> {
     @Override
-    public void serialize(Object constant, JsonGenerator out, SerializerProvider provider) throws IOException {
+    public void serialize(Object constant, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
       out.writeString(((Enum<?>) constant).name().toLowerCase(Locale.ROOT));
     }
   }
 
   private static final class ShardKeySerializer extends JsonSerializer<ShardKey> {
     @Override
-    public void serialize(ShardKey key, JsonGenerator out, SerializerProvider provider) throws IOException {
+    public void serialize(ShardKey key, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
       switch (key) {
         case ShardKey.Name(var name) -> out.writeString(name);
         case ShardKey.Num(var number) -> out.writeNumber(Long.toUnsignedString(number));

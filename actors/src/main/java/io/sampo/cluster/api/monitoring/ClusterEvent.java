@@ -1,8 +1,7 @@
 package io.sampo.cluster.api.monitoring;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sampo.storage.model.PeerId;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 public record ClusterEvent(long id, Instant time, @JsonUnwrapped Change change) {
   /** What happened, and to which collection, shard and peer. */
   @JsonInclude(JsonInclude.Include.ALWAYS)
-  public record Change(Kind kind, Severity severity, String message, @Nullable String collection, @Nullable Integer shardId, @Nullable Long peerId) {}
+  public record Change(
+      Kind kind,
+      Severity severity,
+      String message,
+      @Nullable String collection,
+      @Nullable Integer shardId,
+      @Nullable Long peerId) {}
 
   /** The severity of a cluster event, which indicates whether an operator may need to act. */
   public enum Severity {

@@ -1,20 +1,21 @@
 package io.sampo.cluster.api.monitoring;
 
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sampo.cluster.api.cluster.ClusterStatus;
-import io.sampo.cluster.data.routing.PeerReadLatencyReport;
-import io.sampo.cluster.monitoring.overview.PeerResources;
-import io.sampo.storage.model.PeerId;
 import java.util.List;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One peer's view of all peers and collections. A standalone node lists itself as the only peer.
  * Only a client with global rights sees the peers, the leader and the coordinator.
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
-public record ClusterOverview(long peerId, boolean distributed, @Nullable Long leader, @Nullable Long coordinator, List<Peer> peers, List<CollectionOverview> collections) {
+public record ClusterOverview(
+    long peerId,
+    boolean distributed,
+    @Nullable Long leader,
+    @Nullable Long coordinator,
+    List<Peer> peers,
+    List<CollectionOverview> collections) {
 
   /**
    * A member of the cluster.
@@ -26,10 +27,29 @@ public record ClusterOverview(long peerId, boolean distributed, @Nullable Long l
    * @param resources {@code null} if it did not respond
    */
   @JsonInclude(JsonInclude.Include.ALWAYS)
-  public record Peer(long peerId, @Nullable String uri, @Nullable String version, @Nullable String zone, boolean up, @Nullable Boolean voter,
-      boolean draining, boolean listener, @Nullable Double readLatencySec, boolean slow, @Nullable Resources resources) {}
+  public record Peer(
+      long peerId,
+      @Nullable String uri,
+      @Nullable String version,
+      @Nullable String zone,
+      boolean up,
+      @Nullable Boolean voter,
+      boolean draining,
+      boolean listener,
+      @Nullable Double readLatencySec,
+      boolean slow,
+      @Nullable Resources resources) {}
 
   /** The resource usage of a peer. A size is 0 if it is unknown. */
-  public record Resources(int cpus, double cpuLoad, long diskUsedBytes, long diskTotalBytes, long memoryUsedBytes, long memoryTotalBytes,
-      long heapUsedBytes, long heapMaxBytes, double requestsPerSec, long uptimeSec) {}
+  public record Resources(
+      int cpus,
+      double cpuLoad,
+      long diskUsedBytes,
+      long diskTotalBytes,
+      long memoryUsedBytes,
+      long memoryTotalBytes,
+      long heapUsedBytes,
+      long heapMaxBytes,
+      double requestsPerSec,
+      long uptimeSec) {}
 }

@@ -1,7 +1,6 @@
 package io.sampo.cluster.api.monitoring;
 
 import io.sampo.cluster.api.access.Rights;
-import io.sampo.cluster.api.cluster.ClusterWideResult;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -10,7 +9,10 @@ import java.util.concurrent.CompletionStage;
  * for polling, and also work on a standalone node. Thread-safe.
  */
 public interface ClusterOverviewApi {
-  /** Returns the peers and replicas that a client may see. Peers that do not respond in time have no statistics. */
+  /**
+   * Returns the peers and replicas that a client may see. Peers that do not respond in time have no
+   * statistics.
+   */
   CompletionStage<ClusterOverview> overview(Rights rights);
 
   /** Returns the latest events that this peer has observed, newest first. */

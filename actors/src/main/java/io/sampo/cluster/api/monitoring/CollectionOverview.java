@@ -1,18 +1,13 @@
 package io.sampo.cluster.api.monitoring;
 
-import io.sampo.cluster.api.cluster.TransferProgress;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sampo.cluster.api.cluster.ReshardingInfo;
+import io.sampo.cluster.api.cluster.TransferInfo;
+import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.storage.model.CollectionInfo;
-import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
-import io.sampo.storage.shard.ShardStatusAndSize;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +17,16 @@ import org.jspecify.annotations.Nullable;
  * @param status red if a shard has no reachable serving replica
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
-public record CollectionOverview(String name, List<String> aliases, CollectionInfo.Status status, long pointsCount, long sizeBytes, int replicationFactor,
-    List<Shard> shards, List<Transfer> transfers, @Nullable Resharding resharding) {
+public record CollectionOverview(
+    String name,
+    List<String> aliases,
+    CollectionInfo.Status status,
+    long pointsCount,
+    long sizeBytes,
+    int replicationFactor,
+    List<Shard> shards,
+    List<Transfer> transfers,
+    @Nullable Resharding resharding) {
 
   /** A shard; {@code shardKey} is {@code null} with automatic sharding. */
   @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -35,15 +38,30 @@ public record CollectionOverview(String name, List<String> aliases, CollectionIn
    * @param closed true if its files are closed because it is idle
    */
   @JsonInclude(JsonInclude.Include.ALWAYS)
-  public record Replica(long peerId, String state, @Nullable Long pointsCount, @Nullable Long sizeBytes, boolean closed) {}
+  public record Replica(
+      long peerId,
+      String state,
+      @Nullable Long pointsCount,
+      @Nullable Long sizeBytes,
+      boolean closed) {}
 
-  public record Transfer(@JsonUnwrapped TransferInfo transfer, TransferProgress.Stage stage, Progress progress) {}
+  public record Transfer(
+      @JsonUnwrapped TransferInfo transfer, TransferProgress.Stage stage, Progress progress) {}
 
-  public record Resharding(@JsonUnwrapped ReshardingInfo resharding, String stage, Progress progress) {}
+  public record Resharding(
+      @JsonUnwrapped ReshardingInfo resharding, String stage, Progress progress) {}
 
   /** The progress of a transfer or resharding. The amounts may be estimates, or unknown. */
   @JsonInclude(JsonInclude.Include.ALWAYS)
-  public record Progress(double elapsedSec, @Nullable Unit unit, @Nullable Long done, @Nullable Long total, @Nullable Double etaSec) {}
+  public record Progress(
+      double elapsedSec,
+      @Nullable Unit unit,
+      @Nullable Long done,
+      @Nullable Long total,
+      @Nullable Double etaSec) {}
 
-  public enum Unit { POINTS, BYTES }
+  public enum Unit {
+    POINTS,
+    BYTES
+  }
 }

@@ -1,9 +1,9 @@
 package io.sampo.cluster.api.monitoring;
 
-import io.sampo.cluster.backup.SnapshotOperationCounters;
-import io.sampo.cluster.control.catalog.ReshardingEntry;
-import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
+import io.sampo.cluster.api.backup.SnapshotCounts;
+import io.sampo.cluster.api.cluster.ReshardingInfo;
+import io.sampo.cluster.api.cluster.TransferInfo;
+import io.sampo.cluster.api.requests.LatencyStats;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.PeerId;
@@ -32,9 +32,9 @@ public record CollectionTelemetry(
     CollectionConfig config,
     Optional<Duration> opening,
     List<Shard> shards,
-    List<TransferEntry> transfers,
-    SnapshotOperationCounters.Counts snapshots,
-    @Nullable ReshardingEntry resharding) {
+    List<TransferInfo> transfers,
+    SnapshotCounts snapshots,
+    @Nullable Resharding resharding) {
 
   public CollectionTelemetry {
     shards = List.copyOf(shards);
@@ -46,8 +46,8 @@ public record CollectionTelemetry(
       CollectionConfig config,
       Optional<Duration> opening,
       List<Shard> shards,
-      List<TransferEntry> transfers) {
-    this(name, config, opening, shards, transfers, SnapshotOperationCounters.Counts.NONE, null);
+      List<TransferInfo> transfers) {
+    this(name, config, opening, shards, transfers, SnapshotCounts.NONE, null);
   }
 
   /**
@@ -94,8 +94,15 @@ public record CollectionTelemetry(
       long lastOperation,
       VersionVectorSummary history) {}
 
+  /**
+   * A resharding that is running or being rolled back.
+   *
+   * @param stage one of the three stages that Qdrant's clients accept
+   */
+  public record Resharding(ReshardingInfo operation, String stage, boolean rollsBack) {}
+
   /** A remote replica, with statistics of this peer's calls to it since startup. */
-  public record Remote(PeerId peer, RemoteCallMetricsRecorder.Calls calls) {}
+  public record Remote(PeerId peer, LatencyStats searches, LatencyStats updates) {}
 
   /** Returns the telemetry of all local replicas. */
   public List<Local> local() {

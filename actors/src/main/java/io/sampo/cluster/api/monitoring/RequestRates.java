@@ -1,9 +1,10 @@
 package io.sampo.cluster.api.monitoring;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The recent requests of the whole cluster.
  *
@@ -17,5 +18,6 @@ public record RequestRates(int intervalSec, List<Long> missingPeers, List<Sample
 
   /** The requests of one category. The latencies are {@code null} if there were none. */
   @JsonInclude(JsonInclude.Include.ALWAYS)
-  public record Rate(double perSec, double errorsPerSec, @Nullable Float p50Ms, @Nullable Float p99Ms) {}
+  public record Rate(
+      double perSec, double errorsPerSec, @Nullable Float p50Ms, @Nullable Float p99Ms) {}
 }

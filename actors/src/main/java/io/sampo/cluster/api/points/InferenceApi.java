@@ -23,7 +23,10 @@ public interface InferenceApi {
    *
    * @param hasInferenceService whether other models go to {@code inference.address}
    */
-  record Models(List<String> embedding, List<String> reranking, @JsonProperty("inference_service") boolean hasInferenceService) {}
+  record Models(
+      List<String> embedding,
+      List<String> reranking,
+      @JsonProperty("inference_service") boolean hasInferenceService) {}
 
   Models models();
 

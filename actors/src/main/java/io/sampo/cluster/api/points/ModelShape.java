@@ -1,8 +1,9 @@
 package io.sampo.cluster.api.points;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.storage.model.VectorValue;
 import org.jspecify.annotations.Nullable;
-import com.fasterxml.jackson.annotation.JsonInclude;
+
 /**
  * The vectors that a model makes.
  *

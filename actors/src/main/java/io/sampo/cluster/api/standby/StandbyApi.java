@@ -11,7 +11,12 @@ import java.util.concurrent.CompletionStage;
  */
 public interface StandbyApi {
   /** One collection's content on both sides, with summaries of its digests. */
-  record Comparison(boolean equal, long pointsCount, String digest, long sourcePointsCount, String sourceDigest) {}
+  record Comparison(
+      boolean equal,
+      long pointsCount,
+      String digest,
+      long sourcePointsCount,
+      String sourceDigest) {}
 
   CompletionStage<StandbyStatus> status();
 

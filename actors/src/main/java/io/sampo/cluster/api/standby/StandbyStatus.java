@@ -1,8 +1,9 @@
 package io.sampo.cluster.api.standby;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state of a cluster's link to another.
  *
@@ -14,8 +15,14 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * @param selected the names that are followed; empty for all
  * @param ownCollections the writable collections that would be followed if the remote had them
  */
-public record StandbyStatus(String role, @Nullable String remote, boolean switching, @Nullable Long peerId, @Nullable String error,
-    List<Copy> collections, @Nullable List<Difference> differences,
+public record StandbyStatus(
+    String role,
+    @Nullable String remote,
+    boolean switching,
+    @Nullable Long peerId,
+    @Nullable String error,
+    List<Copy> collections,
+    @Nullable List<Difference> differences,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> selected,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> ownCollections) {
 
@@ -27,7 +34,13 @@ public record StandbyStatus(String role, @Nullable String remote, boolean switch
    *     receiving their operations
    * @param unsent present once a diverged collection can be exported
    */
-  public record Copy(String name, String state, @Nullable Double lagSec, long copiedPoints, @Nullable String error, @Nullable Unsent unsent) {
+  public record Copy(
+      String name,
+      String state,
+      @Nullable Double lagSec,
+      long copiedPoints,
+      @Nullable String error,
+      @Nullable Unsent unsent) {
     public boolean is(String wanted) {
       return state.equals(wanted);
     }
@@ -36,6 +49,8 @@ public record StandbyStatus(String role, @Nullable String remote, boolean switch
   /** The writes that the remote may lack: those after a cursor, or any if that is {@code null}. */
   public record Unsent(@Nullable String cursor) {}
 
-  /** A way in which the standby differs from its source. It needs an operator if it has a remedy. */
+  /**
+   * A way in which the standby differs from its source. It needs an operator if it has a remedy.
+   */
   public record Difference(String kind, String name, String description, @Nullable String remedy) {}
 }

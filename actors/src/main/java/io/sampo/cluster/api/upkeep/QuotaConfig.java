@@ -20,8 +20,4 @@ public record QuotaConfig(
     @Nullable Integer maxDiskUsagePercent,
     @Nullable Integer releaseMarginPercent) {
   public static final QuotaConfig NONE = new QuotaConfig(false, null, null, null);
-
-
-
-
 }

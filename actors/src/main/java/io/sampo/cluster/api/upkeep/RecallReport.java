@@ -1,9 +1,8 @@
 package io.sampo.cluster.api.upkeep;
 
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.util.StdConverter;
-import io.sampo.cluster.data.recall.BeamCurve;
 import java.util.List;
 
 /**
@@ -14,10 +13,16 @@ import java.util.List;
  * @param beams the tuned beams, in ascending order of their limits
  * @param low true if the samples show with confidence that recall is low
  */
-public record RecallReport(@JsonIgnore String collection, String vector, boolean filtered,
+public record RecallReport(
+    @JsonIgnore String collection,
+    String vector,
+    boolean filtered,
     @JsonSerialize(converter = FourDecimals.class) double recall,
     @JsonSerialize(converter = FourDecimals.class) double standardError,
-    int samples, @JsonIgnore double target, List<Beam> beams, @JsonIgnore boolean low) {
+    int samples,
+    @JsonIgnore double target,
+    List<Beam> beams,
+    @JsonIgnore boolean low) {
 
   /** The beam of searches with a limit up to {@code maxLimit}. */
   public record Beam(int maxLimit, int hnswEf) {}

@@ -87,7 +87,9 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
                         .map(
                             one ->
                                 new ArchivesApi.Range(
-                                    Instant.ofEpochMilli(one.fromMillis()), Instant.ofEpochMilli(one.toMillis()), one.endReason()))
+                                    Instant.ofEpochMilli(one.fromMillis()),
+                                    Instant.ofEpochMilli(one.toMillis()),
+                                    one.endReason()))
                         .toList()))
         .toList();
   }

@@ -1,7 +1,7 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.ArchiverStatus;
 import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.backup.incremental.ArchiverStatus;
 import io.sampo.cluster.backup.incremental.BackupPeers;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.incremental.BackupRequest.StoredRange;
@@ -88,7 +88,8 @@ record ArchiveLister(
     var known = new HashMap<UUID, ArchiverStatus>();
     archiving().forEach(one -> known.put(one.collection(), one.status()));
     return archivers.collections().stream()
-        .map(entry -> Objects.requireNonNullElseGet(known.get(entry.uuid()), () -> unknown(entry))).map(ArchiverStatus::describe)
+        .map(entry -> Objects.requireNonNullElseGet(known.get(entry.uuid()), () -> unknown(entry)))
+        .map(ArchiverStatus::describe)
         .toList();
   }
 

@@ -1,11 +1,10 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.cluster.api.backup.ArchivesApi;
-import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.backup.incremental.BackupPeers;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.incremental.BackupService;
+import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
 import io.sampo.cluster.control.catalog.RestoreEntry;

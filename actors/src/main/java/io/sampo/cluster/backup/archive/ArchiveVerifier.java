@@ -1,8 +1,7 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.VerifiedContent;
-import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.backup.incremental.VerifiedContent;
-import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;

@@ -37,7 +37,9 @@ record MomentRestorer(
                     .thenApply(
                         _ ->
                             new Restored(
-                                selected.range().name(), Instant.ofEpochMilli(selected.request().atMillis()), name)));
+                                selected.range().name(),
+                                Instant.ofEpochMilli(selected.request().atMillis()),
+                                name)));
   }
 
   /** Returns empty for the latest moment. */

@@ -1,19 +1,31 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.storage.model.PeerId;
 import org.jspecify.annotations.Nullable;
-import io.sampo.cluster.api.backup.ArchivesApi;
+
 /**
  * How current the archive of a collection is, as its peer reports it. The component names are part
  * of the peer protocol, and {@link ArchivesApi.Status} describes them.
  */
-public record ArchiverStatus(String collection, @Nullable PeerId peer, @Nullable Long ageMillis, long intervalMillis,
-    @Nullable String error, @Nullable String damage) {
+public record ArchiverStatus(
+    String collection,
+    @Nullable PeerId peer,
+    @Nullable Long ageMillis,
+    long intervalMillis,
+    @Nullable String error,
+    @Nullable String damage) {
   private static final long MAX_AGE_MILLIS = 300_000;
 
   /** Describes the archive for clients. */
   public ArchivesApi.Status describe() {
-    return new ArchivesApi.Status(collection, peer == null ? null : peer.value(), ageMillis == null ? null : ageMillis / 1e3,
-        ageMillis == null || ageMillis > Math.max(MAX_AGE_MILLIS, 2 * intervalMillis), error, damage, intervalMillis / 1e3);
+    return new ArchivesApi.Status(
+        collection,
+        peer == null ? null : peer.value(),
+        ageMillis == null ? null : ageMillis / 1e3,
+        ageMillis == null || ageMillis > Math.max(MAX_AGE_MILLIS, 2 * intervalMillis),
+        error,
+        damage,
+        intervalMillis / 1e3);
   }
 }

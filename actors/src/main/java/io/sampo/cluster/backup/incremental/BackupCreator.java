@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.backup.incremental.BackupDescriptor.CollectionBackup;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;

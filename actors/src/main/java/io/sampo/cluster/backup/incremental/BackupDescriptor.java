@@ -3,7 +3,6 @@ package io.sampo.cluster.backup.incremental;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.shard.actor.ReplicaStateCodec;

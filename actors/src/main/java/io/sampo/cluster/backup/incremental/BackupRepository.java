@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.backup.snapshot.JsonMemoryEstimator;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;

@@ -2,8 +2,6 @@ package io.sampo.cluster.backup.incremental;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.sampo.cluster.api.backup.ArchivesApi;
-import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.backup.restore.ForkTask;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;

@@ -393,7 +393,8 @@ public final class BackupService implements BackupsApi {
 
   @Override
   public CompletionStage<Verification> verify(String backup) {
-    return route(backup, new BackupRequest.Verify(backup)).thenApply(read -> new Verification(read.shards(), read.files(), read.sizeBytes()));
+    return route(backup, new BackupRequest.Verify(backup))
+        .thenApply(read -> new Verification(read.shards(), read.files(), read.sizeBytes()));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.incremental.BackupRequest.StoredShard;
 import io.sampo.cluster.backup.restore.RestorePlan;

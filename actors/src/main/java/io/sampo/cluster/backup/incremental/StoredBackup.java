@@ -1,13 +1,14 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.cluster.api.backup.BackupsApi;
+import java.time.Instant;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import java.util.Locale;
-import java.util.List;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import io.sampo.cluster.api.backup.BackupsApi;
+
 /**
  * A backup in a peer's store. The component names are part of the peer protocol, and those of
  * {@link Origin} also of the descriptor.
@@ -15,8 +16,15 @@ import io.sampo.cluster.api.backup.BackupsApi;
  * @param createdMillis when the backup was stored
  * @param origin {@code null} for a backup of an earlier release
  */
-public record StoredBackup(String name, long createdMillis, List<String> collections, long sizeBytes, long addedBytes, @Nullable Origin origin) {
-  private static final DateTimeFormatter SECOND = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
+public record StoredBackup(
+    String name,
+    long createdMillis,
+    List<String> collections,
+    long sizeBytes,
+    long addedBytes,
+    @Nullable Origin origin) {
+  private static final DateTimeFormatter SECOND =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
 
   /**
    * When and why a backup was taken. It holds each shard as of one moment between the two times.
@@ -32,8 +40,14 @@ public record StoredBackup(String name, long createdMillis, List<String> collect
 
   /** Describes the backup for clients. */
   BackupsApi.Backup describe() {
-    return new BackupsApi.Backup(name, SECOND.format(Instant.ofEpochMilli(createdMillis).atZone(ZoneId.systemDefault())),
-        collections, sizeBytes, addedBytes, origin == null ? null : origin.schedule(), origin == null ? null : origin.archive(),
+    return new BackupsApi.Backup(
+        name,
+        SECOND.format(Instant.ofEpochMilli(createdMillis).atZone(ZoneId.systemDefault())),
+        collections,
+        sizeBytes,
+        addedBytes,
+        origin == null ? null : origin.schedule(),
+        origin == null ? null : origin.archive(),
         origin == null ? null : Instant.ofEpochMilli(origin.startedMillis()),
         origin == null ? null : Instant.ofEpochMilli(origin.capturedMillis()));
   }

@@ -1,23 +1,22 @@
 package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.api.access.Rights;
-import io.sampo.cluster.control.catalog.RestoreEntry;
-import java.time.Instant;
 import io.sampo.cluster.api.backup.RestoresApi;
 import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +39,8 @@ public record CatalogRestoresApi(
   public Status get(String collection, Rights rights) {
     var entry = SnapshotCollectionResolver.entry(catalog.state(), collection);
     if (entry.restore() == null) {
-      throw new RejectedException(new Rejection.NotFound("Collection `" + collection + "` has not been restored"));
+      throw new RejectedException(
+          new Rejection.NotFound("Collection `" + collection + "` has not been restored"));
     }
     return status(entry, rights.isGlobal());
   }
@@ -53,12 +53,24 @@ public record CatalogRestoresApi(
         switch (job.source()) {
           case RestoreEntry.Source.Backup backup -> new Origin("backup", null, backup.name());
           case RestoreEntry.Source.Fork fork -> new Origin("collection", null, fork.name());
-          case RestoreEntry.Source.Archive archive -> new Origin("archive", Instant.ofEpochMilli(archive.atMillis()), archive.name());
+          case RestoreEntry.Source.Archive archive ->
+              new Origin("archive", Instant.ofEpochMilli(archive.atMillis()), archive.name());
           case RestoreEntry.Source.Snapshot() -> new Origin("snapshot", null, null);
         };
-    return new Status(job.id(), entry.name(), origin.kind(), origin.at(), namesSource ? origin.name() : null, restore.stage().label(),
-        restore.step().done(), restore.step().total(), job.position() + (restore.stage() == RestoreStage.FINISHED ? 1 : 0),
-        job.collections(), restore.step().peer().value(), restore.created(), restore.error() == null ? null : restore.error().text());
+    return new Status(
+        job.id(),
+        entry.name(),
+        origin.kind(),
+        origin.at(),
+        namesSource ? origin.name() : null,
+        restore.stage().label(),
+        restore.step().done(),
+        restore.step().total(),
+        job.position() + (restore.stage() == RestoreStage.FINISHED ? 1 : 0),
+        job.collections(),
+        restore.step().peer().value(),
+        restore.created(),
+        restore.error() == null ? null : restore.error().text());
   }
 
   @Override

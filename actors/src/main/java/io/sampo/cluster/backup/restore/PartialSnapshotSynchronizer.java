@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.backup.ShardManifest;
@@ -8,6 +7,7 @@ import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
+import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import io.sampo.cluster.backup.store.HttpSnapshotDownloader;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.runtime.http.LenientUrlParser;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -64,8 +63,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
       if (entry.key(key.key()).isEmpty()) {
         var wanted =
             new ShardKeyProperties(key.key(), key.shards().size(), false, replicas.get(key.key()));
-        join(
-            node.points().createShardKey(entry.name(), wanted.toRequest(entry.config())));
+        join(node.points().createShardKey(entry.name(), wanted.toRequest(entry.config())));
       }
     }
   }
@@ -75,9 +73,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
     for (var key : run.plan().content().keyProperties()) {
       var entry = run.entry();
       if (key.unfilled() && entry.key(key.key()).isEmpty()) {
-        join(
-            node.collections()
-                .createShardKey(entry.name(), key.toRequest(entry.config()), null));
+        join(node.collections().createShardKey(entry.name(), key.toRequest(entry.config()), null));
       }
     }
   }

@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.schedule;
 
 import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.cluster.api.backup.ScheduleStatus;
+import io.sampo.cluster.api.backup.SchedulesApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -25,11 +26,12 @@ public record BackupSchedules(
     Catalog catalog,
     Function<CatalogCommand, CompletionStage<Boolean>> propose,
     InstantSource clock,
-    Supplier<UUID> ids) {
+    Supplier<UUID> ids)
+    implements SchedulesApi {
   /** The coordinator checks all schedules several times per second. */
   static final int MAX_SCHEDULES = 100;
 
-  /** Returns all schedules, sorted by name. */
+  @Override
   public List<ScheduleStatus> list() {
     var state = catalog.state();
     var now = clock.instant();
@@ -38,7 +40,7 @@ public record BackupSchedules(
         .toList();
   }
 
-  /** Creates or replaces a schedule. A replaced one keeps its backups and its last run. */
+  @Override
   public CompletionStage<Boolean> put(String name, BackupSchedule schedule) {
     var state = catalog.state();
     var rejection = rejection(state, name, schedule);
@@ -74,7 +76,7 @@ public record BackupSchedules(
     return Optional.empty();
   }
 
-  /** Deletes a schedule. Its backups remain, and no longer expire. */
+  @Override
   public CompletionStage<Boolean> delete(String name) {
     if (StoredBackupSchedule.find(catalog.state(), name).isEmpty()) {
       throw new RejectedException(new Rejection.NotFound("Backup schedule " + name + " not found"));

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.schedule;
 
-import java.time.temporal.ChronoUnit;
 import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.control.catalog.CatalogCodec;
@@ -11,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -164,8 +164,16 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
             success.orElseGet(() -> Instant.ofEpochMilli(definition.createdMillis())), now);
     long ageSec = Math.max(0, age.toSeconds());
     var schedule = schedule();
-    return new ScheduleStatus(name, schedule.collections(), schedule.intervalSec(), schedule.offsetSec(), schedule.keepLast(), schedule.verify(),
-        nextRun(now).truncatedTo(ChronoUnit.SECONDS), ageSec, ageSec > 2 * schedule.intervalSec(),
+    return new ScheduleStatus(
+        name,
+        schedule.collections(),
+        schedule.intervalSec(),
+        schedule.offsetSec(),
+        schedule.keepLast(),
+        schedule.verify(),
+        nextRun(now).truncatedTo(ChronoUnit.SECONDS),
+        ageSec,
+        ageSec > 2 * schedule.intervalSec(),
         lastGood().map(GoodBackup::name).orElse(null),
         success.orElse(null),
         supervisor(state).isEmpty()

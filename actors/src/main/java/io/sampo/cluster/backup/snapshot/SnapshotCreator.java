@@ -1,12 +1,9 @@
 package io.sampo.cluster.backup.snapshot;
 
-import java.util.UUID;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
@@ -31,7 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Creates snapshots of local replicas. It first hard-links the files of all replicas, which is
@@ -257,9 +257,9 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
     return all.stream().map(CompletableFuture::join).toList();
   }
 
-
   /** Describes a shard by its files and its collection's payload indexes. */
-  public static ShardManifest manifest(List<ShardSnapshotFileEntry> files, CollectionEntry collection) {
+  public static ShardManifest manifest(
+      List<ShardSnapshotFileEntry> files, CollectionEntry collection) {
     var definitions = CatalogCodec.write(new TreeMap<>(collection.indexes()), Map.class);
     return new ShardManifest(
         files.stream().map(ShardSnapshotFileEntry::key).collect(Collectors.toSet()),

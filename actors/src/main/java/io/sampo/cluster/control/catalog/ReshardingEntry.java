@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.cluster.api.cluster.ReshardingInfo;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import java.util.List;
@@ -44,6 +45,17 @@ public record ReshardingEntry(
   /** Returns true after an abort, while the copied points are being deleted. */
   public boolean rollsBack() {
     return stage == ReshardingStage.ABORTING;
+  }
+
+  /** Describes the resharding for clients. */
+  public ReshardingInfo info() {
+    return new ReshardingInfo(
+        uuid,
+        up ? ReshardingInfo.Direction.UP : ReshardingInfo.Direction.DOWN,
+        shard,
+        peer,
+        key,
+        furtherShards == null ? null : shards().stream().map(ShardId::value).toList());
   }
 
   ReshardingEntry at(ReshardingStage next, long index) {

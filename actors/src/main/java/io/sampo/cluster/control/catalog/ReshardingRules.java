@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.EndResharding;
@@ -27,7 +28,7 @@ public final class ReshardingRules {
   /**
    * The maximum number of shards that resharding may produce. New collections have the same limit.
    */
-  public static final int MAX_SHARDS = 1024;
+  public static final int MAX_SHARDS = ReshardingControlRequest.MAX_SHARDS;
 
   private ReshardingRules() {}
 

@@ -54,7 +54,7 @@ public enum ReshardingStage {
    * Returns true if {@code next} may follow this stage. The end of a resharding is not a stage and
    * is checked separately.
    */
-  public boolean mayBecome(ReshardingStage next) {
+  boolean mayBecome(ReshardingStage next) {
     return switch (this) {
       case MIGRATING_POINTS -> next == HANDING_OVER;
       case HANDING_OVER -> next == READ_HASH_RING_COMMITTED || next == MIGRATING_POINTS;

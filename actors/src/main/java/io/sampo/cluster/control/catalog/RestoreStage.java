@@ -8,7 +8,7 @@ import java.util.Locale;
 /// |---|---|
 /// | validating | preparing |
 /// | preparing | copying |
-/// | copying | copying the next shard, installing, replaying, replicating; preparing if a shard is lost |
+/// | copying | the next shard, installing, replaying, replicating; preparing if a shard is lost |
 /// | installing | copying the next shard; preparing if that replica is lost |
 /// | replaying | replicating; preparing if a shard is lost |
 /// | replicating | finished; preparing if a shard is lost |

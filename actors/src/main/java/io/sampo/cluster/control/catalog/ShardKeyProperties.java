@@ -1,10 +1,10 @@
 package io.sampo.cluster.control.catalog;
 
 import io.sampo.cluster.api.collections.NewShardKey;
-import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.CollectionConfig;
 import java.util.HashSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.Transfer;
@@ -47,6 +48,11 @@ public record TransferEntry(
             : Optional.of(
                 new Transfer.Selection(
                     entry.replica(new ShardId(into)), Objects.requireNonNullElse(filter, ""))));
+  }
+
+  /** Describes the transfer for clients. */
+  public TransferInfo info() {
+    return new TransferInfo(number, shard, toShard, from, to, sync, method);
   }
 
   /** Returns the shard of the target replica. */

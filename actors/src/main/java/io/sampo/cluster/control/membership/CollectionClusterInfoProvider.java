@@ -3,6 +3,7 @@ package io.sampo.cluster.control.membership;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo.LocalShard;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo.RemoteShard;
+import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
@@ -61,9 +62,20 @@ public record CollectionClusterInfoProvider(
           });
     }
     var transfers =
-        entry.transfers().stream().sorted(Comparator.comparingInt(TransferEntry::shard)).toList();
+        entry.transfers().stream()
+            .map(TransferEntry::info)
+            .sorted(Comparator.comparingInt(TransferInfo::shardId))
+            .toList();
+    var change = entry.resharding();
     return new CollectionClusterInfo(
-        self, entry.shards().size(), local, remote, transfers, Map.of(), entry.resharding());
+        self,
+        entry.shards().size(),
+        local,
+        remote,
+        transfers,
+        Map.of(),
+        change == null || change.rollsBack() ? null : change.info(),
+        change != null && change.rollsBack() ? change.info() : null);
   }
 
   /** Returns a hash of the points of each local shard; fails if the collection does not exist. */

@@ -29,8 +29,7 @@ public record ReplicaContent(
   public record Writer(long peer, int clock, SequenceNumberSet operations) {}
 
   /** Reads a local replica's content on the given executor. */
-  public static CompletionStage<ReplicaContent> of(
-      ReplicaHandle replica, Instant now, Executor executor) {
+  static CompletionStage<ReplicaContent> of(ReplicaHandle replica, Instant now, Executor executor) {
     var damage = replica.damage();
     return damage.isPresent()
         ? CompletableFuture.completedStage(new ReplicaContent(damage.get(), 0, null, List.of()))

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.incarnation;
 
-import io.sampo.shard.model.ReplicaState;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard;
@@ -10,6 +9,7 @@ import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -17,7 +17,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -100,7 +99,9 @@ public record ShardIncarnations(
 
   @Override
   public CompletionStage<Replicas> replicas(String collection, ShardId shard) {
-    return entry(collection, shard).thenCompose(entry -> replicas(entry, shard)).thenApply(Replicas::new);
+    return entry(collection, shard)
+        .thenCompose(entry -> replicas(entry, shard))
+        .thenApply(Replicas::new);
   }
 
   private CompletionStage<List<Replica>> replicas(CollectionEntry entry, ShardId shard) {
@@ -114,22 +115,38 @@ public record ShardIncarnations(
                       .reduce(VersionVector.NONE, VersionVector::with)
                       .size();
               return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
-                  .map(one -> describe(one.getKey(), one.getValue(), contents.get(new PeerId(one.getKey())), known))
+                  .map(
+                      one ->
+                          describe(
+                              one.getKey(),
+                              one.getValue(),
+                              contents.get(new PeerId(one.getKey())),
+                              known))
                   .toList();
             });
   }
 
   /** Describes a replica; {@code known} counts the operations that any responding replica has. */
-  private Replica describe(long peer, ReplicaState state, @Nullable ReplicaContent content, long known) {
+  private Replica describe(
+      long peer, ReplicaState state, @Nullable ReplicaContent content, long known) {
     boolean inSync = IncarnationRules.isInSync(state);
     if (content == null) {
       var status = peers.isAlive(new PeerId(peer)) ? Replica.UNKNOWN : Replica.DOWN;
       return new Replica(peer, state.label(), inSync, status, null, null, null, null);
     }
     if (content.damage() != null) {
-      return new Replica(peer, state.label(), inSync, Replica.SET_ASIDE, content.damage(), null, null, null);
+      return new Replica(
+          peer, state.label(), inSync, Replica.SET_ASIDE, content.damage(), null, null, null);
     }
-    return new Replica(peer, state.label(), inSync, Replica.OPEN, null, content.points(), content.lastWrite(), known - content.versionVector().size());
+    return new Replica(
+        peer,
+        state.label(),
+        inSync,
+        Replica.OPEN,
+        null,
+        content.points(),
+        content.lastWrite(),
+        known - content.versionVector().size());
   }
 
   @Override

@@ -6,12 +6,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Recall as a function of the beam, from searches that were run at many beams. Not thread-safe. */
-public final class BeamCurve {
+final class BeamCurve {
   /** Beams from 8 to 2,048, each a quarter wider than the one before. */
   private static final int[] BEAMS =
       IntStream.rangeClosed(0, 24).map(i -> (int) Math.round(8 * Math.pow(2, i / 3.0))).toArray();
 
-  public static final int MIN_SAMPLES = 50;
+  static final int MIN_SAMPLES = 50;
 
   /** With this margin in standard errors, nine of ten chosen beams meet the target. */
   private static final double MARGIN = 1.28;

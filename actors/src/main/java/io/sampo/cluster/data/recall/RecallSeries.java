@@ -120,12 +120,14 @@ final class RecallSeries {
                 observed.standardError(),
                 observed.samples(),
                 target,
-                beams, isLow(target)));
+                beams,
+                isLow(target)));
   }
 
   private boolean isLow(double target) {
     return observed.samples() >= BeamCurve.MIN_SAMPLES
-        && observed.mean() + 2 * observed.standardError() < (target > 0 ? target - TOLERANCE : LOW_RECALL);
+        && observed.mean() + 2 * observed.standardError()
+            < (target > 0 ? target - TOLERANCE : LOW_RECALL);
   }
 
   private static int classOf(int limit) {

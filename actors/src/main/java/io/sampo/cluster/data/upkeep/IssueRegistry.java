@@ -44,6 +44,9 @@ public final class IssueRegistry {
   private final Map<Pair, DivergedReplicas> differing = new ConcurrentHashMap<>();
   private final Supplier<CatalogState> catalog;
   private final Function<ReplicaId, Optional<ReplicaHandle>> replicas;
+  private final Supplier<Map<PeerId, Duration>> clockSkews;
+  private final Supplier<List<RecallReport>> recall;
+  private final RepairedVectors repairs;
   private final InstantSource clock;
   private final Duration slow;
 
@@ -53,12 +56,6 @@ public final class IssueRegistry {
    */
   private volatile int accepted;
 
-  private volatile Supplier<Map<PeerId, Duration>> clockSkews = Map::of;
-
-  private volatile Supplier<List<RecallReport>> recall = List::of;
-
-  private volatile Optional<RepairedVectors> repairs = Optional.empty();
-
   private record Field(UUID collection, JsonPath path) {}
 
   private record Pair(ReplicaId replica, PeerId peer) {}
@@ -67,15 +64,22 @@ public final class IssueRegistry {
    * Creates an empty registry.
    *
    * @param replicas looks up local replicas
+   * @param clockSkews returns the peers whose clocks are too far from this peer's
    * @param slow the latency above which a read's missing indexes are reported
    */
   public IssueRegistry(
       Supplier<CatalogState> catalog,
       Function<ReplicaId, Optional<ReplicaHandle>> replicas,
+      Supplier<Map<PeerId, Duration>> clockSkews,
+      Supplier<List<RecallReport>> recall,
+      RepairedVectors repairs,
       InstantSource clock,
       Duration slow) {
     this.replicas = replicas;
     this.catalog = catalog;
+    this.clockSkews = clockSkews;
+    this.recall = recall;
+    this.repairs = repairs;
     this.clock = clock;
     this.slow = slow;
   }
@@ -112,19 +116,6 @@ public final class IssueRegistry {
                         entry.name(), replica.shard().value(), peer, self, clock.instant())));
   }
 
-  /** Registers the supplier that reports which peers have excessive clock skew. */
-  public void watchClocks(Supplier<Map<PeerId, Duration>> skews) {
-    clockSkews = skews;
-  }
-
-  public void watchRecall(Supplier<List<RecallReport>> reports) {
-    recall = reports;
-  }
-
-  public void watchRepairs(RepairedVectors repaired) {
-    repairs = Optional.of(repaired);
-  }
-
   /** Records that a peer's replica matches the local one again. */
   public void agrees(ReplicaId replica, PeerId peer) {
     differing.remove(new Pair(replica, peer));
@@ -147,7 +138,7 @@ public final class IssueRegistry {
                     .isEmpty());
     var all = new ArrayList<Issue>(fields.values());
     all.addAll(differing.values());
-    repairs.ifPresent(repaired -> all.addAll(repaired.list(state)));
+    all.addAll(repairs.list(state));
     recall.get().stream()
         .filter(RecallReport::low)
         .forEach(low -> all.add(new Issue.LowRecall(low, clock.instant())));
@@ -193,7 +184,7 @@ public final class IssueRegistry {
   public void clear() {
     fields.clear();
     differing.clear();
-    repairs.ifPresent(RepairedVectors::clear);
+    repairs.clear();
     accepted = catalog.get().collections().size();
   }
 }

@@ -1,13 +1,15 @@
 package io.sampo.cluster.data.upkeep;
 
-import java.util.Objects;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.api.upkeep.QuotaStatus;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.data.upkeep.ResourceQuotaState.Resource;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
@@ -47,16 +49,6 @@ public final class NodeQuotaEnforcer {
     /** Stores the configuration and completes once this node has applied it. */
     CompletionStage<Boolean> write(String json);
   }
-
-  /**
-   * The quota configuration and this node's usage. An {@code exceeded} flag is {@code null} if that
-   * resource is unlimited.
-   */
-  public record Status(
-      QuotaConfig config,
-      ResourceUsage usage,
-      @Nullable Boolean memoryExceeded,
-      @Nullable Boolean diskExceeded) {}
 
   /** Creates the enforcer, which uses {@code initial} until a configuration is stored. */
   public NodeQuotaEnforcer(
@@ -116,10 +108,10 @@ public final class NodeQuotaEnforcer {
   }
 
   /** Returns the quota configuration and this node's current usage. */
-  public synchronized Status status() {
+  public synchronized QuotaStatus status() {
     var config = config();
     var now = refreshState(config);
-    return new Status(
+    return new QuotaStatus(
         config,
         now,
         isLimited(config, config.maxResidentMemoryPercent()) ? memory.held() : null,
@@ -127,9 +119,9 @@ public final class NodeQuotaEnforcer {
   }
 
   /** Returns the usage that this node reports to other peers. */
-  public PeerQuotaChecker.PeerUsage peerUsage() {
+  public PeerUsage peerUsage() {
     var now = status().usage();
-    return new PeerQuotaChecker.PeerUsage(
+    return new PeerUsage(
         orNull(now.memory()),
         orNull(now.disk()),
         rejection(null).orElse(null) instanceof Rejection.InsufficientStorage(var why)

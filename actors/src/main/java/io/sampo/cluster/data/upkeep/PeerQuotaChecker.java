@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.upkeep;
 
+import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.storage.model.PeerId;
@@ -18,14 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerQuotaChecker {
   private static final long FRESH_NANOS = 1_000_000_000;
-
-  /**
-   * A peer's resource usage. The component names are part of the wire format.
-   *
-   * @param refusal the quota error with which the peer rejects writes, or {@code null}
-   */
-  public record PeerUsage(
-      @Nullable Integer memoryPercent, @Nullable Integer diskPercent, @Nullable String refusal) {}
 
   /**
    * The cached result of asking all peers for their quota usage, with the quota configuration and

@@ -1,5 +1,41 @@
 package io.sampo.cluster.data.upkeep;
 
+import io.sampo.cluster.api.upkeep.Issue;
+import io.sampo.cluster.api.upkeep.PeerUsage;
+import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.api.upkeep.QuotaStatus;
+import io.sampo.cluster.api.upkeep.UpkeepApi;
+import io.sampo.storage.model.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
 /** Bundles a node's quota checks and issue registry. */
 public record QuotaAndIssueServices(
-    NodeQuotaEnforcer quotas, PeerQuotaChecker peers, IssueRegistry issues) {}
+    NodeQuotaEnforcer quotas, PeerQuotaChecker peers, IssueRegistry issues) implements UpkeepApi {
+
+  @Override
+  public List<Issue> listIssues() {
+    return issues.list();
+  }
+
+  @Override
+  public void clearIssues() {
+    issues.clear();
+  }
+
+  @Override
+  public QuotaStatus quotaStatus() {
+    return quotas.status();
+  }
+
+  @Override
+  public CompletionStage<Map<PeerId, PeerUsage>> peerUsage() {
+    return peers.all();
+  }
+
+  @Override
+  public CompletionStage<Boolean> setQuotas(QuotaConfig config) {
+    return quotas.change(config);
+  }
+}

@@ -3,9 +3,9 @@ package io.sampo.cluster.monitoring.diagnostics;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.api.cluster.ClusterStatus;
+import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.upkeep.RecallReport;
-import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
@@ -35,5 +35,5 @@ public record NodeHealth(
     List<RecallReport> recall) {
   /** A shard transfer with its progress. */
   public record RunningTransfer(
-      String collection, TransferEntry transfer, TransferProgress progress) {}
+      String collection, TransferInfo transfer, TransferProgress progress) {}
 }

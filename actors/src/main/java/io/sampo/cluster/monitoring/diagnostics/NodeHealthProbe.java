@@ -1,9 +1,10 @@
 package io.sampo.cluster.monitoring.diagnostics;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.api.backup.SchedulesApi;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
-import io.sampo.cluster.backup.schedule.BackupSchedules;
+import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
@@ -40,7 +41,7 @@ public final class NodeHealthProbe {
       ClusterApi cluster,
       ClusterMembershipView peers,
       ReplicaLagTracker lag,
-      BackupSchedules schedules,
+      SchedulesApi schedules,
       ArchivesApi archives,
       RecallSampler recall,
       Executor executor) {}
@@ -88,7 +89,9 @@ public final class NodeHealthProbe {
   private CompletableFuture<List<NodeHealth.RunningTransfer>> transfers() {
     var pending =
         dependencies.catalog().state().collections().values().stream()
-            .filter(entry -> entry.transfers().stream().anyMatch(this::isOutgoing))
+            .filter(
+                entry ->
+                    entry.transfers().stream().map(TransferEntry::info).anyMatch(this::isOutgoing))
             .map(entry -> transfers(entry.name()).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
@@ -114,7 +117,7 @@ public final class NodeHealthProbe {
     return outgoing;
   }
 
-  private boolean isOutgoing(TransferEntry transfer) {
+  private boolean isOutgoing(TransferInfo transfer) {
     return transfer.from() == dependencies.self().value();
   }
 }

@@ -8,7 +8,7 @@ import io.sampo.cluster.api.monitoring.ClusterEvent.Kind;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.placement.balance.Balancer;
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -42,7 +42,10 @@ final class CatalogDiffEventBuilder {
     }
 
     if (!before.keys().equals(after.keys())) {
-      diff.drains(Balancer.draining(before), Balancer.draining(after), members);
+      diff.drains(
+          BalancerState.of(before.keys()).draining(),
+          BalancerState.of(after.keys()).draining(),
+          members);
     }
     return diff.changes;
   }
@@ -53,7 +56,8 @@ final class CatalogDiffEventBuilder {
         changes.add(
             after.contains(peer)
                 ? PeerLivenessSnapshot.change(Kind.DRAIN_STARTED, INFO, peer, "is being drained")
-                : PeerLivenessSnapshot.change(Kind.DRAIN_CANCELLED, INFO, peer, "is no longer being drained"));
+                : PeerLivenessSnapshot.change(
+                    Kind.DRAIN_CANCELLED, INFO, peer, "is no longer being drained"));
       }
     }
   }

@@ -1,15 +1,14 @@
 package io.sampo.cluster.monitoring.overview;
 
 import io.sampo.cluster.api.access.Rights;
-import io.sampo.cluster.api.monitoring.RequestRates;
-import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.ClusterApi;
-import io.sampo.cluster.api.cluster.ClusterWideResult;
+import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.monitoring.ClusterEvent;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
+import io.sampo.cluster.api.monitoring.RequestRates;
 import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -54,11 +53,14 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
   private final Dependencies dependencies;
   private final LocalReplicaStatsCollector local;
   private final SingleFlight<Survey> survey = new SingleFlight<>(this::collectSurvey);
-  private final SingleFlight<RequestRates> history =
-      new SingleFlight<>(this::collectHistory);
+  private final SingleFlight<RequestRates> history = new SingleFlight<>(this::collectHistory);
 
   /** What all concurrent callers share, whatever their rights. */
-  private record Survey(CatalogState catalog, Set<PeerId> alive, Map<PeerId, PeerStatsReport> reports, Map<Long, TransferProgress> transfers) {}
+  private record Survey(
+      CatalogState catalog,
+      Set<PeerId> alive,
+      Map<PeerId, PeerStatsReport> reports,
+      Map<Long, TransferProgress> transfers) {}
 
   record ReportRequest() {}
 
@@ -156,10 +158,16 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
     return CompletableFuture.allOf(pending).handle((_, _) -> progress);
   }
 
-  private Survey assemble(PeerBroadcastClient.Responses<PeerStatsReport> remote, Map<Long, TransferProgress> transfers) {
+  private Survey assemble(
+      PeerBroadcastClient.Responses<PeerStatsReport> remote,
+      Map<Long, TransferProgress> transfers) {
     var reports = new HashMap<>(remote.byPeer());
     reports.put(dependencies.self(), localReport());
-    return new Survey(dependencies.catalog().state(), Set.copyOf(dependencies.peers().alive()), reports, transfers);
+    return new Survey(
+        dependencies.catalog().state(),
+        Set.copyOf(dependencies.peers().alive()),
+        reports,
+        transfers);
   }
 
   private ClusterOverview overview(Survey found, Rights rights) {
@@ -167,35 +175,58 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
     var leader = status.flatMap(known -> known.raft().leader());
     var coordinator = dependencies.coordinator().get().filter(found.alive()::contains);
     boolean global = rights.isGlobal();
-    return new ClusterOverview(dependencies.self().value(), status.isPresent(),
-        global ? leader.map(PeerId::value).orElse(null) : null, global ? coordinator.map(PeerId::value).orElse(null) : null,
-        global ? peers(found, status) : List.of(), collections(found, rights));
+    return new ClusterOverview(
+        dependencies.self().value(),
+        status.isPresent(),
+        global ? leader.map(PeerId::value).orElse(null) : null,
+        global ? coordinator.map(PeerId::value).orElse(null) : null,
+        global ? peers(found, status) : List.of(),
+        collections(found, rights));
   }
 
   private List<ClusterOverview.Peer> peers(Survey found, Optional<ClusterStatus> status) {
     var balancer = BalancerState.of(found.catalog().keys());
-    var latencies = PeerReadLatencyReport.combine(found.reports().values().stream().flatMap(report -> report.reads().stream()));
+    var latencies =
+        PeerReadLatencyReport.combine(
+            found.reports().values().stream().flatMap(report -> report.reads().stream()));
     var peers = new ArrayList<ClusterOverview.Peer>();
     for (var peer : dependencies.peers().known().stream().sorted(ReplicaSet.BY_ID).toList()) {
       var member = status.map(known -> known.peers().get(peer));
       var traits = balancer.traits(peer);
       var reads = latencies.get(peer.value());
       var report = found.reports().get(peer);
-      peers.add(new ClusterOverview.Peer(peer.value(), member.map(ClusterStatus.Peer::uri).orElse(null), member.map(ClusterStatus.Peer::version).orElse(null),
-          traits.zone().isEmpty() ? null : traits.zone(), found.alive().contains(peer), member.map(ClusterStatus.Peer::voter).orElse(true),
-          balancer.draining().contains(peer), traits.listener(), reads == null ? null : reads.nanos() / 1e9, reads != null && reads.slow(),
-          report == null ? null : report.resources().describe()));
+      peers.add(
+          new ClusterOverview.Peer(
+              peer.value(),
+              member.map(ClusterStatus.Peer::uri).orElse(null),
+              member.map(ClusterStatus.Peer::version).orElse(null),
+              traits.zone().isEmpty() ? null : traits.zone(),
+              found.alive().contains(peer),
+              member.map(ClusterStatus.Peer::voter).orElse(true),
+              balancer.draining().contains(peer),
+              traits.listener(),
+              reads == null ? null : reads.nanos() / 1e9,
+              reads != null && reads.slow(),
+              report == null ? null : report.resources().describe()));
     }
     return peers;
   }
 
   private List<CollectionOverview> collections(Survey found, Rights rights) {
     var catalog = found.catalog();
-    var aliases = catalog.aliases().keySet().stream().collect(Collectors.groupingBy(alias -> catalog.aliases().get(alias)));
+    var aliases =
+        catalog.aliases().keySet().stream()
+            .collect(Collectors.groupingBy(alias -> catalog.aliases().get(alias)));
     return catalog.collections().values().stream()
         .filter(entry -> rights.lists(entry.name()))
-        .map(entry -> new CollectionOverviewBuilder(entry, found.alive(), found.reports())
-            .build(rights, aliases.getOrDefault(entry.name(), List.of()), found.transfers(), local.reshardingTime(entry)))
+        .map(
+            entry ->
+                new CollectionOverviewBuilder(entry, found.alive(), found.reports())
+                    .build(
+                        rights,
+                        aliases.getOrDefault(entry.name(), List.of()),
+                        found.transfers(),
+                        local.reshardingTime(entry)))
         .toList();
   }
 }

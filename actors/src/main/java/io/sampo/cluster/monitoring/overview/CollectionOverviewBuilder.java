@@ -1,13 +1,11 @@
 package io.sampo.cluster.monitoring.overview;
 
-import io.sampo.cluster.api.cluster.TransferProgress;
-import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.access.RequiredAccess;
-import io.sampo.cluster.control.catalog.IncarnationRules;
-import java.time.Duration;
-import java.util.stream.Collectors;
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.shard.model.ReplicaState;
@@ -16,6 +14,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.shard.ShardStatusAndSize;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,22 +40,39 @@ record CollectionOverviewBuilder(
    * @param transfers the progress by transfer number, where known
    * @param reshardingTime the time since a running resharding started
    */
-  CollectionOverview build(Rights rights, List<String> aliases, Map<Long, TransferProgress> transfers, Duration reshardingTime) {
+  CollectionOverview build(
+      Rights rights,
+      List<String> aliases,
+      Map<Long, TransferProgress> transfers,
+      Duration reshardingTime) {
     boolean inspects = rights.rejection(RequiredAccess.INSPECT, entry.name()).isEmpty();
-    var total = total(rights.shardKeys(entry.name()).map(this::shardsOf).orElseGet(entry.shards()::keySet));
+    var total =
+        total(rights.shardKeys(entry.name()).map(this::shardsOf).orElseGet(entry.shards()::keySet));
     var change = entry.resharding();
-    return new CollectionOverview(entry.name(), aliases.stream().filter(rights::lists).toList(), total.status(), total.points(), total.bytes(),
-        entry.config().params().replicationFactor(), inspects ? shards() : List.of(),
-        inspects ? transfers(transfers) : List.of(), inspects && change != null ? resharding(change, reshardingTime) : null);
+    return new CollectionOverview(
+        entry.name(),
+        aliases.stream().filter(rights::lists).toList(),
+        total.status(),
+        total.points(),
+        total.bytes(),
+        entry.config().params().replicationFactor(),
+        inspects ? shards() : List.of(),
+        inspects ? transfers(transfers) : List.of(),
+        inspects && change != null ? resharding(change, reshardingTime) : null);
   }
 
   private Set<Integer> shardsOf(Set<ShardKey> keys) {
-    return entry.keys().stream().filter(key -> keys.contains(key.key())).flatMap(key -> key.shards().stream()).collect(Collectors.toSet());
+    return entry.keys().stream()
+        .filter(key -> keys.contains(key.key()))
+        .flatMap(key -> key.shards().stream())
+        .collect(Collectors.toSet());
   }
 
   /** Sums one serving replica of each of the shards that reads are routed to. */
   ShardStatusAndSize total(Set<Integer> shards) {
-    return shards.stream().filter(this::isRead).map(this::serving)
+    return shards.stream()
+        .filter(this::isRead)
+        .map(this::serving)
         .reduce(
             new ShardStatusAndSize(Status.GREEN, 0, 0),
             (sum, next) ->
@@ -69,28 +86,44 @@ record CollectionOverviewBuilder(
     var keys = new HashMap<Integer, ShardKey>();
     entry.keys().forEach(key -> key.shards().forEach(shard -> keys.put(shard, key.key())));
     return entry.shards().keySet().stream()
-        .map(shard -> new CollectionOverview.Shard(shard, keys.get(shard), replicas(shard).map(replica -> describe(replica, shard)).toList()))
+        .map(
+            shard ->
+                new CollectionOverview.Shard(
+                    shard,
+                    keys.get(shard),
+                    replicas(shard).map(replica -> describe(replica, shard)).toList()))
         .toList();
   }
 
   private CollectionOverview.Replica describe(Map.Entry<Long, ReplicaState> replica, int shard) {
     var report = report(replica.getKey(), shard);
     var summary = report.map(PeerStatsReport.Replica::summary);
-    return new CollectionOverview.Replica(replica.getKey(), replica.getValue().label(), summary.map(ShardStatusAndSize::points).orElse(null),
-        summary.map(ShardStatusAndSize::bytes).orElse(null), report.filter(PeerStatsReport.Replica::closed).isPresent());
+    return new CollectionOverview.Replica(
+        replica.getKey(),
+        replica.getValue().label(),
+        summary.map(ShardStatusAndSize::points).orElse(null),
+        summary.map(ShardStatusAndSize::bytes).orElse(null),
+        report.filter(PeerStatsReport.Replica::closed).isPresent());
   }
 
   private List<CollectionOverview.Transfer> transfers(Map<Long, TransferProgress> known) {
     return entry.transfers().stream()
-        .map(transfer -> {
-          var progress = known.getOrDefault(transfer.number(), JUST_STARTED);
-          return new CollectionOverview.Transfer(transfer.info(), progress.stage(), TransferOrReshardingProgress.of(progress).describe());
-        })
+        .map(
+            transfer -> {
+              var progress = known.getOrDefault(transfer.number(), JUST_STARTED);
+              return new CollectionOverview.Transfer(
+                  transfer.info(),
+                  progress.stage(),
+                  TransferOrReshardingProgress.of(progress).describe());
+            })
         .toList();
   }
 
   private CollectionOverview.Resharding resharding(ReshardingEntry change, Duration elapsed) {
-    return new CollectionOverview.Resharding(change.info(), change.stage().label(), new TransferOrReshardingProgress(elapsed, migrated(change)).describe());
+    return new CollectionOverview.Resharding(
+        change.info(),
+        change.stage().label(),
+        new TransferOrReshardingProgress(elapsed, migrated(change)).describe());
   }
 
   /** Compares the moving points that have arrived with those that their sources hold. */
@@ -160,8 +193,7 @@ record CollectionOverviewBuilder(
     var serving =
         replicas(shard)
             .filter(replica -> alive.contains(new PeerId(replica.getKey())))
-            .filter(
-                replica -> IncarnationRules.isInSync(replica.getValue()))
+            .filter(replica -> IncarnationRules.isInSync(replica.getValue()))
             .toList();
     return serving.stream()
         .flatMap(replica -> report(replica.getKey(), shard).map(this::owned).stream())

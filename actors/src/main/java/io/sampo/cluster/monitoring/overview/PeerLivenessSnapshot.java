@@ -1,9 +1,9 @@
 package io.sampo.cluster.monitoring.overview;
 
-import io.sampo.cluster.api.monitoring.ClusterEvent;
 import static io.sampo.cluster.api.monitoring.ClusterEvent.Severity.INFO;
 import static io.sampo.cluster.api.monitoring.ClusterEvent.Severity.WARNING;
 
+import io.sampo.cluster.api.monitoring.ClusterEvent;
 import io.sampo.cluster.api.monitoring.ClusterEvent.Change;
 import io.sampo.cluster.api.monitoring.ClusterEvent.Kind;
 import io.sampo.storage.model.PeerId;
@@ -43,7 +43,6 @@ public record PeerLivenessSnapshot(
     }
     return changes;
   }
-
 
   /** Returns the change of a peer, whose message ends with {@code predicate}. */
   static Change change(Kind kind, ClusterEvent.Severity severity, PeerId peer, String predicate) {

@@ -1,6 +1,7 @@
 package io.sampo.cluster.monitoring.overview;
 
 import io.sampo.cluster.api.monitoring.ClusterOverview;
+
 /**
  * The resource usage of one peer. The field names are part of the wire format.
  *
@@ -23,10 +24,18 @@ public record PeerResources(
     public static final Capacity UNKNOWN = new Capacity(0, 0);
   }
 
-
   /** Describes the usage for clients. */
   ClusterOverview.Resources describe() {
-    return new ClusterOverview.Resources(cpus, cpuLoad, disk.usedBytes(), disk.totalBytes(), memory.usedBytes(), memory.totalBytes(),
-        heap.usedBytes(), heap.totalBytes(), requestsPerSecond, uptimeSeconds);
+    return new ClusterOverview.Resources(
+        cpus,
+        cpuLoad,
+        disk.usedBytes(),
+        disk.totalBytes(),
+        memory.usedBytes(),
+        memory.totalBytes(),
+        heap.usedBytes(),
+        heap.totalBytes(),
+        requestsPerSecond,
+        uptimeSeconds);
   }
 }

@@ -1,8 +1,8 @@
 package io.sampo.cluster.monitoring.overview;
 
+import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.api.monitoring.CollectionOverview.Unit;
-import io.sampo.cluster.api.cluster.TransferProgress;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -40,10 +40,13 @@ record TransferOrReshardingProgress(Duration elapsed, Optional<Amount> amount) {
         .map(work -> elapsed.multipliedBy(work.total() - work.done()).dividedBy(work.done()));
   }
 
-
   /** Describes the progress for clients. */
   CollectionOverview.Progress describe() {
-    return new CollectionOverview.Progress(elapsed.toMillis() / 1e3, amount.map(Amount::unit).orElse(null), amount.map(Amount::done).orElse(null),
-        amount.map(Amount::total).orElse(null), remaining().map(rest -> rest.toMillis() / 1e3).orElse(null));
+    return new CollectionOverview.Progress(
+        elapsed.toMillis() / 1e3,
+        amount.map(Amount::unit).orElse(null),
+        amount.map(Amount::done).orElse(null),
+        amount.map(Amount::total).orElse(null),
+        remaining().map(rest -> rest.toMillis() / 1e3).orElse(null));
   }
 }

@@ -1,12 +1,15 @@
 package io.sampo.cluster.monitoring.telemetry;
 
+import io.sampo.cluster.api.backup.SnapshotCounts;
+import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Local;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Remote;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
-import io.sampo.cluster.backup.SnapshotOperationCounters;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.shard.actor.ReplicaHandle;
@@ -19,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,7 +44,7 @@ public final class CollectionTelemetryCollector implements CollectionTelemetryPr
       ReplicaRegistry replicas,
       RemoteCallMetricsRecorder calls,
       CollectionLoadTimes openings,
-      SnapshotOperationCounters snapshots,
+      SnapshotCounts.Source snapshots,
       Executor management) {}
 
   public CollectionTelemetryCollector(Dependencies dependencies) {
@@ -80,9 +84,19 @@ public final class CollectionTelemetryCollector implements CollectionTelemetryPr
         entry.config(),
         dependencies.openings().of(entry.uuid()),
         entry.shardIds().stream().map(shard -> shard(entry, shard)).toList(),
-        entry.transfers().stream().sorted(Comparator.comparingInt(TransferEntry::shard)).toList(),
+        entry.transfers().stream()
+            .map(TransferEntry::info)
+            .sorted(Comparator.comparingInt(TransferInfo::shardId))
+            .toList(),
         dependencies.snapshots().of(entry.name()),
-        entry.resharding());
+        entry.resharding() == null ? null : resharding(entry.resharding()));
+  }
+
+  private static CollectionTelemetry.Resharding resharding(ReshardingEntry change) {
+    var stage =
+        change.stage().readsUseNewRing() ? change.stage() : ReshardingStage.MIGRATING_POINTS;
+    return new CollectionTelemetry.Resharding(
+        change.info(), stage.name().toLowerCase(Locale.ROOT), change.rollsBack());
   }
 
   private Shard shard(CollectionEntry entry, ShardId id) {
@@ -90,7 +104,8 @@ public final class CollectionTelemetryCollector implements CollectionTelemetryPr
     var remote = new ArrayList<Remote>();
     for (var peer : states.keySet().stream().sorted().map(PeerId::new).toList()) {
       if (!peer.equals(dependencies.self())) {
-        remote.add(new Remote(peer, dependencies.calls().calls(peer, entry.replica(id))));
+        var calls = dependencies.calls().calls(peer, entry.replica(id));
+        remote.add(new Remote(peer, calls.searches(), calls.updates()));
       }
     }
     var local =

@@ -1,23 +1,21 @@
 package io.sampo.cluster.monitoring.telemetry;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
-import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
 import io.sampo.cluster.api.monitoring.HostTelemetry;
 import io.sampo.cluster.api.monitoring.ProcessTelemetry;
 import io.sampo.cluster.api.monitoring.StaticNodeInfo;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
+import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
-import io.sampo.cluster.api.requests.ResponseStats;
 import io.sampo.cluster.api.settings.ClusterKeys;
-import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.api.upkeep.QuotaStatus;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -25,12 +23,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles the data for the node's telemetry and metrics endpoints. Thread-safe. */
-public final class NodeTelemetry {
+public final class NodeTelemetry implements TelemetryApi {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
   private final Dependencies dependencies;
@@ -51,75 +48,31 @@ public final class NodeTelemetry {
       ResponseMetricsRecorder grpc,
       Supplier<ProcessTelemetry> process,
       Supplier<HostTelemetry> host,
-      Supplier<NodeQuotaEnforcer.Status> quotas,
+      Supplier<QuotaStatus> quotas,
       Supplier<OptionalLong> auditBytes,
       BiFunction<List<CollectionTelemetry>, TelemetryAnonymizationMode, CompletionStage<String>>
           own) {}
-
-  /**
-   * A snapshot of all node telemetry.
-   *
-   * @param collections all collections; empty if only their number was requested
-   * @param cluster this peer's view of the cluster; empty on a single node
-   * @param metadata the free-form cluster metadata
-   */
-  public record View(
-      StaticNodeInfo facts,
-      int collectionCount,
-      List<CollectionTelemetry> collections,
-      Optional<ClusterStatus> cluster,
-      Map<String, String> metadata,
-      ResponseStats rest,
-      ResponseStats grpc,
-      ProcessTelemetry process,
-      HostTelemetry host,
-      NodeQuotaEnforcer.Status quotas,
-      OptionalLong auditBytes) {
-
-    /**
-     * Returns a copy that includes only the collections for which {@code isVisible} returns true.
-     * The collection count is adjusted to match.
-     */
-    public View restrictedTo(Predicate<String> isVisible) {
-      var visible = collections.stream().filter(one -> isVisible.test(one.name())).toList();
-      return new View(
-          facts,
-          visible.size(),
-          visible,
-          cluster,
-          metadata,
-          rest,
-          grpc,
-          process,
-          host,
-          quotas,
-          auditBytes);
-    }
-  }
 
   public NodeTelemetry(Dependencies dependencies) {
     this.dependencies = dependencies;
   }
 
+  @Override
   public ResponseMetricsRecorder rest() {
     return dependencies.rest();
   }
 
+  @Override
   public ResponseMetricsRecorder grpc() {
     return dependencies.grpc();
   }
 
-  /** Returns the current Sampo-specific metrics in Prometheus text format. */
+  @Override
   public CompletionStage<String> own(View view, TelemetryAnonymizationMode anonymity) {
     return dependencies.own().apply(view.collections(), anonymity);
   }
 
-  /**
-   * Collects the node's telemetry.
-   *
-   * @param withCollections true to include collection details rather than only their number
-   * @param timeout fails with {@code Timeout} after this; {@code null} means one minute
-   */
+  @Override
   public CompletionStage<View> view(boolean withCollections, @Nullable Duration timeout) {
     var limit = timeout == null ? DEFAULT_TIMEOUT : timeout;
     CompletionStage<List<CollectionTelemetry>> collections =

@@ -2,9 +2,6 @@ package io.sampo.cluster.placement.balance;
 
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
-import io.sampo.cluster.api.cluster.BalanceReport.Planned;
-import io.sampo.cluster.api.cluster.BalanceStep;
-import io.sampo.cluster.api.cluster.ShardSplit;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -35,7 +32,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -25,8 +25,7 @@ public record ShardSplit(String collection, @Nullable ShardKey key, int shardNum
    * @param bytes the sizes of the shards; a missing one counts as empty
    * @param maxBytes 0 for no limit
    */
-  public static List<ShardSplit> plan(
-      CatalogState catalog, Map<ReplicaId, Long> bytes, long maxBytes) {
+  static List<ShardSplit> plan(CatalogState catalog, Map<ReplicaId, Long> bytes, long maxBytes) {
     return catalog.collections().values().stream()
         .filter(entry -> maxBytes > 0 && entry.resharding() == null)
         .flatMap(

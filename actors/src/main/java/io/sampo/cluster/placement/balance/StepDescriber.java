@@ -1,11 +1,12 @@
 package io.sampo.cluster.placement.balance;
 
-import java.util.UUID;
+import io.sampo.cluster.api.cluster.BalanceReport;
+import io.sampo.cluster.placement.balance.core.BalanceStep;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
+import java.util.UUID;
 import java.util.function.Function;
-import io.sampo.cluster.placement.balance.core.BalanceStep;
-import io.sampo.cluster.api.cluster.BalanceReport;
+
 /**
  * Describes the balancer's steps for operators.
  *
@@ -15,20 +16,54 @@ record StepDescriber(Function<UUID, String> collections) {
 
   BalanceReport.Step describe(BalanceStep step, boolean automatic) {
     return switch (step) {
-      case BalanceStep.Replicate(var shard, var from, var to, var why) -> transfer("replicate_shard", shard, from, to, why, automatic);
-      case BalanceStep.Move(var shard, var from, var to, var why) -> transfer("move_shard", shard, from, to, why, automatic);
+      case BalanceStep.Replicate(var shard, var from, var to, var why) ->
+          transfer("replicate_shard", shard, from, to, why, automatic);
+      case BalanceStep.Move(var shard, var from, var to, var why) ->
+          transfer("move_shard", shard, from, to, why, automatic);
       case BalanceStep.Drop(var shard, var peer, var why) ->
-          new BalanceReport.Step("drop_replica", collections.apply(shard.collection()), shard.shard().value(), null, null, null, null, peer.value(), why, automatic);
+          new BalanceReport.Step(
+              "drop_replica",
+              collections.apply(shard.collection()),
+              shard.shard().value(),
+              null,
+              null,
+              null,
+              null,
+              peer.value(),
+              why,
+              automatic);
       case BalanceStep.Remove(var peer, var why) ->
-          new BalanceReport.Step("remove_peer", null, null, null, null, null, null, peer.value(), why, automatic);
+          new BalanceReport.Step(
+              "remove_peer", null, null, null, null, null, null, peer.value(), why, automatic);
     };
   }
 
   BalanceReport.Step describe(ShardSplit split, boolean automatic) {
-    return new BalanceReport.Step("start_resharding", split.collection(), null, split.shardNumber(), split.key(), null, null, null, split.why(), automatic);
+    return new BalanceReport.Step(
+        "start_resharding",
+        split.collection(),
+        null,
+        split.shardNumber(),
+        split.key(),
+        null,
+        null,
+        null,
+        split.why(),
+        automatic);
   }
 
-  private BalanceReport.Step transfer(String action, ReplicaId shard, PeerId from, PeerId to, String why, boolean automatic) {
-    return new BalanceReport.Step(action, collections.apply(shard.collection()), shard.shard().value(), null, null, from.value(), to.value(), null, why, automatic);
+  private BalanceReport.Step transfer(
+      String action, ReplicaId shard, PeerId from, PeerId to, String why, boolean automatic) {
+    return new BalanceReport.Step(
+        action,
+        collections.apply(shard.collection()),
+        shard.shard().value(),
+        null,
+        null,
+        from.value(),
+        to.value(),
+        null,
+        why,
+        automatic);
   }
 }

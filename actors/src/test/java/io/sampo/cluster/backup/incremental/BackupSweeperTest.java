@@ -3,7 +3,6 @@ package io.sampo.cluster.backup.incremental;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore.Removal;

@@ -2,7 +2,6 @@ package io.sampo.cluster.backup.incremental;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.backup.BackupsApi;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.schedule;
 
-import java.time.Duration;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.after;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.with;
@@ -12,6 +11,7 @@ import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.shard.model.ReplicaState;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

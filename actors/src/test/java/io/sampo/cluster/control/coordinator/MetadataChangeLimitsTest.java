@@ -6,8 +6,6 @@ import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
-import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.storage.model.Rejection;
 import java.math.BigInteger;

@@ -39,7 +39,13 @@ class IssueRegistryTest {
   private CatalogState state = CatalogState.EMPTY;
   private final IssueRegistry issues =
       new IssueRegistry(
-          () -> state, _ -> Optional.empty(), () -> Instant.EPOCH, Duration.ofMillis(100));
+          () -> state,
+          _ -> Optional.empty(),
+          Map::of,
+          List::of,
+          new RepairedVectors(() -> Instant.EPOCH),
+          () -> Instant.EPOCH,
+          Duration.ofMillis(100));
 
   private void collection(String name, Map<String, FieldSchema> indexes) {
     collection(name, new UUID(0, 1), indexes);

@@ -3,7 +3,6 @@ package io.sampo.cluster.monitoring.overview;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -52,7 +51,8 @@ class CollectionOverviewBuilderTest {
   }
 
   private static ShardStatusAndSize total(Set<PeerId> alive, Map<PeerId, PeerStatsReport> reports) {
-    return new CollectionOverviewBuilder(CatalogFixtures.entry(TWO_SHARDS), alive, reports).total(Set.of(0, 1));
+    return new CollectionOverviewBuilder(CatalogFixtures.entry(TWO_SHARDS), alive, reports)
+        .total(Set.of(0, 1));
   }
 
   private static TransferOrReshardingProgress resharding(boolean up, PeerStatsReport report) {

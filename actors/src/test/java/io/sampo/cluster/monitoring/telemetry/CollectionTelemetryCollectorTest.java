@@ -2,9 +2,10 @@ package io.sampo.cluster.monitoring.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.backup.SnapshotCounts;
+import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
-import io.sampo.cluster.backup.SnapshotOperationCounters;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -19,6 +20,7 @@ import io.sampo.transfer.model.TransferMethod;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class CollectionTelemetryCollectorTest {
@@ -46,7 +48,7 @@ class CollectionTelemetryCollectorTest {
               new ReplicaRegistry(),
               calls,
               new CollectionLoadTimes(System::nanoTime),
-              new SnapshotOperationCounters(),
+              new NoSnapshots(),
               Runnable::run));
 
   @Test
@@ -57,7 +59,7 @@ class CollectionTelemetryCollectorTest {
 
     assertThat(collection.name()).isEqualTo("c");
     assertThat(collection.opening()).isEmpty();
-    assertThat(collection.transfers()).extracting(TransferEntry::shard).containsExactly(0, 1);
+    assertThat(collection.transfers()).extracting(TransferInfo::shardId).containsExactly(0, 1);
     var first = collection.shards().get(0);
     assertThat(first.states())
         .containsExactly(
@@ -68,7 +70,7 @@ class CollectionTelemetryCollectorTest {
     assertThat(first.remote())
         .extracting(remote -> remote.peer())
         .containsExactly(new PeerId(3), OTHER);
-    assertThat(first.remote().getLast().calls().updates().failures()).isOne();
+    assertThat(first.remote().getLast().updates().failures()).isOne();
     assertThat(first.active()).isOne();
     assertThat(first.dead()).isOne(); // a Listener replica does not count as dead
     assertThat(collection.shards()).extracting(Shard::active).containsExactly(1L, 1L);
@@ -97,5 +99,15 @@ class CollectionTelemetryCollectorTest {
     var all = telemetry.collections().toCompletableFuture().join();
     assertThat(all).hasSize(1);
     return all.getFirst();
+  }
+
+  private static final class NoSnapshots implements SnapshotCounts.Source {
+    @Override
+    public SnapshotCounts of(String collection) {
+      return SnapshotCounts.NONE;
+    }
+
+    @Override
+    public void retainOnly(Set<String> collections) {}
   }
 }

@@ -1,15 +1,11 @@
 package io.sampo.cluster.placement.balance;
 
-import java.util.Objects;
-import io.sampo.cluster.api.cluster.BalanceReport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.sampo.cluster.api.cluster.BalanceMode;
-import io.sampo.cluster.api.cluster.BalanceReport.Planned;
-import io.sampo.cluster.api.cluster.BalanceStep;
-import io.sampo.cluster.api.cluster.ShardSplit;
+import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.catalog.Allocations;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -43,6 +39,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -481,7 +478,8 @@ class BalancerTest {
         look(balancer, 2);
         assertThat(replicas()).containsExactly(Set.of(1L, 2L));
         assertThat(balancer.report().toCompletableFuture().join().steps())
-            .extracting(BalanceReport.Step::action).doesNotContain("drop_replica");
+            .extracting(BalanceReport.Step::action)
+            .doesNotContain("drop_replica");
       }
     }
   }
@@ -498,7 +496,10 @@ class BalancerTest {
 
     look(balancer, 100);
 
-    assertThat(balancer.report().toCompletableFuture().join().steps()).filteredOn(step -> step.action().equals("start_resharding")).hasSize(proposed).allMatch(split -> Objects.equals(split.shardNumber(), 8));
+    assertThat(balancer.report().toCompletableFuture().join().steps())
+        .filteredOn(step -> step.action().equals("start_resharding"))
+        .hasSize(proposed)
+        .allMatch(split -> Objects.equals(split.shardNumber(), 8));
     assertThat(splits).hasSize(started);
   }
 

@@ -1,15 +1,15 @@
 package io.sampo.cluster.placement.balance;
 
-import java.util.UUID;
-import org.junit.jupiter.api.Test;
-import io.sampo.storage.model.ShardKey;
-import io.sampo.storage.model.ShardId;
-import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.model.PeerId;
-import io.sampo.cluster.placement.balance.core.BalanceStep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.cluster.BalanceReport.Step;
+import io.sampo.cluster.placement.balance.core.BalanceStep;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
 
 class StepDescriberTest {
   private static final PeerId ONE = new PeerId(1);
@@ -30,6 +30,7 @@ class StepDescriberTest {
         .isEqualTo(new Step("remove_peer", null, null, null, null, null, null, 2L, "empty", true));
     var key = new ShardKey.Name("k");
     assertThat(describer.describe(new ShardSplit("c", key, 8, "large"), false))
-        .isEqualTo(new Step("start_resharding", "c", null, 8, key, null, null, null, "large", false));
+        .isEqualTo(
+            new Step("start_resharding", "c", null, 8, key, null, null, null, "large", false));
   }
 }

@@ -1,12 +1,10 @@
 package io.sampo.http.json.request;
 
-import java.util.Optional;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest.Step;
-import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
@@ -22,6 +20,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -49,8 +48,8 @@ public final class ClusterOperationReader {
   private static ReshardingControlRequest resharding(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "StartResharding");
     var shards = fields.optional("shard_number", JsonValueConverters::u32);
-    if (shards != null && (shards < 1 || shards > ReshardingRules.MAX_SHARDS)) {
-      at.member("shard_number").report("must be from 1 to " + ReshardingRules.MAX_SHARDS);
+    if (shards != null && (shards < 1 || shards > ReshardingControlRequest.MAX_SHARDS)) {
+      at.member("shard_number").report("must be from 1 to " + ReshardingControlRequest.MAX_SHARDS);
     }
     var up =
         shards == null
@@ -274,7 +273,6 @@ public final class ClusterOperationReader {
                 .collect(Collectors.joining(", ", "one of ", "")));
   }
 
-
   /** Reads the shard balancer's mode; empty means that each peer uses its configured default. */
   public static Optional<BalanceMode> balanceMode(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Balance").only("auto");
@@ -292,8 +290,4 @@ public final class ClusterOperationReader {
                 new JsonFormatException(
                     "unknown variant `" + text + "`, expected one of `off`, `plan`, `on`"));
   }
-
-
-
-
 }

@@ -1,6 +1,5 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
@@ -11,7 +10,10 @@ import io.sampo.storage.qdrant.QdrantJson;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.RescoringStrategy;
+import io.sampo.storage.schema.WalConfig;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -53,7 +55,6 @@ public final class QdrantJsonReader implements QdrantJson {
     var request = new Json.Obj(members);
     var given = CollectionRequestReader.create(request, at);
     var fields = JsonObjectAccessor.of(request, "CollectionParams");
-    var defaults = CollectionDefaults.BUILT_IN;
     return new CollectionConfig(
         new CollectionParams(
             given.vectors(),
@@ -64,13 +65,13 @@ public final class QdrantJsonReader implements QdrantJson {
             Objects.requireNonNullElse(given.writeConsistencyFactor(), 1),
             fields.optional("read_fan_out_factor", JsonValueConverters::u32),
             fields.optional("read_fan_out_delay_ms", JsonValueConverters::count),
-            Objects.requireNonNullElse(given.onDiskPayload(), defaults.onDiskPayload()),
+            Objects.requireNonNullElse(given.onDiskPayload(), true),
             given.payloadMemory(),
             given.idTracker(),
             null),
-        given.hnsw().over(defaults.hnsw()),
-        given.optimizers().over(defaults.optimizers()),
-        given.wal().over(defaults.wal()),
+        given.hnsw().over(HnswConfig.DEFAULTS),
+        given.optimizers().over(OptimizersConfig.DEFAULTS),
+        given.wal().over(WalConfig.DEFAULTS),
         given.quantization(),
         given.strictMode(),
         given.metadata(),

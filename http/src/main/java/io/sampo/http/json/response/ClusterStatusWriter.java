@@ -7,11 +7,9 @@ import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.api.cluster.ClusterStatus.RaftInfo;
 import io.sampo.cluster.api.cluster.ClusterTelemetry;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
-import io.sampo.cluster.control.catalog.ReshardingEntry;
-import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.api.cluster.ReshardingInfo;
+import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.shard.model.VersionVectorSummary;
-import io.sampo.storage.digest.Digest;
-import io.sampo.storage.model.ShardId;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -100,7 +98,6 @@ public final class ClusterStatusWriter {
     }
   }
 
-
   /** Writes the replicas, transfers and resharding of a collection. */
   public static void collection(CollectionClusterInfo collection, JsonGenerator out)
       throws IOException {
@@ -156,29 +153,28 @@ public final class ClusterStatusWriter {
         });
   }
 
-  static void resharding(ReshardingEntry resharding, JsonObjectWriter members) throws IOException {
+  static void resharding(ReshardingInfo resharding, JsonObjectWriter members) throws IOException {
     members
         .field("uuid", resharding.uuid().toString())
-        .field("direction", resharding.up() ? "up" : "down")
-        .field("shard_id", resharding.shard())
-        .field("peer_id", resharding.peer())
-        .field("shard_key", resharding.key());
-    if (resharding.furtherShards() != null) {
+        .field("direction", resharding.direction())
+        .field("shard_id", resharding.shardId())
+        .field("peer_id", resharding.peerId())
+        .field("shard_key", resharding.shardKey());
+    if (resharding.shardIds() != null) {
       members.integers(
-          "shard_ids", resharding.shards().stream().mapToInt(ShardId::value).toArray());
+          "shard_ids", resharding.shardIds().stream().mapToInt(Integer::intValue).toArray());
     }
   }
 
-  static void transfer(TransferEntry transfer, JsonObjectWriter members) throws IOException {
+  static void transfer(TransferInfo transfer, JsonObjectWriter members) throws IOException {
     members
-        .field("shard_id", transfer.shard())
-        .optional("to_shard_id", transfer.toShard())
+        .field("shard_id", transfer.shardId())
+        .optional("to_shard_id", transfer.toShardId())
         .field("from", transfer.from())
         .field("to", transfer.to())
         .field("sync", transfer.sync())
         .field("method", transfer.method().label());
   }
-
 
   /** Writes the telemetry collected from all peers. */
   public static void telemetry(

@@ -6,7 +6,6 @@ import io.sampo.cluster.api.monitoring.CollectionTelemetry.Local;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Remote;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
-import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ShardKey;
@@ -101,14 +100,9 @@ final class CollectionTelemetryWriter {
           out,
           one ->
               ClusterStatusWriter.resharding(
-                  resharding, one.field("stage", stage(resharding.stage()))));
+                  resharding.operation(), one.field("stage", resharding.stage())));
     }
     out.writeEndArray();
-  }
-
-  /** Maps a resharding stage to one of the three stages that Qdrant's clients accept. */
-  private static ReshardingStage stage(ReshardingStage stage) {
-    return stage.readsUseNewRing() ? stage : ReshardingStage.MIGRATING_POINTS;
   }
 
   /** Returns the collection's configuration, without user-defined names if anonymization is on. */
@@ -193,11 +187,8 @@ final class CollectionTelemetryWriter {
         .field("shard_id", shard)
         .field("peer_id", remote.peer().value())
         .object(
-            "searches",
-            searches -> TelemetryWriter.durations(remote.calls().searches(), level, searches))
-        .object(
-            "updates",
-            updates -> TelemetryWriter.durations(remote.calls().updates(), level, updates));
+            "searches", searches -> TelemetryWriter.durations(remote.searches(), level, searches))
+        .object("updates", updates -> TelemetryWriter.durations(remote.updates(), level, updates));
   }
 
   private void local(

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.ShardKey;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the fields of a JSON object, either omitting or keeping {@code null} values. */
@@ -14,7 +13,6 @@ final class JsonObjectWriter {
   private JsonObjectWriter(JsonGenerator out) {
     this.out = out;
   }
-
 
   @FunctionalInterface
   interface Writer {
@@ -65,7 +63,6 @@ final class JsonObjectWriter {
     object(out, writer);
     return this;
   }
-
 
   JsonGenerator out() {
     return out;

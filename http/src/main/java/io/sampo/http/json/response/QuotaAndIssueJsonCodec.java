@@ -1,14 +1,14 @@
 package io.sampo.http.json.response;
 
-import io.sampo.cluster.api.upkeep.RecallReport;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.upkeep.Issue;
+import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.api.upkeep.QuotaStatus;
+import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationRule;
-import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
-import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonEnumNames;
@@ -47,10 +47,7 @@ public final class QuotaAndIssueJsonCodec {
   }
 
   /** Writes the quota configuration and the current usage of this node and its peers. */
-  public static void quotas(
-      NodeQuotaEnforcer.Status status,
-      Map<PeerId, PeerQuotaChecker.PeerUsage> peers,
-      JsonGenerator out)
+  public static void quotas(QuotaStatus status, Map<PeerId, PeerUsage> peers, JsonGenerator out)
       throws IOException {
     JsonObjectWriter.object(
         out,
@@ -63,7 +60,7 @@ public final class QuotaAndIssueJsonCodec {
         });
   }
 
-  private static void peers(Map<PeerId, PeerQuotaChecker.PeerUsage> peers, JsonObjectWriter members)
+  private static void peers(Map<PeerId, PeerUsage> peers, JsonObjectWriter members)
       throws IOException {
     for (var peer : peers.entrySet()) {
       var standing = peer.getValue();

@@ -1,19 +1,11 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.api.backup.BackupsApi;
-import io.sampo.cluster.api.backup.BackupsApi.Backup;
-import io.sampo.cluster.api.backup.ScheduleStatus;
-import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.backup.SnapshotEntry;
 import java.io.IOException;
-import java.time.Instant;
-import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** Writes descriptions of snapshots as JSON. */
 public final class SnapshotInfoWriter {
@@ -30,21 +22,14 @@ public final class SnapshotInfoWriter {
     out.writeEndArray();
   }
 
-
-
-
-
-
-
-
   public static void description(SnapshotEntry snapshot, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeStringField("name", snapshot.name());
     out.writeStringField("creation_time", SECOND.format(snapshot.created()));
     out.writeNumberField("size", snapshot.sizeBytes());
     if (snapshot.checksum() != null) {
- out.writeStringField("checksum", snapshot.checksum());
-}
+      out.writeStringField("checksum", snapshot.checksum());
+    }
     out.writeEndObject();
   }
 }
