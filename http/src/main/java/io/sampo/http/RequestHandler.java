@@ -5,9 +5,10 @@ import io.sampo.cluster.api.access.AuthResult;
 import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.ReadOptions;
-import io.sampo.cluster.api.points.WriteHeaders;
+import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.requests.ProfileWriter;
 import io.sampo.cluster.api.requests.RequestProfile;
 import io.sampo.cluster.api.requests.RequestProfiler;
@@ -27,7 +28,6 @@ import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.HardwareUsageCounter;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -187,8 +187,9 @@ final class RequestHandler {
                   rights,
                   header(ReadOptions.AFFINITY_HEADER),
                   header(MissingShards.ALLOW_HEADER),
-                  new WriteHeaders(
-                      header(WriteHeaders.IDEMPOTENCY_KEY), header(WriteHeaders.REQUIRE_CHANGE)),
+                  new RequestHeaders(
+                      header(RequestHeaders.IDEMPOTENCY_KEY),
+                      header(RequestHeaders.REQUIRE_CHANGE)),
                   body,
                   upload,
                   usage,

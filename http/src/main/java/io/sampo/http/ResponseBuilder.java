@@ -1,12 +1,12 @@
 package io.sampo.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.http.routes.RestResponse;
 import io.sampo.storage.model.HardwareUsageCounter;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.Reservation;
 import java.io.IOException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.sampo.http;
 
-import io.sampo.cluster.api.access.TenantPointsApi;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.http.routes.ArchiveRoutes;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.inference;
 
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.runtime.Futures;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;

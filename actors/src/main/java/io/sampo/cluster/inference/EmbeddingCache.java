@@ -1,6 +1,6 @@
 package io.sampo.cluster.inference;
 
-import io.sampo.storage.model.InferenceContext;
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.VectorValue;
 import java.time.Duration;

@@ -1,12 +1,13 @@
 package io.sampo.cluster.inference;
 
 import io.sampo.cluster.api.points.InferenceApi;
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.VectorInput;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.engine.VectorWriteValidator;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
 import io.sampo.storage.model.ProfileStep;
@@ -15,7 +16,6 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.text.BuiltInModels;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.inference;
 
-import io.sampo.storage.model.InferenceContext;
+import io.sampo.cluster.api.points.InferenceContext;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.inference;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.runtime.http.HttpConnector;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
 import io.sampo.storage.model.VectorValue;

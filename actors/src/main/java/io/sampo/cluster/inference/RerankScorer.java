@@ -1,8 +1,8 @@
 package io.sampo.cluster.inference;
 
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.TextScorer;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;

@@ -19,7 +19,6 @@ import io.sampo.cluster.backup.SnapshotService;
 import io.sampo.cluster.backup.SnapshotSettings;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
-import io.sampo.cluster.data.admission.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.data.feed.ChangeStream;
 import io.sampo.cluster.data.feed.ClusterFeed;

@@ -18,7 +18,6 @@ import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.ConsensusHealth;
-import io.sampo.cluster.data.admission.CollectionAndPointApis;
 import io.sampo.cluster.data.feed.CatalogBarrier;
 import io.sampo.cluster.data.feed.ClusterFeed;
 import io.sampo.cluster.data.feed.FeedPeers;

@@ -3,8 +3,8 @@ package io.sampo.cluster.inference;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.sampo.cluster.inference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.storage.model.InferenceContext;
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.VectorValue;

@@ -3,11 +3,11 @@ package io.sampo.cluster.inference;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.inference.ProviderMock.Failure;
 import io.sampo.cluster.inference.ProviderSettings.Role;
 import io.sampo.cluster.monitoring.telemetry.TestInstruments;
 import io.sampo.runtime.http.HttpConnector;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
 import io.sampo.storage.model.VectorValue;

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.VectorSelector;
-import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.NewVector;
 import java.util.List;
 import java.util.Map;

@@ -3,12 +3,12 @@ package io.sampo.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionDiff;
 import java.io.IOException;
 import java.nio.file.Path;

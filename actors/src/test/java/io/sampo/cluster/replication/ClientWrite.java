@@ -2,11 +2,11 @@ package io.sampo.cluster.replication;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
-import io.sampo.storage.model.WriteOptions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -4,10 +4,10 @@ import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.UpdateRequest;
-import io.sampo.storage.model.WriteOptions;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;

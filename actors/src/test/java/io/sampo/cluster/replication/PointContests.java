@@ -1,6 +1,7 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.replication.LinearizabilityCheck.Call;
+import io.sampo.shard.model.WriteOptions.Ordering;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -10,7 +11,6 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateRequest.UpdateMode;
-import io.sampo.storage.model.WriteOptions.Ordering;
 import io.sampo.storage.payload.Payloads;
 import java.util.ArrayList;
 import java.util.Comparator;

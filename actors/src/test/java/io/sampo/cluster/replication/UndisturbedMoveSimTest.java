@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.model.WriteOptions;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.ArrayList;

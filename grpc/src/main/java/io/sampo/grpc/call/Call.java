@@ -2,11 +2,11 @@ package io.sampo.grpc.call;
 
 import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.api.points.MissingShards;
-import io.sampo.cluster.api.points.WriteHeaders;
+import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.requests.RequestProfile;
 import io.sampo.storage.model.HardwareUsageCounter;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -30,7 +30,7 @@ public record Call<Q>(
     @Nullable String userAgent,
     @Nullable String affinity,
     @Nullable MissingShards missing,
-    WriteHeaders writeHeaders,
+    RequestHeaders writeHeaders,
     long startedNanos,
     LongSupplier clock,
     @Nullable HardwareUsageCounter usage,

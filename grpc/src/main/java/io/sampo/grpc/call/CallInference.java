@@ -2,8 +2,8 @@ package io.sampo.grpc.call;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.proto.Points;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.Reservation;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpHeader;

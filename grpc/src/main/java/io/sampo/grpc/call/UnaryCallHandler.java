@@ -7,7 +7,7 @@ import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.ReadOptions;
-import io.sampo.cluster.api.points.WriteHeaders;
+import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.requests.RequestProfiler;
 import io.sampo.cluster.listener.ResponseMemoryReleaser;
 import io.sampo.grpc.transport.Cancellation;
@@ -252,9 +252,9 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
         method.access() == RequiredAccess.READ_SCOPED
             ? MissingShards.ifAllowed(header(request, MissingShards.ALLOW_HEADER))
             : null,
-        new WriteHeaders(
-            header(request, WriteHeaders.IDEMPOTENCY_KEY),
-            header(request, WriteHeaders.REQUIRE_CHANGE)),
+        new RequestHeaders(
+            header(request, RequestHeaders.IDEMPOTENCY_KEY),
+            header(request, RequestHeaders.REQUIRE_CHANGE)),
         startedNanos,
         context.clock(),
         null,

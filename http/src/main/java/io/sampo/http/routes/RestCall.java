@@ -2,10 +2,10 @@ package io.sampo.http.routes;
 
 import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.Rights;
-import io.sampo.cluster.api.points.WriteHeaders;
+import io.sampo.cluster.api.points.InferenceContext;
+import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.http.json.JsonReader;
 import io.sampo.storage.model.HardwareUsageCounter;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
 import java.util.Map;
@@ -34,7 +34,7 @@ public record RestCall(
     Rights rights,
     @Nullable String affinity,
     @Nullable String allowPartial,
-    WriteHeaders writeHeaders,
+    RequestHeaders writeHeaders,
     byte[] body,
     MultipartUpload upload,
     @Nullable HardwareUsageCounter usage,
@@ -55,7 +55,7 @@ public record RestCall(
         Rights.ALL,
         affinity,
         null,
-        WriteHeaders.NONE,
+        RequestHeaders.NONE,
         body,
         MultipartUpload.NONE,
         null,

@@ -17,7 +17,7 @@ import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.cluster.RaftSendFailureStats;
 import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.cluster.TransferProgress;
-import io.sampo.cluster.api.points.WriteHeaders;
+import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.http.FakeCluster;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -328,7 +328,7 @@ class ClusterRoutesTest {
             rights,
             null,
             null,
-            WriteHeaders.NONE,
+            RequestHeaders.NONE,
             body.getBytes(UTF_8),
             MultipartUpload.NONE,
             null,

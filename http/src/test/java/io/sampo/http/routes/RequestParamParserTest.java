@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ReadOptions.Consistency;
-import io.sampo.storage.model.WriteOptions;
+import io.sampo.shard.model.WriteOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.sampo.cluster.api.access;
 
+import io.sampo.cluster.api.points.TenantPointsApi;
+
 /** The permission that a request requires. Every REST route and gRPC method declares one. */
 public enum RequiredAccess {
   /** Requires no authentication: health checks and version information. */

@@ -1,12 +1,12 @@
 package io.sampo.cluster.api.collections;
 
 import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateResult;
-import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewCollection;

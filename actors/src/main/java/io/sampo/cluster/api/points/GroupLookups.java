@@ -1,6 +1,5 @@
 package io.sampo.cluster.api.points;
 
-import io.sampo.cluster.data.query.PointAddress;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ScoredPoint;
 import java.util.HashMap;

@@ -1,12 +1,11 @@
 package io.sampo.cluster.api.points;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.sampo.storage.model.InferenceContext;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionParams;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.sampo.cluster.api.points;
 
 import io.sampo.cluster.api.collections.CollectionsApi;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
-import io.sampo.storage.model.WriteOptions;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -1,7 +1,6 @@
 package io.sampo.cluster.api.points;
 
 import io.sampo.storage.model.HardwareUsageCounter;
-import io.sampo.storage.model.InferenceContext;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;

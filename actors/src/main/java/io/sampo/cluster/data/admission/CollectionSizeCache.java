@@ -17,7 +17,7 @@ import java.util.function.Function;
  * before any write is rejected. It is also refreshed periodically, because other peers accept
  * writes too. Thread-safe.
  */
-final class CollectionSizeCache {
+public final class CollectionSizeCache {
   /** The number of writes after which an estimate is refreshed. */
   static final int MAX_WRITES_PER_ESTIMATE = 32;
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
 import java.util.Arrays;

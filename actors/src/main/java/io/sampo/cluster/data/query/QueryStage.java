@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PrefetchResult;

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.query;
 
+import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.cluster.api.points.ScrollPage;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;

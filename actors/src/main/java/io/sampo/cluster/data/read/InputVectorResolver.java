@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.read;
 
+import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
-import io.sampo.cluster.data.query.PointAddress;
 import io.sampo.cluster.data.query.PointIdToVectorRewriter;
 import io.sampo.cluster.data.query.PointIdToVectorRewriter.LookupTarget;
 import io.sampo.cluster.data.routing.CollectionRouting;

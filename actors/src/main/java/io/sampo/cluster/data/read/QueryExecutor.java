@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.read;
 
 import io.sampo.cluster.api.points.GroupOrBatchResultPage;
+import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
@@ -8,7 +9,6 @@ import io.sampo.cluster.api.points.QueryResult;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.query.ExcludedPoints;
-import io.sampo.cluster.data.query.PointAddress;
 import io.sampo.cluster.data.query.PointIdToVectorRewriter;
 import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.cluster.data.query.QueryStage;

@@ -2,12 +2,12 @@ package io.sampo.cluster.data.routing;
 
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.CommitVerifier;
 import io.sampo.shard.replication.ShardLeadership;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
-import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.routing;
 
+import io.sampo.shard.model.WriteOptions.Ordering;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.WriteOptions.Ordering;
 
 /// Decides what {@link LeaderWriteRouter} does when a candidate leader has not applied a write. The
 /// first matching row applies; an empty cell matches everything.

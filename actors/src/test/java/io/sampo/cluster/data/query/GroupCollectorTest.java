@@ -2,6 +2,7 @@ package io.sampo.cluster.data.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.cluster.api.points.PointGroup;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;

@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.data.write.ShardUpdateDispatcher.RetryContext;
-import io.sampo.storage.model.WriteOptions;
+import io.sampo.shard.model.WriteOptions;
 import org.junit.jupiter.api.Test;
 
 class RetryContextTest {

@@ -1,4 +1,4 @@
-package io.sampo.cluster.data.admission;
+package io.sampo.cluster.data.collection;
 
 import io.sampo.cluster.api.points.DistanceMatrix;
 import io.sampo.cluster.api.points.FacetRequest;
@@ -12,9 +12,9 @@ import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.QueryResult;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.api.points.ScrollPage;
-import io.sampo.cluster.api.points.WriteHeaders;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.read.EditedPointsCheck;
 import io.sampo.cluster.data.read.FacetAndDistanceMatrixExecutor;
@@ -29,10 +29,13 @@ import io.sampo.cluster.data.read.StreamingReadResourceTracker;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.UpdateSelections;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
+import io.sampo.cluster.data.write.ChangeRequirement;
+import io.sampo.cluster.data.write.RepetitionExemption;
 import io.sampo.cluster.data.write.RepetitionFinder;
 import io.sampo.cluster.data.write.ShardUpdateDispatcher;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.WriteBackpressure;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
@@ -41,7 +44,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
-import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
@@ -57,7 +59,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the points API by routing each request to local or remote shards. */
-final class RoutingPointsApi implements PointsApi {
+public final class RoutingPointsApi implements PointsApi {
   /** The number of points fetched at a time while a scroll in id order is streamed. */
   private static final int SCROLL_STEP = 500;
 
@@ -128,7 +130,7 @@ final class RoutingPointsApi implements PointsApi {
           var target = routes.of(collection);
           var rings = target.writers(request.shardKey());
           var admission =
-              new UpdateAdmission(
+              new RepetitionExemption(
                   options.idempotencyKey(),
                   key -> repetitions.isRepeated(collection, key, request));
           var written =
@@ -148,7 +150,7 @@ final class RoutingPointsApi implements PointsApi {
 
   /** A repetition passes even if its vector has been deleted since the first attempt. */
   private static CompletionStage<?> checkVectors(
-      UpdateAdmission admission, CollectionEntry entry, UpdateRequest request) {
+      RepetitionExemption admission, CollectionEntry entry, UpdateRequest request) {
     return admission.check(
         () -> {
           RequestVectorValidator.writable(entry.config().params(), request);
@@ -181,7 +183,10 @@ final class RoutingPointsApi implements PointsApi {
       done =
           done.thenCompose(
               results ->
-                  write(collection, requests.get(index), WriteHeaders.forOperation(options, index))
+                  write(
+                          collection,
+                          requests.get(index),
+                          RequestHeaders.forOperation(options, index))
                       .thenApply(
                           result -> {
                             results.add(ChangeRequirement.check(requests, index, options, result));
@@ -200,7 +205,8 @@ final class RoutingPointsApi implements PointsApi {
     }
     var target = routes.of(collection);
     var admission =
-        new UpdateAdmission(key, given -> repetitions.isRepeatedBatch(collection, given, batch));
+        new RepetitionExemption(
+            key, given -> repetitions.isRepeatedBatch(collection, given, batch));
     return checkVectors(admission, target.entry(), batch.getFirst())
         .thenCompose(_ -> updates.claimKey(target, key, batch, options));
   }

@@ -1,17 +1,17 @@
-package io.sampo.cluster.data.admission;
+package io.sampo.cluster.data.write;
 
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
-import io.sampo.storage.model.WriteOptions;
 import java.util.List;
 
 /**
  * Enforces {@link WriteOptions#requireChange}: a conditional update that changed no point fails.
  * Its other errors have other types, so that a client never takes them for a failed condition.
  */
-final class ChangeRequirement {
+public final class ChangeRequirement {
   private ChangeRequirement() {}
 
   /** Returns the result of the update at {@code index}, or throws if it missed the requirement. */

@@ -1,4 +1,4 @@
-package io.sampo.cluster.data.query;
+package io.sampo.cluster.api.points;
 
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;

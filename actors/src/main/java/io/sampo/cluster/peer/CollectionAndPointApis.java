@@ -1,4 +1,4 @@
-package io.sampo.cluster.data.admission;
+package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
@@ -7,12 +7,15 @@ import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.admission.AdmittingPointsApi;
+import io.sampo.cluster.data.admission.CollectionSizeCache;
 import io.sampo.cluster.data.collection.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.data.collection.CollectionInfoCollector;
 import io.sampo.cluster.data.collection.ReshardingAdmission;
 import io.sampo.cluster.data.collection.ReshardingRequestHandler;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
+import io.sampo.cluster.data.collection.RoutingPointsApi;
 import io.sampo.cluster.data.collection.SchemaWaiter;
 import io.sampo.cluster.data.routing.PeerReadLatencyReport;
 import io.sampo.cluster.data.routing.RemoteShardClient;
@@ -180,9 +183,9 @@ public record CollectionAndPointApis(
     return new CollectionAndPointApis(
         routes,
         collections,
-        new StrictModePointsApi(
+        new AdmittingPointsApi(
             points,
-            new StrictModePointsApi.Dependencies(
+            new AdmittingPointsApi.Dependencies(
                 dependencies.catalog(),
                 rates,
                 new CollectionSizeCache(infos::sizes),

@@ -1,8 +1,8 @@
 package io.sampo.cluster.api.points;
 
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.WriteOptions;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * The REST headers or gRPC metadata that modify a point update, as the client sent them. They are
  * not validated until they are applied, so that other endpoints ignore them.
  */
-public record WriteHeaders(@Nullable String idempotencyKey, @Nullable String requireChange) {
+public record RequestHeaders(@Nullable String idempotencyKey, @Nullable String requireChange) {
   public static final String IDEMPOTENCY_KEY = "idempotency-key";
   public static final String REQUIRE_CHANGE = "sampo-require-change";
-  public static final WriteHeaders NONE = new WriteHeaders(null, null);
+  public static final RequestHeaders NONE = new RequestHeaders(null, null);
 
   private static final int MAX_KEY_CHARS = 255;
   private static final Pattern KEY = Pattern.compile("[!-~]{1," + MAX_KEY_CHARS + "}");

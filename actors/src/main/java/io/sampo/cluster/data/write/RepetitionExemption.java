@@ -1,4 +1,4 @@
-package io.sampo.cluster.data.admission;
+package io.sampo.cluster.data.write;
 
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * repetition of an update that was admitted before, because its client would take their error to
  * mean that nothing was stored. The checks of an instance run one after another.
  */
-final class UpdateAdmission {
+public final class RepetitionExemption {
   /** The wait that is reported for a request which no refill of its rate limit would admit. */
   private static final Duration BEYOND_RATE_LIMIT = Duration.ofMinutes(1);
 
@@ -29,7 +29,7 @@ final class UpdateAdmission {
    * @param key its idempotency key, if any
    * @param isRepeated looks for its receipts; called only after a check has failed
    */
-  UpdateAdmission(@Nullable String key, Function<String, CompletionStage<Boolean>> isRepeated) {
+  RepetitionExemption(@Nullable String key, Function<String, CompletionStage<Boolean>> isRepeated) {
     this.key = key;
     this.isRepeated = isRepeated;
   }

@@ -1,5 +1,9 @@
-package io.sampo.storage.model;
+package io.sampo.shard.model;
 
+import io.sampo.cluster.api.points.InferenceContext;
+import io.sampo.storage.model.HardwareUsageCounter;
+import io.sampo.storage.model.ProfileStep;
+import io.sampo.storage.model.UpdateRequest;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,18 +4,18 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.WriteOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class WriteHeadersTest {
+class RequestHeadersTest {
   private static WriteOptions withKey(String header) {
-    return new WriteHeaders(header, null).applyTo(WriteOptions.WAIT);
+    return new RequestHeaders(header, null).applyTo(WriteOptions.WAIT);
   }
 
   private static boolean requiresChange(String header) {
-    return new WriteHeaders(null, header).applyTo(WriteOptions.WAIT).requireChange();
+    return new RequestHeaders(null, header).applyTo(WriteOptions.WAIT).requireChange();
   }
 
   @Test
@@ -61,10 +61,10 @@ class WriteHeadersTest {
 
   @Test
   void operationsOfABatchHaveKeysThatNoClientCanSend() {
-    var first = WriteHeaders.forOperation(withKey("k"), 0).idempotencyKey();
+    var first = RequestHeaders.forOperation(withKey("k"), 0).idempotencyKey();
 
-    assertThat(first).isNotEqualTo(WriteHeaders.forOperation(withKey("k"), 1).idempotencyKey());
+    assertThat(first).isNotEqualTo(RequestHeaders.forOperation(withKey("k"), 1).idempotencyKey());
     assertThatThrownBy(() -> withKey(requireNonNull(first))).isInstanceOf(RejectedException.class);
-    assertThat(WriteHeaders.forOperation(WriteOptions.WAIT, 0).idempotencyKey()).isNull();
+    assertThat(RequestHeaders.forOperation(WriteOptions.WAIT, 0).idempotencyKey()).isNull();
   }
 }

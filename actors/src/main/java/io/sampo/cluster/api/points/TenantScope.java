@@ -1,9 +1,6 @@
-package io.sampo.cluster.api.access;
+package io.sampo.cluster.api.points;
 
-import io.sampo.cluster.api.points.FacetRequest;
-import io.sampo.cluster.api.points.MatrixRequest;
-import io.sampo.cluster.api.points.PointRead;
-import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.QueryRequest.LookupLocation;
 import io.sampo.cluster.api.points.QueryRequest.Prefetch;
 import io.sampo.storage.model.RejectedException;

@@ -1,5 +1,6 @@
-package io.sampo.storage.model;
+package io.sampo.cluster.api.points;
 
+import io.sampo.storage.model.Reservation;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentMap;

@@ -26,9 +26,11 @@ import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.cluster.data.strict.RequestCost;
 import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.data.write.RepetitionExemption;
 import io.sampo.cluster.data.write.RepetitionFinder;
 import io.sampo.cluster.data.write.UpdateSemaphore;
 import io.sampo.cluster.data.write.WriteVisibilityWaiter;
+import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointRecord;
@@ -36,7 +38,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
-import io.sampo.storage.model.WriteOptions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -57,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * It has the inputs of admitted requests embedded, so that a rejected request costs no call to a
  * model provider.
  */
-final class StrictModePointsApi implements PointsApi {
+public final class AdmittingPointsApi implements PointsApi {
   private static final CompletionStage<Boolean> ADMITTED = CompletableFuture.completedStage(true);
 
   private final PointsApi points;
@@ -76,7 +77,7 @@ final class StrictModePointsApi implements PointsApi {
       Optional<UpdateSemaphore> permits,
       LongSupplier nanoTime) {}
 
-  StrictModePointsApi(PointsApi points, Dependencies dependencies) {
+  AdmittingPointsApi(PointsApi points, Dependencies dependencies) {
     this.points = points;
     this.dependencies = dependencies;
     this.charges = new RequestRateLimiter(points, dependencies.rates());
@@ -233,7 +234,7 @@ final class StrictModePointsApi implements PointsApi {
       String collection,
       List<UpdateRequest> requests,
       WriteOptions options,
-      UpdateAdmission admission,
+      RepetitionExemption admission,
       Writer writer) {
     var entry = dependencies.catalog().state().resolve(collection);
     if (entry.isEmpty()) {
@@ -327,7 +328,7 @@ final class StrictModePointsApi implements PointsApi {
             collection,
             List.of(request),
             options,
-            new UpdateAdmission(
+            new RepetitionExemption(
                 options.idempotencyKey(),
                 key -> dependencies.repetitions().isRepeated(collection, key, request)),
             (resolved, given) ->
@@ -342,7 +343,7 @@ final class StrictModePointsApi implements PointsApi {
         collection,
         requests,
         options,
-        new UpdateAdmission(
+        new RepetitionExemption(
             options.idempotencyKey(),
             key -> dependencies.repetitions().isRepeatedBatch(collection, key, requests)),
         (resolved, given) -> points.updateBatch(collection, resolved, given));
