@@ -8,30 +8,114 @@ import java.util.OptionalLong;
  * for clients only; code must branch on the type.
  */
 public sealed interface Rejection {
-  /** Returns the message for the client, including its prefix. */
-  String text();
+  /** When a failed request may succeed. */
+  enum Retry {
+    NEVER,
+    LATER,
+    /** On another replica. */
+    ELSEWHERE,
+    LATER_OR_ELSEWHERE
+  }
+
+  /**
+   * The properties of each type of error. The names, in lower case, are part of the peer protocol.
+   */
+  enum Kind {
+    BAD_INPUT("Wrong input: ", Retry.NEVER),
+    BAD_REQUEST("Bad request: ", Retry.NEVER),
+    INFERENCE("", Retry.NEVER),
+    CHECKSUM_MISMATCH("Checksum mismatch: ", Retry.NEVER),
+    NOT_FOUND("Not found: ", Retry.NEVER),
+    ALREADY_EXISTS("Wrong input: ", Retry.NEVER),
+    FORBIDDEN("Forbidden: ", Retry.NEVER),
+    LOCKED("Storage locked: ", Retry.NEVER),
+    STANDALONE("", Retry.NEVER),
+    TIMEOUT("Timeout: ", Retry.LATER_OR_ELSEWHERE),
+    RATE_LIMITED("Rate limiting exceeded: ", Retry.LATER),
+    OVERLOADED("Overloaded: ", Retry.LATER_OR_ELSEWHERE),
+    TOO_LARGE("Too large: ", Retry.NEVER),
+    INTERNAL("Service internal error: ", Retry.LATER_OR_ELSEWHERE),
+    PRECONDITION("Pre-condition failure: ", Retry.ELSEWHERE),
+    CONDITION_NOT_MET("Condition not met: ", Retry.NEVER),
+    GONE("Gone: ", Retry.NEVER),
+    SHARD_UNAVAILABLE("Shard temporarily unavailable: ", Retry.LATER_OR_ELSEWHERE),
+    INSUFFICIENT_STORAGE("Insufficient storage: ", Retry.ELSEWHERE),
+    NOT_IMPLEMENTED("Not implemented: ", Retry.NEVER);
+
+    private final String prefix;
+    private final Retry retry;
+
+    Kind(String prefix, Retry retry) {
+      this.prefix = prefix;
+      this.retry = retry;
+    }
+
+    /** Returns an error of this kind, or empty if the kind has other fields than a message. */
+    public Optional<Rejection> withMessage(String what) {
+      return Optional.ofNullable(
+          switch (this) {
+            case BAD_INPUT -> new BadInput(what);
+            case BAD_REQUEST -> new BadRequest(what);
+            case INFERENCE -> new Inference(what);
+            case NOT_FOUND -> new NotFound(what);
+            case ALREADY_EXISTS -> new AlreadyExists(what);
+            case FORBIDDEN -> new Forbidden(what);
+            case LOCKED -> new Locked(what);
+            case OVERLOADED -> new Overloaded(what);
+            case TOO_LARGE -> new TooLarge(what);
+            case INTERNAL -> new Internal(what);
+            case PRECONDITION -> new Precondition(what);
+            case CONDITION_NOT_MET -> new ConditionNotMet(what);
+            case GONE -> new Gone(what);
+            case SHARD_UNAVAILABLE -> new ShardUnavailable(what);
+            case INSUFFICIENT_STORAGE -> new InsufficientStorage(what);
+            case NOT_IMPLEMENTED -> new NotImplemented(what);
+            case CHECKSUM_MISMATCH, STANDALONE, TIMEOUT, RATE_LIMITED -> null;
+          });
+    }
+  }
+
+  /** Returns the message without its prefix. */
+  String what();
+
+  default Kind kind() {
+    return switch (this) {
+      case BadInput _ -> Kind.BAD_INPUT;
+      case BadRequest _ -> Kind.BAD_REQUEST;
+      case Inference _ -> Kind.INFERENCE;
+      case ChecksumMismatch _ -> Kind.CHECKSUM_MISMATCH;
+      case NotFound _ -> Kind.NOT_FOUND;
+      case AlreadyExists _ -> Kind.ALREADY_EXISTS;
+      case Forbidden _ -> Kind.FORBIDDEN;
+      case Locked _ -> Kind.LOCKED;
+      case Standalone _ -> Kind.STANDALONE;
+      case Timeout _ -> Kind.TIMEOUT;
+      case RateLimited _ -> Kind.RATE_LIMITED;
+      case Overloaded _ -> Kind.OVERLOADED;
+      case TooLarge _ -> Kind.TOO_LARGE;
+      case Internal _ -> Kind.INTERNAL;
+      case Precondition _ -> Kind.PRECONDITION;
+      case ConditionNotMet _ -> Kind.CONDITION_NOT_MET;
+      case Gone _ -> Kind.GONE;
+      case ShardUnavailable _ -> Kind.SHARD_UNAVAILABLE;
+      case InsufficientStorage _ -> Kind.INSUFFICIENT_STORAGE;
+      case NotImplemented _ -> Kind.NOT_IMPLEMENTED;
+    };
+  }
+
+  /** Returns the message for the client. */
+  default String text() {
+    return kind().prefix + what();
+  }
 
   /** Returns true if a retry of the same request may succeed. */
   default boolean isTransient() {
-    return switch (this) {
-      case Timeout _, RateLimited _, Overloaded _, ShardUnavailable _, Internal _ -> true;
-      case BadInput _,
-          BadRequest _,
-          Inference _,
-          ChecksumMismatch _,
-          NotFound _,
-          AlreadyExists _,
-          Forbidden _,
-          Locked _,
-          Standalone _,
-          Precondition _,
-          ConditionNotMet _,
-          Gone _,
-          InsufficientStorage _,
-          TooLarge _,
-          NotImplemented _ ->
-          false;
-    };
+    return kind().retry == Retry.LATER || kind().retry == Retry.LATER_OR_ELSEWHERE;
+  }
+
+  /** Returns true if another replica may succeed where one has failed with this error. */
+  default boolean isRetryableElsewhere() {
+    return kind().retry == Retry.ELSEWHERE || kind().retry == Retry.LATER_OR_ELSEWHERE;
   }
 
   /** Returns the delay before a retry, rounded up to seconds, or empty if none is known. */
@@ -43,43 +127,23 @@ public sealed interface Rejection {
   }
 
   /** The request is invalid for this collection or its data. */
-  record BadInput(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Wrong input: " + what;
-    }
-  }
+  record BadInput(String what) implements Rejection {}
 
   /** The request is invalid regardless of the data. */
-  record BadRequest(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Bad request: " + what;
-    }
-  }
+  record BadRequest(String what) implements Rejection {}
 
   /** Computing an embedding failed. */
-  record Inference(String what) implements Rejection {
-    @Override
-    public String text() {
-      return what;
-    }
-  }
+  record Inference(String what) implements Rejection {}
 
   /** A file does not match its checksum. */
   record ChecksumMismatch(String expected, String actual) implements Rejection {
     @Override
-    public String text() {
-      return "Checksum mismatch: expected " + expected + ", actual " + actual;
+    public String what() {
+      return "expected " + expected + ", actual " + actual;
     }
   }
 
   record NotFound(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Not found: " + what;
-    }
-
     public static NotFound collection(String name) {
       return new NotFound("Collection `" + name + "` doesn't exist!");
     }
@@ -90,33 +154,18 @@ public sealed interface Rejection {
   }
 
   /** A resource with this name already exists. */
-  record AlreadyExists(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Wrong input: " + what;
-    }
-  }
+  record AlreadyExists(String what) implements Rejection {}
 
   /** The caller lacks the permission. */
-  record Forbidden(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Forbidden: " + what;
-    }
-  }
+  record Forbidden(String what) implements Rejection {}
 
   /** Writes are locked. */
-  record Locked(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Storage locked: " + what;
-    }
-  }
+  record Locked(String what) implements Rejection {}
 
   /** The error for a cluster operation on a server that is not in a cluster. */
   record Standalone() implements Rejection {
     @Override
-    public String text() {
+    public String what() {
       return "Qdrant is running in standalone mode";
     }
   }
@@ -124,88 +173,43 @@ public sealed interface Rejection {
   /** The error for an operation that did not finish within its timeout, {@code after}. */
   record Timeout(String operation, Duration after) implements Rejection {
     @Override
-    public String text() {
-      return "Timeout: Timeout error: Operation '%s' timed out after %ds"
+    public String what() {
+      return "Timeout error: Operation '%s' timed out after %ds"
           .formatted(operation, after.toSeconds());
     }
   }
 
   /** A rate limit is exceeded. */
-  record RateLimited(String what, Duration retryAfter) implements Rejection {
-    @Override
-    public String text() {
-      return "Rate limiting exceeded: " + what;
-    }
-  }
+  record RateLimited(String what, Duration retryAfter) implements Rejection {}
 
   /** The node is temporarily short of memory; the same request may succeed after a short delay. */
-  record Overloaded(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Overloaded: " + what;
-    }
-  }
+  record Overloaded(String what) implements Rejection {}
 
   /** The request can never fit the node's memory budget. */
-  record TooLarge(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Too large: " + what;
-    }
-  }
+  record TooLarge(String what) implements Rejection {}
 
-  record Internal(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Service internal error: " + what;
-    }
-  }
+  record Internal(String what) implements Rejection {}
 
   /** The current state does not allow the operation. */
-  record Precondition(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Pre-condition failure: " + what;
-    }
-  }
+  record Precondition(String what) implements Rejection {}
 
   /** A conditional update changed no point, and its client asked for an error in that case. */
-  record ConditionNotMet(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Condition not met: " + what;
-    }
-  }
+  record ConditionNotMet(String what) implements Rejection {}
 
   /** Changes that follow a cursor can no longer be read. */
-  record Gone(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Gone: " + what;
-    }
-  }
+  record Gone(String what) implements Rejection {}
 
   /** No replica of the shard is available. */
-  record ShardUnavailable(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Shard temporarily unavailable: " + what;
-    }
-  }
+  record ShardUnavailable(String what) implements Rejection {}
 
   /** The disk is full or a quota is exceeded. */
-  record InsufficientStorage(String what) implements Rejection {
-    @Override
-    public String text() {
-      return "Insufficient storage: " + what;
-    }
-  }
+  record InsufficientStorage(String what) implements Rejection {}
 
   /** The request uses an API feature that this version does not implement. */
   record NotImplemented(String what) implements Rejection {
     @Override
     public String text() {
-      return "Not implemented: " + what + " is not available in this version of Sampo";
+      return Rejection.super.text() + " is not available in this version of Sampo";
     }
   }
 }

@@ -109,7 +109,8 @@ public final class HedgedRead<T> {
       return;
     }
     var cause = Futures.cause(failure);
-    if (cause instanceof RejectedException rejected && !isRetryable(rejected.rejection())) {
+    if (cause instanceof RejectedException rejected
+        && !rejected.rejection().isRetryableElsewhere()) {
       result.completeExceptionally(rejected);
       return;
     }
@@ -146,33 +147,5 @@ public final class HedgedRead<T> {
       return new RejectedException(all);
     }
     return silent > 0 ? new SilentPeerException(all) : new ReplicaNotServingException(all);
-  }
-
-  /** Returns true if another replica might succeed after this error. */
-  static boolean isRetryable(Rejection rejection) {
-    return switch (rejection) {
-      case Rejection.Timeout _,
-          Rejection.ShardUnavailable _,
-          Rejection.Internal _,
-          Rejection.Precondition _,
-          Rejection.Overloaded _,
-          Rejection.InsufficientStorage _ ->
-          true;
-      case Rejection.BadInput _,
-          Rejection.BadRequest _,
-          Rejection.Inference _,
-          Rejection.ChecksumMismatch _,
-          Rejection.NotFound _,
-          Rejection.AlreadyExists _,
-          Rejection.ConditionNotMet _,
-          Rejection.Gone _,
-          Rejection.Forbidden _,
-          Rejection.Locked _,
-          Rejection.Standalone _,
-          Rejection.RateLimited _,
-          Rejection.TooLarge _,
-          Rejection.NotImplemented _ ->
-          false;
-    };
   }
 }

@@ -1,9 +1,19 @@
 package io.sampo.cluster.data.routing;
 
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Rejection.Kind;
 
 /** Builds the error for an update that failed on some shards and succeeded on others. */
 final class PartialUpdateError {
+  /** The kinds that are reported as a more general one. */
+  private static final Map<Kind, Kind> GENERAL =
+      Map.of(
+          Kind.ALREADY_EXISTS, Kind.BAD_INPUT,
+          Kind.INFERENCE, Kind.BAD_REQUEST,
+          Kind.CHECKSUM_MISMATCH, Kind.BAD_REQUEST,
+          Kind.LOCKED, Kind.FORBIDDEN,
+          Kind.STANDALONE, Kind.INTERNAL);
+
   private PartialUpdateError() {}
 
   /** Returns an error of the same kind as the first failure, with the number of failed shards. */
@@ -14,23 +24,13 @@ final class PartialUpdateError {
             + total
             + " shards failed to apply operation. First error captured: "
             + first.text();
-    return switch (first) {
-      case Rejection.BadInput _, Rejection.AlreadyExists _ -> new Rejection.BadInput(text);
-      case Rejection.BadRequest _, Rejection.Inference _, Rejection.ChecksumMismatch _ ->
-          new Rejection.BadRequest(text);
-      case Rejection.NotFound _ -> new Rejection.NotFound(text);
-      case Rejection.Forbidden _, Rejection.Locked _ -> new Rejection.Forbidden(text);
-      case Rejection.ShardUnavailable _ -> new Rejection.ShardUnavailable(text);
-      case Rejection.InsufficientStorage _ -> new Rejection.InsufficientStorage(text);
-      case Rejection.RateLimited(_, var after) -> new Rejection.RateLimited(text, after);
-      case Rejection.Overloaded _ -> new Rejection.Overloaded(text);
-      case Rejection.TooLarge _ -> new Rejection.TooLarge(text);
-      case Rejection.Precondition _ -> new Rejection.Precondition(text);
-      case Rejection.ConditionNotMet _ -> new Rejection.ConditionNotMet(text);
-      case Rejection.Gone _ -> new Rejection.Gone(text);
-      case Rejection.Timeout timeout -> timeout;
-      case Rejection.NotImplemented notImplemented -> notImplemented;
-      case Rejection.Standalone _, Rejection.Internal _ -> new Rejection.Internal(text);
-    };
+    if (first instanceof Rejection.RateLimited(_, var after)) {
+      return new Rejection.RateLimited(text, after);
+    }
+    // These two build a sentence around their fields.
+    if (first instanceof Rejection.Timeout || first instanceof Rejection.NotImplemented) {
+      return first;
+    }
+    return GENERAL.getOrDefault(first.kind(), first.kind()).withMessage(text).orElse(first);
   }
 }

@@ -235,7 +235,7 @@ final class ReplicaSelector {
         inFlight--;
         if (failure == null || late) {
           latency.responded(kind, sentNanos, nanoTime.getAsLong());
-        } else if (rejection != null && !HedgedRead.isRetryable(rejection)) {
+        } else if (rejection != null && !rejection.isRetryableElsewhere()) {
           latency.rejected();
         }
       }
