@@ -14,4 +14,13 @@ public class RejectedException extends RuntimeException {
   public Rejection rejection() {
     return rejection;
   }
+
+  /** Runs {@code work}, and returns a rejection that it throws as a failed stage. */
+  public static <T> CompletionStage<T> catching(Supplier<CompletionStage<T>> work) {
+    try {
+      return work.get();
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
 }

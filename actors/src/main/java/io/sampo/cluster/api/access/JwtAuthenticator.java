@@ -13,7 +13,6 @@ import io.sampo.storage.model.Rejection;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -75,8 +74,7 @@ final class JwtAuthenticator {
   }
 
   private static boolean isMissingCollection(Throwable failure) {
-    var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof RejectedException rejected
+    return Futures.cause(failure) instanceof RejectedException rejected
         && rejected.rejection() instanceof Rejection.NotFound;
   }
 

@@ -5,7 +5,6 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +74,7 @@ public final class RequestAudit {
           new RequestAudit(log, request, "Unauthorized: " + text);
       case AuthResult.Rejected(var text) -> new RequestAudit(log, request, "Forbidden: " + text);
       case AuthResult.LookupFailed(var failure) ->
-          new RequestAudit(log, request, "Storage error: " + unwrap(failure).getMessage());
+          new RequestAudit(log, request, "Storage error: " + Futures.cause(failure).getMessage());
     };
   }
 
@@ -89,7 +88,7 @@ public final class RequestAudit {
   /** Notes the request's failure, which counts as a denial only if the request was forbidden. */
   public void fail(Throwable failure) {
     if (client != null
-        && unwrap(failure) instanceof RejectedException rejected
+        && Futures.cause(failure) instanceof RejectedException rejected
         && rejected.rejection() instanceof Rejection.Forbidden forbidden) {
       denial = forbidden.text();
     }
@@ -109,11 +108,5 @@ public final class RequestAudit {
       log.record(
           new AuditEvent(request, method, client.authType(), collection, keys, status, denial));
     }
-  }
-
-  private static Throwable unwrap(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
   }
 }

@@ -23,13 +23,8 @@ public record ReadRetryPolicy(Scheduler scheduler, long endNanos, long silentEnd
    */
   private static final Duration RETRY_WINDOW = Duration.ofSeconds(2);
 
-  /**
-   * The delay before the first retry of a read. The delay doubles each time, because every retry
-   * adds load to the healthy replicas.
-   */
-  private static final long INITIAL_BACKOFF_NANOS = Duration.ofMillis(10).toNanos();
-
-  private static final long MAX_BACKOFF_NANOS = Duration.ofMillis(160).toNanos();
+  /** The pauses grow, because every retry adds load to the healthy replicas. */
+  private static final Backoff BACKOFF = Backoff.ofMillis(10, 160);
 
   /** Starts the retry window for a read. */
   public static ReadRetryPolicy begin(Scheduler scheduler) {
@@ -57,35 +52,30 @@ public record ReadRetryPolicy(Scheduler scheduler, long endNanos, long silentEnd
 
   /** Runs a read with retries: {@code first} makes the first attempt, {@code next} the rest. */
   <A> CompletionStage<A> of(Supplier<CompletionStage<A>> first, Supplier<CompletionStage<A>> next) {
-    return attempt(first, next, INITIAL_BACKOFF_NANOS);
+    return attempt(first, next, 1);
   }
 
   private <A> CompletionStage<A> attempt(
-      Supplier<CompletionStage<A>> now, Supplier<CompletionStage<A>> next, long pauseNanos) {
-    CompletionStage<A> response;
-    try {
-      response = now.get();
-    } catch (RejectedException e) {
-      response = CompletableFuture.failedStage(e);
-    }
-    return response.exceptionallyCompose(
-        failure -> {
-          var cause = Futures.cause(failure);
-          boolean silent = cause instanceof SilentPeerException;
-          long retryNanos = scheduler.nanoTime() + pauseNanos;
-          if (!(silent || ReplicaNotServingException.matches(cause))
-              || retryNanos - (silent ? silentEndNanos : endNanos) >= 0) {
-            return CompletableFuture.failedStage(failure);
-          }
-          // A peer that resumes first verifies that it is in sync, so the window starts again.
-          var policy =
-              silent
-                  ? begin(scheduler).until(silentEndNanos).awaitSilentPeersUntil(silentEndNanos)
-                  : this;
-          return scheduler
-              .pause(Duration.ofNanos(pauseNanos))
-              .thenCompose(
-                  _ -> policy.attempt(next, next, Math.min(2 * pauseNanos, MAX_BACKOFF_NANOS)));
-        });
+      Supplier<CompletionStage<A>> now, Supplier<CompletionStage<A>> next, int number) {
+    return RejectedException.catching(now)
+        .exceptionallyCompose(
+            failure -> {
+              var cause = Futures.cause(failure);
+              boolean silent = cause instanceof SilentPeerException;
+              var pause = BACKOFF.after(number);
+              long retryNanos = scheduler.nanoTime() + pause.toNanos();
+              if (!(silent || ReplicaNotServingException.matches(cause))
+                  || retryNanos - (silent ? silentEndNanos : endNanos) >= 0) {
+                return CompletableFuture.failedStage(failure);
+              }
+              // A peer that resumes first verifies that it is in sync, so the window starts again.
+              var policy =
+                  silent
+                      ? begin(scheduler).until(silentEndNanos).awaitSilentPeersUntil(silentEndNanos)
+                      : this;
+              return scheduler
+                  .pause(pause)
+                  .thenCompose(_ -> policy.attempt(next, next, number + 1));
+            });
   }
 }

@@ -19,13 +19,8 @@ import java.util.function.Supplier;
  * replica is polled for as long as it is listed as serving reads.
  */
 final class WriteVisibilityPoller {
-  private static final Duration MIN_BACKOFF = Duration.ofMillis(5);
-
-  /**
-   * The maximum interval between polls. It is short compared with the index build that makes the
-   * writes visible.
-   */
-  private static final Duration MAX_BACKOFF = Duration.ofMillis(200);
+  /** The longest pause is short compared with the index build that makes the writes visible. */
+  private static final Backoff BACKOFF = Backoff.ofMillis(5, 200);
 
   private final Supplier<List<PeerId>> readers;
   private final Function<PeerId, CompletionStage<WriteVisibilityWatermark>> visibility;
@@ -56,17 +51,17 @@ final class WriteVisibilityPoller {
 
   /** Polls the replicas; yields true once the writes are visible on all, false on timeout. */
   CompletionStage<Boolean> start() {
-    poll(MIN_BACKOFF);
+    poll(1);
     return result;
   }
 
-  private void poll(Duration backoff) {
+  private void poll(int round) {
     var asked =
         readers.get().stream()
             .filter(peer -> !done.contains(peer))
             .map(this::ask)
             .toArray(CompletableFuture[]::new);
-    var _ = CompletableFuture.allOf(asked).whenComplete((_, _) -> next(backoff));
+    var _ = CompletableFuture.allOf(asked).whenComplete((_, _) -> next(round));
   }
 
   private CompletableFuture<Void> ask(PeerId peer) {
@@ -80,15 +75,13 @@ final class WriteVisibilityPoller {
             });
   }
 
-  private void next(Duration backoff) {
+  private void next(int round) {
     if (done.containsAll(readers.get())) {
       result.complete(true);
     } else if (Duration.ofNanos(scheduler.nanoTime() - startNanos).compareTo(timeout) >= 0) {
       result.complete(false);
     } else {
-      var doubled = backoff.multipliedBy(2);
-      scheduler.later(
-          backoff, () -> poll(doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF));
+      scheduler.later(BACKOFF.after(round), () -> poll(round + 1));
     }
   }
 }
