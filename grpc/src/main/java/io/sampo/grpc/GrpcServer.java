@@ -100,9 +100,9 @@ public final class GrpcServer {
     var names = SERVICES.stream().map(ServiceDescriptor::getName).collect(Collectors.toSet());
     var methods = new ArrayList<GrpcMethod>();
     methods.addAll(CollectionsService.methods(collections, cluster));
-    var pointsByRights = TenantPointsApi.byRights(points, collections);
-    methods.addAll(PointsService.methods(collections, pointsByRights));
-    methods.addAll(QueryService.methods(pointsByRights));
+    var restricted = new TenantPointsApi(points, collections);
+    methods.addAll(PointsService.methods(collections, restricted));
+    methods.addAll(QueryService.methods(restricted));
     if (settings.clientSecurity().reportsUsage()) {
       methods.replaceAll(HardwareUsageInterceptor::of);
     }

@@ -48,8 +48,8 @@ import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo.LocalShard;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo.RemoteShard;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -492,7 +492,8 @@ class GrpcServerTest {
     PointsGrpc.newBlockingStub(channel)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata))
         .scroll(Points.ScrollPoints.newBuilder().setCollectionName("c").build());
-    assertThat(requireNonNull((ReadOptions) POINTS.options).affinity()).isEqualTo("session 5");
+    assertThat(requireNonNull((ReadOptions) POINTS.options).context().headers().affinity())
+        .isEqualTo("session 5");
   }
 
   @Test
@@ -513,9 +514,9 @@ class GrpcServerTest {
 
     assertThat(counted.getField(1000).getVarintList()).containsExactly(3L);
     assertThat(plain.hasField(1000)).isFalse();
-    assertThat(requireNonNull((WriteOptions) POINTS.options))
-        .returns("k-1", WriteOptions::idempotencyKey)
-        .returns(true, WriteOptions::requireChange);
+    assertThat(requireNonNull((UpdateOptions) POINTS.options))
+        .returns("k-1", UpdateOptions::idempotencyKey)
+        .returns(true, options -> options.context().headers().requiresChange());
   }
 
   /** Each official client holds three connections open, even when idle. */

@@ -2,22 +2,20 @@ package io.sampo.grpc;
 
 import io.sampo.cluster.api.points.DistanceMatrix;
 import io.sampo.cluster.api.points.FacetRequest;
+import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.MatrixRequest;
-import io.sampo.cluster.api.points.PointGroup;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
-import io.sampo.cluster.api.points.QueryResult;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.api.points.ScrollPage;
-import io.sampo.shard.model.WriteOptions;
-import io.sampo.storage.model.FacetHit;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import java.util.List;
@@ -44,61 +42,38 @@ final class RecordedPoints implements PointsApi {
 
   @Override
   public CompletionStage<UpdateResult> update(
-      String collection, UpdateRequest request, WriteOptions options) {
+      String collection, UpdateRequest request, UpdateOptions options) {
     return respond(request, options, new UpdateResult(7L, UpdateResult.Status.COMPLETED, changed));
   }
 
   @Override
   public CompletionStage<List<UpdateResult>> updateBatch(
-      String collection, List<UpdateRequest> requests, WriteOptions options) {
+      String collection, List<UpdateRequest> requests, UpdateOptions options) {
     return respond(requests, options, List.of());
   }
 
   @Override
-  public CompletionStage<List<PointRecord>> retrieve(
-      String collection, PointRead.Retrieve request, ReadOptions options) {
-    return respond(request, options, records);
+  @SuppressWarnings("unchecked") // the type of the request determines R
+  public <R> CompletionStage<R> read(String collection, PointRead<R> request, ReadOptions options) {
+    Object result =
+        switch (request) {
+          case PointRead.Retrieve _ -> records;
+          case PointRead.Scroll _ -> new ScrollPage(records, null);
+          case PointRead.Count _ -> Long.valueOf(records.size());
+          case QueryRequest _, FacetRequest _ -> List.of();
+          case GroupRequest _, QueryBatchRequest _ ->
+              new GroupOrBatchResultPage<>(List.of(), false);
+          case MatrixRequest _ -> new DistanceMatrix(List.of(), List.of());
+        };
+    return respond(
+        request instanceof QueryBatchRequest batch ? batch.queries() : request,
+        options,
+        (R) result);
   }
 
   @Override
-  public CompletionStage<ScrollPage> scroll(
-      String collection, PointRead.Scroll request, ReadOptions options) {
-    return respond(request, options, new ScrollPage(records, null));
-  }
-
-  @Override
-  public CompletionStage<Long> count(
-      String collection, PointRead.Count request, ReadOptions options) {
-    return respond(request, options, (long) records.size());
-  }
-
-  @Override
-  public CompletionStage<List<ScoredPoint>> query(
-      String collection, QueryRequest request, ReadOptions options) {
-    return respond(request, options, List.of());
-  }
-
-  @Override
-  public CompletionStage<List<PointGroup>> queryGroups(
-      String collection, GroupRequest request, ReadOptions options) {
-    return respond(request, options, List.of());
-  }
-
-  @Override
-  public CompletionStage<List<FacetHit>> facet(
-      String collection, FacetRequest request, ReadOptions options) {
-    return respond(request, options, List.of());
-  }
-
-  @Override
-  public CompletionStage<DistanceMatrix> matrix(
-      String collection, MatrixRequest request, ReadOptions options) {
-    return respond(request, options, new DistanceMatrix(List.of(), List.of()));
-  }
-
-  @Override
-  public CompletionStage<List<QueryResult>> queryBatch(
-      String collection, QueryBatchRequest batch, ReadOptions options) {
-    return respond(batch.queries(), options, List.of());
+  public <R> CompletionStage<ResultPage<R>> readPages(
+      String collection, PointRead<R> request, ReadOptions options) {
+    throw new UnsupportedOperationException("gRPC does not stream results");
   }
 }

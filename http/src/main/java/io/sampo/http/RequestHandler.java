@@ -6,8 +6,7 @@ import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.InferenceContext;
-import io.sampo.cluster.api.points.MissingShards;
-import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.requests.ProfileWriter;
 import io.sampo.cluster.api.requests.RequestProfile;
@@ -175,28 +174,15 @@ final class RequestHandler {
       var given = request.entity().getContentType();
       var contentType =
           given.equals(ContentTypes.NO_CONTENT_TYPE) ? "" : given.mediaType().toString();
-
+      var context =
+          new RequestContext(
+              rights, RequestHeaders.of(this::header), memory, usage, step, inference);
       return match
           .route()
           .endpoint()
           .handle(
               new RestCall(
-                  match.variables(),
-                  target.query(),
-                  contentType,
-                  rights,
-                  header(ReadOptions.AFFINITY_HEADER),
-                  header(MissingShards.ALLOW_HEADER),
-                  new RequestHeaders(
-                      header(RequestHeaders.IDEMPOTENCY_KEY),
-                      header(RequestHeaders.REQUIRE_CHANGE)),
-                  body,
-                  upload,
-                  usage,
-                  memory,
-                  audit,
-                  step,
-                  inference));
+                  match.variables(), target.query(), contentType, body, upload, audit, context));
     }
   }
 

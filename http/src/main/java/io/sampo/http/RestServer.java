@@ -69,7 +69,7 @@ public final class RestServer {
     routes.addAll(
         HealthAndVersionRoutes.of(settings.identity(), settings.serving(), apis.cluster()));
     routes.addAll(CollectionRoutes.of(apis.collections()));
-    routes.addAll(PointRoutes.of(TenantPointsApi.byRights(apis.points(), apis.collections())));
+    routes.addAll(PointRoutes.of(new TenantPointsApi(apis.points(), apis.collections())));
     routes.addAll(ChangeRoutes.of(apis.changes()));
     routes.addAll(LocalShardRoutes.of(apis.points()));
     routes.addAll(InferenceRoutes.of(apis.inference()));
@@ -107,7 +107,7 @@ public final class RestServer {
       RestSettings settings,
       PointsApi points,
       ResponseMetricsRecorder responses) {
-    return bind(system, settings, PointRoutes.of(_ -> points), Optional.empty(), responses);
+    return bind(system, settings, PointRoutes.of(points), Optional.empty(), responses);
   }
 
   private static CompletionStage<ServerBinding> bind(

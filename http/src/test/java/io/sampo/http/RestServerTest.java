@@ -14,15 +14,16 @@ import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
 import io.sampo.cluster.api.points.InferenceApi;
+import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.api.points.ScrollPage;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.runtime.settings.NodeConfig;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
@@ -77,7 +78,7 @@ class RestServerTest {
       ON_UPDATE = new AtomicReference<>();
 
   /** The options of the last update. */
-  private static final AtomicReference<WriteOptions> OPTIONS = new AtomicReference<>();
+  private static final AtomicReference<UpdateOptions> OPTIONS = new AtomicReference<>();
 
   /** Whether all servers are reported as listening. */
   private static final AtomicBoolean SERVING = new AtomicBoolean();
@@ -168,8 +169,8 @@ class RestServerTest {
 
     assertThat(response.body()).contains("\"status\":\"completed\",\"changed\":0}");
     assertThat(OPTIONS.get())
-        .returns("k-1", WriteOptions::idempotencyKey)
-        .returns(true, WriteOptions::requireChange);
+        .returns("k-1", UpdateOptions::idempotencyKey)
+        .returns(true, options -> options.context().headers().requiresChange());
   }
 
   @Test
@@ -579,10 +580,11 @@ class RestServerTest {
             new Class<?>[] {PointsApi.class},
             (_, method, arguments) -> {
               if (method.getName().equals("update")) {
-                OPTIONS.set((WriteOptions) arguments[2]);
+                OPTIONS.set((UpdateOptions) arguments[2]);
                 return ON_UPDATE.get().apply((UpdateRequest) arguments[1]);
               }
-              if (method.getName().equals("scrollPages")) {
+              if (method.getName().equals("readPages")
+                  && arguments[1] instanceof PointRead.Scroll) {
                 return CompletableFuture.completedFuture(page(1, 3));
               }
               throw new UnsupportedOperationException(method.getName());

@@ -1,7 +1,7 @@
 package io.sampo.node;
 
 import io.sampo.cluster.api.access.AuditLog;
-import io.sampo.cluster.api.access.JwtValueExistsClaimValidator;
+import io.sampo.cluster.api.points.ValueExistsLookup;
 import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.api.requests.TraceExporter;
 import io.sampo.cluster.api.settings.ClusterKeys;
@@ -183,7 +183,7 @@ final class Node {
             warm);
     local = opened;
     var host = settings.get(ServiceKeys.HOST);
-    var existence = JwtValueExistsClaimValidator.among(opened.internalPoints());
+    var existence = new ValueExistsLookup(opened.internalPoints());
     if (settings.get(AuditKeys.ENABLED)) {
       audit = JsonAuditLog.open(settings.config(), InstantSource.system());
     }

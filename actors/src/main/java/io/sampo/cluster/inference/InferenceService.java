@@ -1,12 +1,14 @@
 package io.sampo.cluster.inference;
 
+import static io.sampo.storage.model.RejectedException.catching;
+
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.api.points.VectorInput;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.engine.VectorWriteValidator;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
@@ -32,7 +34,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the inputs of requests with the configured model servers. */
@@ -71,7 +72,7 @@ public final class InferenceService implements InferenceApi {
   @Override
   public CompletionStage<VectorValue> embed(
       InferenceInput input, @Nullable InferenceContext context) {
-    return attempt(
+    return catching(
         () -> {
           var vector = BuiltInModels.embed(input, Use.POINT);
           return vector instanceof VectorValue.Pending
@@ -84,7 +85,7 @@ public final class InferenceService implements InferenceApi {
 
   @Override
   public Optional<CompletionStage<List<UpdateRequest>>> resolveUpdates(
-      CollectionParams collection, List<UpdateRequest> updates, WriteOptions options) {
+      CollectionParams collection, List<UpdateRequest> updates, UpdateOptions options) {
     var inputs = new ArrayList<InferenceInput>();
     var names = new HashSet<String>();
     for (var update : updates) {
@@ -99,12 +100,17 @@ public final class InferenceService implements InferenceApi {
       return Optional.empty();
     }
     return Optional.of(
-        attempt(
+        catching(
             () -> {
               var schema = new VectorWriteValidator(collection);
               schema.check(names);
-              var context = orAnonymous(options.inference());
-              return embedInStep(inputs, Use.POINT, context, options.timeout(), options.profile())
+              var context = orAnonymous(options.context().inference());
+              return embedInStep(
+                      inputs,
+                      Use.POINT,
+                      context,
+                      options.write().timeout(),
+                      options.context().profile())
                   .thenApply(vectors -> replace(updates, vectors, schema, context.memory()));
             }));
   }
@@ -141,9 +147,9 @@ public final class InferenceService implements InferenceApi {
       return Optional.empty();
     }
     return Optional.of(
-        attempt(
+        catching(
             () -> {
-              var context = orAnonymous(options.inference());
+              var context = orAnonymous(options.context().inference());
               var bound =
                   queries.stream()
                       .map(
@@ -153,7 +159,11 @@ public final class InferenceService implements InferenceApi {
                       .toList();
               var timeout = Objects.requireNonNullElse(options.timeout(), searchTimeout);
               return embedInStep(
-                      PendingVectors.of(bound), Use.QUERY, context, timeout, options.profile())
+                      PendingVectors.of(bound),
+                      Use.QUERY,
+                      context,
+                      timeout,
+                      options.context().profile())
                   .thenApply(vectors -> replace(bound, vectors, context.memory()));
             }));
   }
@@ -178,7 +188,7 @@ public final class InferenceService implements InferenceApi {
       @Nullable Duration timeout,
       ProfileStep parent) {
     var step = inputs.isEmpty() ? ProfileStep.NONE : parent.begin("embed");
-    return step.endAfter(attempt(() -> embedder.embed(inputs, use, context, timeout)));
+    return step.endAfter(catching(() -> embedder.embed(inputs, use, context, timeout)));
   }
 
   /** A nearest-neighbor query whose model is a reranker stands for reranking. */
@@ -195,13 +205,5 @@ public final class InferenceService implements InferenceApi {
 
   private static InferenceContext orAnonymous(@Nullable InferenceContext context) {
     return context == null ? InferenceContext.anonymous() : context;
-  }
-
-  private static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> work) {
-    try {
-      return work.get();
-    } catch (RejectedException e) {
-      return CompletableFuture.failedStage(e);
-    }
   }
 }

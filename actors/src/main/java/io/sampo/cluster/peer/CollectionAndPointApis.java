@@ -7,8 +7,17 @@ import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.admission.Admission;
 import io.sampo.cluster.data.admission.AdmittingPointsApi;
 import io.sampo.cluster.data.admission.CollectionSizeCache;
+import io.sampo.cluster.data.admission.EmbeddingStep;
+import io.sampo.cluster.data.admission.IndexAdviceStep;
+import io.sampo.cluster.data.admission.QuotaStep;
+import io.sampo.cluster.data.admission.RateLimitStep;
+import io.sampo.cluster.data.admission.SizeLimitStep;
+import io.sampo.cluster.data.admission.SlowReadStep;
+import io.sampo.cluster.data.admission.StrictModeStep;
+import io.sampo.cluster.data.admission.VisibilityStep;
 import io.sampo.cluster.data.collection.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.data.collection.CollectionInfoCollector;
@@ -17,6 +26,9 @@ import io.sampo.cluster.data.collection.ReshardingRequestHandler;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.collection.RoutingPointsApi;
 import io.sampo.cluster.data.collection.SchemaWaiter;
+import io.sampo.cluster.data.read.EditedPointsCheck;
+import io.sampo.cluster.data.read.ReadExecutor;
+import io.sampo.cluster.data.read.ReshardingReadRetrier;
 import io.sampo.cluster.data.routing.PeerReadLatencyReport;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.ReshardingWriteFence;
@@ -28,7 +40,9 @@ import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.data.write.RepetitionFinder;
+import io.sampo.cluster.data.write.ShardUpdateDispatcher;
 import io.sampo.cluster.data.write.StampedWriter;
+import io.sampo.cluster.data.write.UpdateExecutor;
 import io.sampo.cluster.data.write.UpdateSemaphore;
 import io.sampo.cluster.data.write.WriteVisibilityWaiter;
 import io.sampo.runtime.SystemScheduler;
@@ -61,7 +75,7 @@ public record CollectionAndPointApis(
     InternalWriteService updates,
     RestoredPointWriter restoration,
     StampedWriter stamped,
-    RateLimits rates,
+    Admission admission,
     Supplier<List<PeerReadLatencyReport>> readLatencies) {
 
   /**
@@ -165,41 +179,49 @@ public record CollectionAndPointApis(
     var repetitions =
         new RepetitionFinder(
             routes, dependencies.self(), dependencies.replicas(), dependencies.others());
+    var searchTimeout = dependencies.config().get(StorageKeys.SEARCH_TIMEOUT);
+    var retrier = new ReshardingReadRetrier(routes, dependencies.peers(), SystemScheduler.INSTANCE);
     var points =
         new RoutingPointsApi(
-            routes,
-            repetitions,
-            dependencies.replicas().backlog(),
-            dependencies.peers(),
-            () -> dependencies.uuids().get().getLeastSignificantBits(),
-            dependencies.reads(),
-            dependencies.config().get(StorageKeys.SEARCH_TIMEOUT));
+            new ReadExecutor(
+                routes,
+                retrier,
+                () -> dependencies.uuids().get().getLeastSignificantBits(),
+                dependencies.reads(),
+                searchTimeout),
+            new UpdateExecutor(
+                routes,
+                new ShardUpdateDispatcher(routes, SystemScheduler.INSTANCE),
+                repetitions,
+                dependencies.replicas().backlog(),
+                new EditedPointsCheck(routes, retrier, searchTimeout)));
     var permits =
         dependencies
             .config()
             .get(StorageKeys.MAX_CONCURRENT_UPDATES)
             .map(limit -> new UpdateSemaphore(limit, dependencies.begins()));
-    var rates = new RateLimits(dependencies.nanoTime());
+    var upkeep = dependencies.upkeep();
+    // Embedding follows the checks that need no vectors, so that they save a call to a provider.
+    var admission =
+        new Admission(
+            List.of(
+                new IndexAdviceStep(),
+                new StrictModeStep(),
+                new RateLimitStep(points, new RateLimits(dependencies.nanoTime())),
+                new QuotaStep(upkeep.quotas(), upkeep.peers()),
+                new EmbeddingStep(dependencies.inference()),
+                new SizeLimitStep(new CollectionSizeCache(infos::sizes)),
+                new SlowReadStep(upkeep.issues(), dependencies.nanoTime()),
+                new VisibilityStep(new WriteVisibilityWaiter(routes, SystemScheduler.INSTANCE))));
     return new CollectionAndPointApis(
         routes,
         collections,
-        new AdmittingPointsApi(
-            points,
-            new AdmittingPointsApi.Dependencies(
-                dependencies.catalog(),
-                rates,
-                new CollectionSizeCache(infos::sizes),
-                new WriteVisibilityWaiter(routes, SystemScheduler.INSTANCE),
-                repetitions,
-                dependencies.upkeep(),
-                dependencies.inference(),
-                permits,
-                dependencies.nanoTime())),
+        new AdmittingPointsApi(points, dependencies.catalog(), admission, repetitions, permits),
         points,
         updates,
         new RestoredPointWriter(collections, routes),
         new StampedWriter(dependencies.catalog(), routes),
-        rates,
+        admission,
         routes::readLatencies);
   }
 }

@@ -116,7 +116,7 @@ public final class JitWarmupDataSource {
             null,
             null);
     return points(target)
-        .scroll(target.collection(), scroll, ReadOptions.DEFAULT)
+        .read(target.collection(), scroll, ReadOptions.DEFAULT)
         .thenApply(
             page ->
                 page.points().stream()
@@ -134,8 +134,11 @@ public final class JitWarmupDataSource {
     InvocationHandler restricting =
         (_, method, arguments) -> {
           if (arguments != null && arguments[arguments.length - 1] instanceof ReadOptions options) {
+            var uncounted = options.context().chargedTo(NoOpHardwareUsageCounter.INSTANCE);
             arguments[arguments.length - 1] =
-                options.restrictedTo(replica).chargedTo(NoOpHardwareUsageCounter.INSTANCE);
+                new ReadOptions(options.consistency(), options.timeout(), uncounted)
+                    .restrictedTo(replica)
+                    .partial(options.missing());
           }
           try {
             return method.invoke(points, arguments);

@@ -165,7 +165,7 @@ public final class LocalNode {
     var localFeed = factory.localFeed(system, apis);
     feed = factory.feed(system, localFeed);
     changes =
-        new ChangeStream(context.catalog(), feed, apis.rates(), context.executors().gathers());
+        new ChangeStream(context.catalog(), feed, apis.admission(), context.executors().gathers());
     servePeers(moving, localFeed);
     cluster = factory.cluster(loaded.thenCompose(_ -> warm));
     openings = new CollectionLoadTimes(context.settings().nanoTime());
@@ -385,7 +385,9 @@ public final class LocalNode {
                 plane.gateway(),
                 plane.peers(),
                 () -> plane.group().view().leader().map(MemberId::peer),
-                apis,
+                apis.routes(),
+                apis.collections(),
+                apis.stamped(),
                 feed,
                 data.replication().verifier(),
                 plane.queries(self(), executors().gathers()),

@@ -33,7 +33,7 @@ record AbsentReplicas(Site site, UUID collection) {
       new ReplicaVersions(site).awaitLevel(entry);
     }
     var incarnations =
-        new RestoreIncarnation(site.self(), site.catalog(), site.metadata(), site.apis().routes());
+        new RestoreIncarnation(site.self(), site.catalog(), site.metadata(), site.routes());
     shards.forEach(shard -> Site.await(incarnations.begin(entry.replica(shard))));
     return shards;
   }

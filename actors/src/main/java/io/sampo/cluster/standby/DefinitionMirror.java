@@ -122,8 +122,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
       var entry = site.entry(collection);
       if (!key.unfilled() && entry.key(key.key()).isEmpty()) {
         Site.await(
-            site.apis()
-                .collections()
+            site.collections()
                 .createShardKey(
                     entry.name(),
                     key.toRequest(entry.config()),
@@ -135,7 +134,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
 
   private void write(UpdateOperation change) {
     if (!site.metadata().allPeersSupport(PeerProtocolVersions.RELEASE_0_4)) {
-      site.apis().stamped().inTerm(term).changeSchema(collection, change);
+      site.stamped().inTerm(term).changeSchema(collection, change);
     }
   }
 

@@ -201,7 +201,7 @@ final class Follower implements Runnable {
         return source.copy(() -> compare(cursor, position));
       }
       case FollowerAction.Merge(var parts, _) -> {
-        var batch = site.apis().stamped().inTerm(term).begin(collection);
+        var batch = site.stamped().inTerm(term).begin(collection);
         parts.forEach(part -> batch.add(part.key(), part.points()));
         batch.finish();
       }

@@ -37,7 +37,7 @@ record PointCounts(String collection, long own, long source) {
             .filter(key -> !ShardKeyProperties.awaitsPoints(entry, key))
             .map(ShardKeyEntry::key)
             .collect(Collectors.toSet());
-    var collections = site.apis().collections();
+    var collections = site.collections();
     var info =
         Site.await(
             entry.isKeyed()

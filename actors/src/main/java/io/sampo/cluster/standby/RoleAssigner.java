@@ -126,8 +126,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
   private void create(Listing.Item source) {
     var definition = remote.call(new SourceRequest.Describe(source.id()));
     var creation =
-        site.apis()
-            .collections()
+        site.collections()
             .creation(
                 source.name(),
                 StandbyConfigs.initial(definition.config(), site.peers().known().size()));
@@ -137,8 +136,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
         StandbyKey.role(creation.uuid()).set(site.newRole(link, source.id(), State.FOLLOWING)),
         StandbyKey.checkpoint(creation.uuid()).set(Checkpoint.initial(site.clock().millis())));
     Site.await(
-        site.apis()
-            .collections()
+        site.collections()
             .usable(source.name(), creation.uuid(), MetadataCommandClient.DEFAULT_TIMEOUT));
     LOG.info("Following collection {} of remote {}", source.name(), link.remote());
   }

@@ -13,8 +13,10 @@ import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
+import io.sampo.cluster.data.collection.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.feed.OperationFeed;
-import io.sampo.cluster.peer.CollectionAndPointApis;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.runtime.Futures;
@@ -48,7 +50,9 @@ public record Site(
     MetadataCommandClient metadata,
     ClusterMembershipView peers,
     Supplier<Optional<PeerId>> raftLeader,
-    CollectionAndPointApis apis,
+    RoutingTable routes,
+    CatalogBackedCollectionsApi collections,
+    StampedWriter stamped,
     OperationFeed feed,
     CommitVerifier replicas,
     PeerBroadcastClient queries,

@@ -127,7 +127,7 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
 
   /** After a handover, the old shards' late writes may still be on their way to the new ones. */
   private CollectionRouting routes() {
-    var routes = site.apis().routes().of(site.entry(collection).name());
+    var routes = site.routes().of(site.entry(collection).name());
     var change = routes.entry().resharding();
     if (!routes.entry().uuid().equals(collection)
         || (change != null && change.stage().readsUseNewRing())) {

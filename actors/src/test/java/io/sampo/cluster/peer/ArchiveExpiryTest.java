@@ -7,10 +7,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.backup.archive.ArchiveClaims;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.actor.ResidencySettings;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.Payload;
@@ -161,7 +161,7 @@ class ArchiveExpiryTest extends ArchiveFixture {
   }
 
   private static void update(TestNode node, UpdateRequest request) {
-    get(node.node().points().update("c", request, WriteOptions.WAIT));
+    get(node.node().points().update("c", request, UpdateFixtures.WAIT));
   }
 
   /** Searches all files in the peers' stores. Also returns true if one vanishes meanwhile. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.backup.store.FolderSnapshotStore;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.monitoring.telemetry.TestInstruments;
@@ -109,7 +110,7 @@ abstract class ArchiveFixture {
             .mapToObj(id -> new Point(PointId.num(id), vectors, Payload.EMPTY))
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
-    get(peer.node().points().update("c", upsert, WriteOptions.WAIT));
+    get(peer.node().points().update("c", upsert, UpdateFixtures.WAIT));
   }
 
   /** Makes the next inspection due. */
@@ -214,7 +215,7 @@ abstract class ArchiveFixture {
 
   static void delete(TestNode peer, long id) {
     var delete = new UpdateRequest.Delete(new PointSelector.Ids(List.of(PointId.num(id))), null);
-    get(peer.node().points().update("c", delete, WriteOptions.WAIT));
+    get(peer.node().points().update("c", delete, UpdateFixtures.WAIT));
   }
 
   /** Moves a shard's only replica by its files, to another peer than {@code avoided}. */

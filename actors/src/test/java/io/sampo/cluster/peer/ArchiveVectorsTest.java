@@ -93,7 +93,7 @@ class ArchiveVectorsTest extends ArchiveFixture {
     var scroll =
         new PointRead.Scroll(
             null, 100, Filter.ALL, PayloadSelector.NONE, VectorSelector.ALL, null, null);
-    return get(peer.node().points().scroll(name, scroll, ReadOptions.DEFAULT)).points().stream()
+    return get(peer.node().points().read(name, scroll, ReadOptions.DEFAULT)).points().stream()
         .filter(point -> Objects.requireNonNull(point.vectors()).containsKey("v"))
         .map(point -> Long.valueOf(point.id().toString()))
         .toList();

@@ -13,6 +13,7 @@ import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -22,7 +23,6 @@ import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -253,7 +253,7 @@ class BackupsTest {
                 TestNode.get(
                     node.node()
                         .points()
-                        .count(
+                        .read(
                             "c", new PointRead.Count(Filter.ALL, true, null), ReadOptions.DEFAULT)))
             .isEqualTo(POINTS);
       }
@@ -351,7 +351,7 @@ class BackupsTest {
               new PointSelector.Ids(List.of(PointId.num(1))),
               new ShardKeySelector(List.of(ShardKeyFixtures.A), null));
       Supplier<CompletionStage<UpdateResult>> write =
-          () -> node.node().points().update("c", delete, WriteOptions.WAIT);
+          () -> node.node().points().update("c", delete, UpdateFixtures.WAIT);
       var early = new CompletableFuture<CompletionStage<UpdateResult>>();
       whenCopying(node, () -> early.complete(write.get()));
 
@@ -486,14 +486,14 @@ class BackupsTest {
                         Payload.EMPTY))
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
-    TestNode.get(peer.node().points().update(collection, upsert, WriteOptions.WAIT));
+    TestNode.get(peer.node().points().update(collection, upsert, UpdateFixtures.WAIT));
   }
 
   static List<String> points(TestNode peer, String collection) {
     var scroll =
         new PointRead.Scroll(
             null, 10_000, Filter.ALL, PayloadSelector.ALL, VectorSelector.ALL, null, null);
-    return TestNode.get(peer.node().points().scroll(collection, scroll, ReadOptions.DEFAULT))
+    return TestNode.get(peer.node().points().read(collection, scroll, ReadOptions.DEFAULT))
         .points()
         .stream()
         .map(BackupsTest::words)

@@ -2,8 +2,8 @@ package io.sampo.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -44,7 +44,7 @@ class BatchedTransfersTest {
                           Payload.EMPTY))
               .toList();
       var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
-      TestNode.get(first.node().points().update("c", upsert, WriteOptions.WAIT));
+      TestNode.get(first.node().points().update("c", upsert, UpdateFixtures.WAIT));
       long before = commit(first);
 
       var params = new CollectionDiff.ParamsDiff(2, null, null, null, null, null, null);

@@ -14,6 +14,7 @@ import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.feed.ChangeStream;
 import io.sampo.cluster.data.feed.FeedCursor;
@@ -26,7 +27,6 @@ import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.shard.core.UpdatedPointIdExtractor;
 import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
@@ -147,7 +147,7 @@ class ChangesTest {
   }
 
   private void write(UpdateRequest request) {
-    get(peers.getFirst().node().points().update("c", request, WriteOptions.WAIT));
+    get(peers.getFirst().node().points().update("c", request, UpdateFixtures.WAIT));
   }
 
   private void upsert(long from, long to, @Nullable ShardKey key) {
@@ -228,7 +228,7 @@ class ChangesTest {
         new PointRead.Scroll(
             null, 10_000, null, PayloadSelector.ALL, VectorSelector.NONE, null, null);
     var stored = new HashMap<Id, String>();
-    get(peers.getFirst().node().points().scroll("c", scroll, ReadOptions.DEFAULT))
+    get(peers.getFirst().node().points().read("c", scroll, ReadOptions.DEFAULT))
         .points()
         .forEach(point -> stored.put(new Id(point.shardKey(), point.id()), content(point)));
     assertThat(copy).isEqualTo(stored);
@@ -551,7 +551,7 @@ class ChangesTest {
           first
               .node()
               .points()
-              .update("c", delete, WriteOptions.WAIT.withIdempotencyKey("k" + round)));
+              .update("c", delete, UpdateFixtures.withKey(UpdateFixtures.WAIT, "k" + round)));
       upsert(round, round + 1, null);
     }
     var moment = Instant.now();

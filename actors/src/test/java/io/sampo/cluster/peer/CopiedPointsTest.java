@@ -9,10 +9,11 @@ import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateFixtures;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Point;
@@ -63,7 +64,7 @@ class CopiedPointsTest {
     var upsert =
         new UpdateRequest.Upsert(
             points(tenant, from, to), UpdateRequest.UpdateMode.UPSERT, null, keys);
-    get(peer.node().points().update("c", upsert, WriteOptions.WAIT));
+    get(peer.node().points().update("c", upsert, UpdateFixtures.WAIT));
   }
 
   private static List<Point> points(int tenant, long from, long to) {
@@ -81,7 +82,7 @@ class CopiedPointsTest {
     return get(
         peer.node()
             .points()
-            .count("c", new PointRead.Count(Filter.ALL, true, keys), ReadOptions.DEFAULT));
+            .read("c", new PointRead.Count(Filter.ALL, true, keys), ReadOptions.DEFAULT));
   }
 
   private static Filter ofTenant() {
@@ -116,7 +117,7 @@ class CopiedPointsTest {
         next += 11;
         var delete =
             new UpdateRequest.Delete(new PointSelector.Ids(List.of(PointId.num(gone++))), CLIENT);
-        get(first.node().points().update("c", delete, WriteOptions.WAIT));
+        get(first.node().points().update("c", delete, UpdateFixtures.WAIT));
         assertThat(count(second, CLIENT) - (next - gone)).isIn(0L, 2000L);
         cluster = get(first.node().cluster().collection("c"));
       }
@@ -153,7 +154,7 @@ class CopiedPointsTest {
 
       copy(first, SHARED, TENANT);
       awaitTenant(first, ReplicaState.RECOVERY);
-      var deletion = first.node().points().update("c", delete(0), WriteOptions.WAIT);
+      var deletion = first.node().points().update("c", delete(0), UpdateFixtures.WAIT);
       beforeRecovery.complete(null);
       awaitTenant(first, ReplicaState.ACTIVE_READ);
 
@@ -185,7 +186,7 @@ class CopiedPointsTest {
       // 0.3.0 stored one receipt per operation under these keys, and none for the batch.
       get(points.update("c", batch.get(0), keyed("key 0")));
       get(points.update("c", batch.get(1), keyed("key 1")));
-      get(points.update("c", delete(1), WriteOptions.WAIT));
+      get(points.update("c", delete(1), UpdateFixtures.WAIT));
 
       get(points.updateBatch("c", batch, keyed("key")));
 
@@ -217,7 +218,7 @@ class CopiedPointsTest {
       var later = upsert(30, 40, UpdateRequest.UpdateMode.UPSERT);
       get(points.update("c", later, keyed("later")));
       var all = new UpdateRequest.Delete(new PointSelector.Matching(Filter.ALL), CLIENT);
-      get(points.update("c", all, WriteOptions.WAIT));
+      get(points.update("c", all, UpdateFixtures.WAIT));
 
       copy(first, SHARED, TENANT);
       awaitTenant(second, ReplicaState.ACTIVE);
@@ -246,8 +247,8 @@ class CopiedPointsTest {
     }
   }
 
-  private static WriteOptions keyed(String key) {
-    return WriteOptions.WAIT.withIdempotencyKey(key);
+  private static UpdateOptions keyed(String key) {
+    return UpdateFixtures.withKey(UpdateFixtures.WAIT, key);
   }
 
   private static UpdateRequest upsert(long from, long to, UpdateRequest.UpdateMode mode) {

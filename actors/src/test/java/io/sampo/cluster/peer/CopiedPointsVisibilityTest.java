@@ -8,6 +8,7 @@ import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
@@ -135,7 +136,7 @@ class CopiedPointsVisibilityTest {
 
   private long count() {
     var count = new PointRead.Count(Filter.ALL, true, CLIENT);
-    return get(first.node().points().count("c", count, ReadOptions.DEFAULT));
+    return get(first.node().points().read("c", count, ReadOptions.DEFAULT));
   }
 
   private void change(ReplicaChangeRequest change) {
@@ -176,7 +177,7 @@ class CopiedPointsVisibilityTest {
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, CLIENT);
     // A write that waits for hidden points would time out.
-    var options = new WriteOptions(from == 0, WriteOptions.Ordering.WEAK, null);
+    var options = UpdateFixtures.options(from == 0, WriteOptions.Ordering.WEAK);
     get(first.node().points().update("c", upsert, options));
   }
 }

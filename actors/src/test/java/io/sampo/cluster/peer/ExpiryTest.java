@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.monitoring.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -132,14 +132,14 @@ class ExpiryTest {
   }
 
   private static UpdateResult write(TestNode peer, UpdateRequest request) {
-    return get(peer.node().points().update("c", request, WriteOptions.WAIT));
+    return get(peer.node().points().update("c", request, UpdateFixtures.WAIT));
   }
 
   private static List<PointId> visible(TestNode peer) {
     var scroll =
         new PointRead.Scroll(
             null, 10_000, null, PayloadSelector.NONE, VectorSelector.NONE, null, null);
-    return get(peer.node().points().scroll("c", scroll, ReadOptions.DEFAULT)).points().stream()
+    return get(peer.node().points().read("c", scroll, ReadOptions.DEFAULT)).points().stream()
         .map(PointRecord::id)
         .toList();
   }
@@ -273,7 +273,7 @@ class ExpiryTest {
     }
     var read = new PointRead.Retrieve(ids(0, 2), PayloadSelector.ALL, VectorSelector.ALL, null);
     Supplier<List<PointRecord>> points =
-        () -> get(peer.node().points().retrieve("c", read, ReadOptions.DEFAULT));
+        () -> get(peer.node().points().read("c", read, ReadOptions.DEFAULT));
     var before = points.get();
 
     assertThat(write(peer, deletion).changed()).isOne();

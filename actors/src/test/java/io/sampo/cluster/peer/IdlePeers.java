@@ -3,6 +3,7 @@ package io.sampo.cluster.peer;
 import static io.sampo.cluster.peer.TestNode.PATIENCE;
 import static io.sampo.cluster.peer.TestNode.get;
 
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.monitoring.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -137,6 +138,6 @@ final class IdlePeers implements AutoCloseable {
             .mapToObj(id -> new Point(PointId.num(id), vectors, payload))
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
-    get(peer.node().points().update("c", upsert, WriteOptions.WAIT));
+    get(peer.node().points().update("c", upsert, UpdateFixtures.WAIT));
   }
 }

@@ -72,7 +72,7 @@ class IdleReplicaTest {
     var scroll =
         new PointRead.Scroll(
             null, 10_000, null, PayloadSelector.NONE, VectorSelector.NONE, null, null);
-    return get(peer.node().points().scroll("c", scroll, ReadOptions.DEFAULT)).points().size();
+    return get(peer.node().points().read("c", scroll, ReadOptions.DEFAULT)).points().size();
   }
 
   @Test

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
@@ -223,6 +223,6 @@ class IncarnationsTest {
   }
 
   private void update(int id, UpdateRequest request) {
-    get(peer(id).node().points().update("c", request, WriteOptions.WAIT));
+    get(peer(id).node().points().update("c", request, UpdateFixtures.WAIT));
   }
 }

@@ -10,6 +10,8 @@ import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateFixtures;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.upkeep.Issue;
@@ -59,8 +61,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LocalNodeTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final WriteOptions NO_WAIT =
-      new WriteOptions(false, WriteOptions.Ordering.WEAK, null);
+  private static final UpdateOptions NO_WAIT =
+      UpdateFixtures.options(false, WriteOptions.Ordering.WEAK);
 
   @TempDir Path storage = Path.of(".");
   private ActorTestKit kit;
@@ -338,12 +340,12 @@ class LocalNodeTest {
   }
 
   private UpdateResult.Status update(UpdateRequest request) {
-    return await(node().points().update("c", request, WriteOptions.WAIT)).status();
+    return await(node().points().update("c", request, UpdateFixtures.WAIT)).status();
   }
 
   private long count(@Nullable Filter filter) {
     return await(
-        node().points().count("c", new PointRead.Count(filter, true, null), ReadOptions.DEFAULT));
+        node().points().read("c", new PointRead.Count(filter, true, null), ReadOptions.DEFAULT));
   }
 
   private List<Long> nearest(float x, int limit) {
@@ -362,7 +364,7 @@ class LocalNodeTest {
             VectorSelector.NONE,
             null,
             null);
-    return await(node().points().query("c", query, ReadOptions.DEFAULT)).stream()
+    return await(node().points().read("c", query, ReadOptions.DEFAULT)).stream()
         .map(ScoredPoint::id)
         .map(LocalNodeTest::number)
         .toList();
@@ -372,7 +374,7 @@ class LocalNodeTest {
     var request =
         new PointRead.Scroll(
             PointId.num(from), limit, null, PayloadSelector.ALL, VectorSelector.NONE, null, null);
-    return await(node().points().scroll("c", request, ReadOptions.DEFAULT)).points().stream()
+    return await(node().points().read("c", request, ReadOptions.DEFAULT)).points().stream()
         .map(point -> number(point.id()))
         .toList();
   }
@@ -390,7 +392,7 @@ class LocalNodeTest {
             PointId.num(10), 1200, null, PayloadSelector.ALL, VectorSelector.NONE, null, null);
     var ids = new ArrayList<Long>();
     int parts = 1;
-    var pages = await(node().points().scrollPages("c", request, ReadOptions.DEFAULT));
+    var pages = await(node().points().readPages("c", request, ReadOptions.DEFAULT));
     for (var more = pages.next(); more != null; more = pages.next()) {
       pages.content().points().forEach(point -> ids.add(number(point.id())));
       pages = await(more.get());

@@ -19,6 +19,7 @@ import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.settings.StorageKeys.SnapshotStorage;
 import io.sampo.cluster.backup.store.S3BucketSettings;
@@ -238,7 +239,7 @@ class LocalSnapshotsTest {
             .update(
                 "c",
                 new UpdateRequest.Delete(new PointSelector.Ids(gone), null),
-                WriteOptions.WAIT));
+                UpdateFixtures.WAIT));
 
     recover(C, file(snapshot), null);
 
@@ -265,7 +266,7 @@ class LocalSnapshotsTest {
             UpdateRequest.UpdateMode.UPSERT,
             null,
             selector);
-    await(node().points().update("k", written, WriteOptions.WAIT));
+    await(node().points().update("k", written, UpdateFixtures.WAIT));
     var snapshot = await(node().snapshots().create(new SnapshotScope.OfCollection("k")));
     await(node().collections().delete("k", null));
 
@@ -279,7 +280,7 @@ class LocalSnapshotsTest {
             await(
                 node()
                     .points()
-                    .retrieve(
+                    .read(
                         "k",
                         new PointRead.Retrieve(
                             ids, PayloadSelector.NONE, VectorSelector.NONE, selector),
@@ -807,7 +808,7 @@ class LocalSnapshotsTest {
 
   private void write(String collection, List<Point> points) {
     var request = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
-    await(node().points().update(collection, request, WriteOptions.WAIT));
+    await(node().points().update(collection, request, UpdateFixtures.WAIT));
   }
 
   /** Returns all points of the collection as strings. */
@@ -815,7 +816,7 @@ class LocalSnapshotsTest {
     var scroll =
         new PointRead.Scroll(
             null, 10_000, Filter.ALL, PayloadSelector.ALL, VectorSelector.ALL, null, null);
-    return await(node().points().scroll(collection, scroll, ReadOptions.DEFAULT)).points().stream()
+    return await(node().points().read(collection, scroll, ReadOptions.DEFAULT)).points().stream()
         .map(LocalSnapshotsTest::words)
         .toList();
   }

@@ -7,9 +7,9 @@ import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -54,12 +54,12 @@ class MovedFilesTest {
                         Payload.EMPTY))
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
-    TestNode.get(peer.node().points().update("c", upsert, WriteOptions.WAIT));
+    TestNode.get(peer.node().points().update("c", upsert, UpdateFixtures.WAIT));
   }
 
   private static long count(TestNode peer) {
     var all = new PointRead.Count(Filter.ALL, true, null);
-    return TestNode.get(peer.node().points().count("c", all, ReadOptions.DEFAULT));
+    return TestNode.get(peer.node().points().read("c", all, ReadOptions.DEFAULT));
   }
 
   private static CollectionClusterInfo report(TestNode peer) {

@@ -4,6 +4,7 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.PointRead;
@@ -13,7 +14,10 @@ import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.QueryResult;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.RequestContext;
+import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.points.ResultPage;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.memory.MemoryBudget;
@@ -26,6 +30,7 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.UpdateRequest;
@@ -68,7 +73,7 @@ class PagedReadsTest {
   static void start(@TempDir Path folder) throws IOException {
     TestNode.startAll(folder, 2, PEERS);
     PEERS.getFirst().create(2, 1, null);
-    var wait = new WriteOptions(true, WriteOptions.Ordering.WEAK, null);
+    var wait = UpdateFixtures.options(true, WriteOptions.Ordering.WEAK);
     for (int first = 0; first < POINTS; first += 50) {
       var batch = LongStream.range(first, first + 50).mapToObj(PagedReadsTest::point).toList();
       get(
@@ -84,7 +89,10 @@ class PagedReadsTest {
             .node()
             .collections()
             .createFieldIndex(
-                "c", JsonPath.of("n"), FieldSchema.of(FieldSchema.FieldType.INTEGER), wait));
+                "c",
+                JsonPath.of("n"),
+                FieldSchema.of(FieldSchema.FieldType.INTEGER),
+                wait.write()));
   }
 
   @AfterAll
@@ -106,8 +114,15 @@ class PagedReadsTest {
   }
 
   private ReadOptions options() {
-    return new ReadOptions(null, Duration.ofSeconds(Long.MAX_VALUE))
-        .reserving(budget.open(MemoryBudget.Use.REQUEST));
+    return options(Duration.ofSeconds(Long.MAX_VALUE), budget);
+  }
+
+  private static ReadOptions options(@Nullable Duration timeout, MemoryBudget budget) {
+    var memory = budget.open(MemoryBudget.Use.REQUEST);
+    return new ReadOptions(
+        null,
+        timeout,
+        new RequestContext(Rights.ALL, RequestHeaders.NONE, memory, null, ProfileStep.NONE, null));
   }
 
   private static QueryRequest query(
@@ -164,7 +179,7 @@ class PagedReadsTest {
     var found = new ArrayList<Long>();
 
     consume(
-        points().queryPages("c", nearest(ALL, PayloadSelector.ALL), options()),
+        points().readPages("c", nearest(ALL, PayloadSelector.ALL), options()),
         hits -> found.addAll(ids(hits)));
 
     assertThat(found).isEqualTo(IDS);
@@ -179,12 +194,12 @@ class PagedReadsTest {
             .mapToObj(id -> new Point(PointId.num(id), Map.of(), Payload.EMPTY))
             .toList();
     var upsert = new UpdateRequest.Upsert(many, UpdateRequest.UpdateMode.UPSERT, null, null);
-    get(points().update("many", upsert, WriteOptions.WAIT));
+    get(points().update("many", upsert, UpdateFixtures.WAIT));
     get(collections.changeAliases(List.of(new AliasAction.Create("many", "live")), null));
     var scroll =
         new PointRead.Scroll(
             null, ALL, null, PayloadSelector.NONE, VectorSelector.NONE, null, null);
-    var first = points().scrollPages("live", scroll, options());
+    var first = points().readPages("live", scroll, options());
     assertThat(get(first).content().points()).hasSizeLessThan(many.size());
 
     get(collections.changeAliases(List.of(new AliasAction.Create("c", "live")), null));
@@ -196,19 +211,16 @@ class PagedReadsTest {
 
   @Test
   void aResultThatIsNeededAtOnceIsRejectedIfItCanNeverFit() {
-    assertThat(ids(get(points().query("c", nearest(40, PayloadSelector.ALL), options()))))
+    assertThat(ids(get(points().read("c", nearest(40, PayloadSelector.ALL), options()))))
         .isEqualTo(IDS.subList(0, 40));
     assertThatThrownBy(
             () ->
                 get(
                     points()
-                        .query(
+                        .read(
                             "c",
                             nearest(ALL, PayloadSelector.ALL),
-                            new ReadOptions(null, null)
-                                .reserving(
-                                    new MemoryBudget(20 << 20, Duration.ZERO)
-                                        .open(MemoryBudget.Use.REQUEST)))))
+                            options(null, new MemoryBudget(20 << 20, Duration.ZERO)))))
         .hasMessageContaining("Too large");
   }
 
@@ -216,12 +228,12 @@ class PagedReadsTest {
   void aPeerReservesMemoryForALargeFilterOfAnother() {
     var ids = LongStream.range(0, 20_000).mapToObj(PointId::num).collect(Collectors.toSet());
     var count = new PointRead.Count(Filter.must(new Condition.HasId(ids)), true, null);
-    assertThat(get(points().count("c", count, options()))).isEqualTo(POINTS);
+    assertThat(get(points().read("c", count, options()))).isEqualTo(POINTS);
 
     var other = PEERS.getLast().memory();
     try (var indexes = other.open(MemoryBudget.Use.INDEX)) {
       indexes.force(other.limitBytes());
-      assertThatThrownBy(() -> get(points().count("c", count, options())))
+      assertThatThrownBy(() -> get(points().read("c", count, options())))
           .hasMessageContaining("Too large");
     }
   }
@@ -230,14 +242,14 @@ class PagedReadsTest {
   void hostedShardsOfferTheirIndexMemoryToReads() {
     var peer = PEERS.getFirst();
     var field = JsonPath.of("text");
-    var wait = new WriteOptions(true, WriteOptions.Ordering.WEAK, null);
+    var wait = UpdateFixtures.options(true, WriteOptions.Ordering.WEAK);
     var collections = peer.node().collections();
 
     get(
         collections.createFieldIndex(
-            "c", field, FieldSchema.of(FieldSchema.FieldType.KEYWORD), wait));
+            "c", field, FieldSchema.of(FieldSchema.FieldType.KEYWORD), wait.write()));
     long spillableBytes = peer.memory().spiller().spillableBytes();
-    get(collections.deleteFieldIndex("c", field, wait));
+    get(collections.deleteFieldIndex("c", field, wait.write()));
 
     assertThat(spillableBytes).isGreaterThan(TEXT.length() / 2);
   }
@@ -251,7 +263,7 @@ class PagedReadsTest {
     var found = new ArrayList<Long>();
 
     consume(
-        points().retrievePages("c", request, options()),
+        points().readPages("c", request, options()),
         page -> page.forEach(point -> found.add(id(point))));
 
     assertThat(found).isEqualTo(IDS.reversed());
@@ -266,7 +278,7 @@ class PagedReadsTest {
     var found = new ArrayList<Long>();
 
     consume(
-        points().scrollPages("c", request, options()),
+        points().readPages("c", request, options()),
         page -> page.points().forEach(point -> found.add(id(point))));
 
     assertThat(found).isEqualTo(IDS.reversed());
@@ -281,7 +293,7 @@ class PagedReadsTest {
     var lookups = new ArrayList<Long>();
 
     consume(
-        points().queryGroupsPages("c", request, options()),
+        points().readPages("c", request, options()),
         page -> {
           for (var group : page.items()) {
             found.addAll(ids(group.hits()));
@@ -313,7 +325,11 @@ class PagedReadsTest {
             null));
     var batch = new QueryBatchRequest(requests, QueryBatchRequest.OnError.FAIL_QUERY);
 
-    var results = get(points().queryBatch("c", batch, new ReadOptions(null, Duration.ofDays(1))));
+    var results =
+        get(points()
+                .read(
+                    "c", batch, new ReadOptions(null, Duration.ofDays(1), RequestContext.INTERNAL)))
+            .items();
 
     var lists = results.stream().map(QueryResult::hits).toList();
     assertThat(results)
@@ -330,7 +346,7 @@ class PagedReadsTest {
   void aPrefetchByIdTakesTheLargestLimit() {
     var request = query(List.of(prefetch(null, ALL)), NEAREST, ALL, 0, PayloadSelector.NONE, null);
 
-    assertThat(get(points().query("c", request, options()))).hasSize(POINTS);
+    assertThat(get(points().read("c", request, options()))).hasSize(POINTS);
   }
 
   @Test
@@ -338,12 +354,9 @@ class PagedReadsTest {
     var query = query(List.of(prefetch(NEAREST, 2)), NEAREST, 2, 0, PayloadSelector.ALL, null);
 
     var groups =
-        get(
-            points()
-                .queryGroups(
-                    "c", new GroupRequest(query, JsonPath.of("group"), 3, null), options()));
+        get(points().read("c", new GroupRequest(query, JsonPath.of("group"), 3, null), options()));
 
-    assertThat(groups.stream().map(group -> ids(group.hits())))
+    assertThat(groups.items().stream().map(group -> ids(group.hits())))
         .containsExactly(List.of(0L, 1L, 2L), List.of(25L, 26L, 27L));
   }
 
@@ -351,7 +364,7 @@ class PagedReadsTest {
   void aRandomSampleIgnoresItsOffset() {
     var request = query(List.of(), new Query.Sample(), POINTS, 20, PayloadSelector.NONE, null);
 
-    assertThat(get(points().query("c", request, options()))).hasSize(POINTS);
+    assertThat(get(points().read("c", request, options()))).hasSize(POINTS);
   }
 
   @Test
@@ -374,9 +387,9 @@ class PagedReadsTest {
             PayloadSelector.NONE,
             new QueryRequest.LookupLocation("c", "none", null));
 
-    assertThatThrownBy(() -> get(points().query("c", unused, options())))
+    assertThatThrownBy(() -> get(points().read("c", unused, options())))
         .hasMessageContaining("Not found: Collection none");
-    assertThatThrownBy(() -> get(points().query("c", unknown, options())))
+    assertThatThrownBy(() -> get(points().read("c", unknown, options())))
         .hasMessageContaining("Wrong input: Not existing vector name error: none");
   }
 }

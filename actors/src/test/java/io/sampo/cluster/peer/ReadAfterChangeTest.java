@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
-import io.sampo.shard.model.WriteOptions;
+import io.sampo.cluster.api.points.RequestContext;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -31,7 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ReadAfterChangeTest {
   private static final int POINTS = 30;
   private static final ReadOptions ALL =
-      new ReadOptions(new ReadOptions.Consistency.Level(ReadOptions.Consistency.Name.ALL), null);
+      new ReadOptions(
+          new ReadOptions.Consistency.Level(ReadOptions.Consistency.Name.ALL),
+          null,
+          RequestContext.INTERNAL);
 
   @TempDir Path folder;
   private final List<TestNode> peers = new ArrayList<>();
@@ -71,7 +75,7 @@ class ReadAfterChangeTest {
         new PointRead.Scroll(null, 10, null, PayloadSelector.ALL, VectorSelector.ALL, null, null);
     try {
       do {
-        var page = get(reader.node().points().scroll("c", scroll, ALL));
+        var page = get(reader.node().points().read("c", scroll, ALL));
         assertThat(page.points()).hasSize(10);
         assertThat(page.next()).isEqualTo(PointId.num(10));
       } while (!updates.isDone());
@@ -88,6 +92,6 @@ class ReadAfterChangeTest {
             Payloads.encode(Map.of("version", version)));
     var upsert =
         new UpdateRequest.Upsert(List.of(point), UpdateRequest.UpdateMode.UPSERT, null, null);
-    get(peer.node().points().update("c", upsert, WriteOptions.WAIT));
+    get(peer.node().points().update("c", upsert, UpdateFixtures.WAIT));
   }
 }

@@ -7,8 +7,8 @@ import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.points.VectorInput;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -161,7 +161,7 @@ final class VerifyingPointWriter {
   }
 
   private void update(UpdateRequest request) {
-    get(peer().node().points().update("c", request, WriteOptions.WAIT));
+    get(peer().node().points().update("c", request, UpdateFixtures.WAIT));
   }
 
   /** Checks the points with every kind of read on every peer. */
@@ -181,7 +181,7 @@ final class VerifyingPointWriter {
     var own = Filter.must(is("client", client));
     switch (kind) {
       case 0 ->
-          assertThat(get(points.count(collection, new PointRead.Count(own, true, keys), READ)))
+          assertThat(get(points.read(collection, new PointRead.Count(own, true, keys), READ)))
               .as("count of client %d at peer %s", client, peer.id())
               .isEqualTo(book.size());
       case 1 -> {
@@ -189,14 +189,14 @@ final class VerifyingPointWriter {
             new PointRead.Scroll(
                 null, 2 * IDS, own, PayloadSelector.ALL, VectorSelector.NONE, null, keys);
         var found =
-            get(points.scroll(collection, scroll, READ)).points().stream()
+            get(points.read(collection, scroll, READ)).points().stream()
                 .collect(
                     Collectors.toMap(point -> number(point.id()), point -> value(point.payload())));
         assertThat(found).as("scroll of client %d at %s", client, peer.id()).isEqualTo(book);
       }
       default -> {
         var found =
-            get(points.query(collection, nearest(own), READ)).stream()
+            get(points.read(collection, nearest(own), READ)).stream()
                 .map(hit -> number(hit.id()))
                 .sorted()
                 .toList();

@@ -1,8 +1,8 @@
 package io.sampo.cluster.replication;
 
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -26,7 +26,7 @@ final class ClientWrite {
 
   final PointId point;
   final UpdateRequest request;
-  final WriteOptions options;
+  final UpdateOptions options;
   final long begunNanos;
   final List<Run> runs = new ArrayList<>();
 
@@ -45,7 +45,7 @@ final class ClientWrite {
   Runnable listener = () -> {};
 
   /** Creates the write; {@code point} must be the instance in the request, and in no other. */
-  ClientWrite(PointId point, UpdateRequest request, WriteOptions options, long begunNanos) {
+  ClientWrite(PointId point, UpdateRequest request, UpdateOptions options, long begunNanos) {
     this.point = point;
     this.request = request;
     this.options = options;
@@ -118,8 +118,8 @@ final class ClientWrite {
             request.getClass().getSimpleName(),
             point,
             begunNanos / 1_000_000,
-            options.ordering(),
-            options.await() ? "" : ", no wait",
+            options.write().ordering(),
+            options.write().await() ? "" : ", no wait",
             options.idempotencyKey() == null ? "" : ", with a key",
             runs.stream()
                 .map(run -> "by %s at %d ms".formatted(run.stamp().peer(), run.nanos() / 1_000_000))

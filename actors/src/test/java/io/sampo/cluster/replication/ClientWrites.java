@@ -1,5 +1,7 @@
 package io.sampo.cluster.replication;
 
+import io.sampo.cluster.api.points.UpdateFixtures;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.model.Receipt;
@@ -65,14 +67,14 @@ final class ClientWrites {
   }
 
   /** Returns options with any ordering; some have an idempotency key. */
-  WriteOptions anyOptions(boolean await) {
+  UpdateOptions anyOptions(boolean await) {
     var orderings = WriteOptions.Ordering.values();
     return anyOptions(await, orderings[random.nextInt(orderings.length)]);
   }
 
-  WriteOptions anyOptions(boolean await, WriteOptions.Ordering ordering) {
-    return new WriteOptions(await, ordering, null)
-        .withIdempotencyKey(random.nextInt(5) == 0 ? "key-" + ++keys : null);
+  UpdateOptions anyOptions(boolean await, WriteOptions.Ordering ordering) {
+    return UpdateFixtures.withKey(
+        UpdateFixtures.options(await, ordering), random.nextInt(5) == 0 ? "key-" + ++keys : null);
   }
 
   /** Sends the write through any running peer. */

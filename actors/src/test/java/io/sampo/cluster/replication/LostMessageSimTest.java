@@ -4,7 +4,7 @@ import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.shard.model.WriteOptions;
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.UpdateRequest;
@@ -104,7 +104,7 @@ class LostMessageSimTest {
     var _ = new SimulatedShardClients(cluster, random).upsert(isolated);
     cluster.pass(4 * SECOND);
     var request = new UpdateRequest.Delete(new PointSelector.Ids(List.of(point)), null);
-    var delete = new ClientWrite(point, request, WriteOptions.WAIT, cluster.time().nowNanos());
+    var delete = new ClientWrite(point, request, UpdateFixtures.WAIT, cluster.time().nowNanos());
     cluster.book().begin(delete);
     var _ = cluster.writes().send(cluster.peers().get(1), delete);
     cluster.pass(15 * SECOND);

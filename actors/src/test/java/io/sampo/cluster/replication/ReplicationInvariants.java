@@ -53,7 +53,7 @@ final class ReplicationInvariants {
      * factor 1, both cases succeed.
      */
     boolean mayBeMissing() {
-      return write.alone || !write.options.await();
+      return write.alone || !write.options.write().await();
     }
 
     /** Returns true if all in-sync replicas must have the write by {@code nanos}. */
@@ -215,7 +215,7 @@ final class ReplicationInvariants {
    * #survives} still requires the write.
    */
   private boolean isLeftToAntiEntropy(Acknowledged write) {
-    return !write.write().options.await() && !write.leader().process.runs();
+    return !write.write().options.write().await() && !write.leader().process.runs();
   }
 
   /** Asserts that the final points reflect every acknowledged write. */

@@ -3,6 +3,8 @@ package io.sampo.cluster.replication;
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.points.UpdateFixtures;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.shard.model.ReplicaState;
@@ -81,7 +83,7 @@ class RetriedWriteSimTest {
     var responses = new ArrayList<CompletableFuture<Boolean>>();
     for (int id = 0; id < 40; id++) {
       var point = PointId.num(id);
-      var options = WriteOptions.WAIT.withIdempotencyKey("key-" + id);
+      var options = UpdateFixtures.withKey(UpdateFixtures.WAIT, "key-" + id);
       for (var entry : cluster.peers()) {
         responses.add(
             send(entry, upsert(point, UpdateMode.UPSERT), options)
@@ -109,7 +111,7 @@ class RetriedWriteSimTest {
       var edit =
           new UpdateRequest.SetPayload(
               Payload.EMPTY, new PointSelector.Ids(List.of(PointId.num(id))), null, null);
-      responses.add(send(entry, edit, WriteOptions.WAIT));
+      responses.add(send(entry, edit, UpdateFixtures.WAIT));
       cluster.pass(MILLI / 2);
     }
     cluster.peers().get(leader).crash();
@@ -129,18 +131,18 @@ class RetriedWriteSimTest {
     ReplicationSimulation.begin(cluster, 3, 1);
     var deposed = cluster.peers().getLast();
     var other = cluster.peers().getFirst();
-    var strong = new WriteOptions(true, Ordering.STRONG, null);
+    var strong = UpdateFixtures.options(true, Ordering.STRONG);
     var _ = send(deposed, insert(PointId.num(0)), strong);
     cluster.pass(SECOND);
 
     cluster.isolate(deposed);
-    var first = send(deposed, insert(POINT), strong.withIdempotencyKey("key"));
+    var first = send(deposed, insert(POINT), UpdateFixtures.withKey(strong, "key"));
     cluster.pass(4 * SECOND);
-    var winner = send(other, insert(POINT), WriteOptions.WAIT);
+    var winner = send(other, insert(POINT), UpdateFixtures.WAIT);
     cluster.pass(4 * SECOND);
     cluster.network().heal();
     new ConvergenceCheck(cluster).await();
-    var repeated = send(other, insert(POINT), strong.withIdempotencyKey("key"));
+    var repeated = send(other, insert(POINT), UpdateFixtures.withKey(strong, "key"));
     cluster.pass(2 * SECOND);
 
     assertThat(first).isCompletedExceptionally();
@@ -164,7 +166,7 @@ class RetriedWriteSimTest {
     leader.start();
     var responses = new ArrayList<CompletableFuture<UpdateResult>>();
     for (int id = 0; id < 10; id++) {
-      responses.add(send(entry, upsert(PointId.num(id), UpdateMode.UPSERT), WriteOptions.WAIT));
+      responses.add(send(entry, upsert(PointId.num(id), UpdateMode.UPSERT), UpdateFixtures.WAIT));
     }
     skewed.pass(7 * SECOND);
     assertThat(responses).allMatch(CompletableFuture::isCompletedExceptionally);
@@ -184,9 +186,9 @@ class RetriedWriteSimTest {
     var fast = byClock.getLast();
     var other = byClock.getFirst();
     ReplicationSimulation.begin(skewed, 3, 1);
-    var _ = send(fast, insert(PointId.num(0)), WriteOptions.WAIT);
+    var _ = send(fast, insert(PointId.num(0)), UpdateFixtures.WAIT);
     skewed.pass(16 * SECOND);
-    var keyed = WriteOptions.WAIT.withIdempotencyKey("key");
+    var keyed = UpdateFixtures.withKey(UpdateFixtures.WAIT, "key");
 
     skewed.isolate(fast);
     skewed.pass(2 * SECOND);
@@ -199,7 +201,7 @@ class RetriedWriteSimTest {
                 send(
                     other,
                     new UpdateRequest.Delete(new PointSelector.Ids(List.of(POINT)), null),
-                    WriteOptions.WAIT));
+                    UpdateFixtures.WAIT));
     skewed.pass(8 * SECOND);
     skewed.network().heal();
     var healing = new ConvergenceCheck(skewed);
@@ -218,7 +220,7 @@ class RetriedWriteSimTest {
     cluster.network().cut(leader.id(), entry.id());
     cluster.pass(1_200 * MILLI);
 
-    var response = send(entry, upsert(POINT, UpdateMode.UPSERT), WriteOptions.WAIT);
+    var response = send(entry, upsert(POINT, UpdateMode.UPSERT), UpdateFixtures.WAIT);
     cluster.pass(8 * SECOND);
 
     assertThat(leader.disk().points(SHARD).orElseThrow()).containsKey(POINT);
@@ -235,7 +237,7 @@ class RetriedWriteSimTest {
     cluster.pass(4 * SECOND);
 
     var response =
-        send(cluster.peers().getFirst(), upsert(POINT, UpdateMode.UPSERT), WriteOptions.WAIT);
+        send(cluster.peers().getFirst(), upsert(POINT, UpdateMode.UPSERT), UpdateFixtures.WAIT);
     cluster.pass(12 * SECOND);
 
     assertThat(response)
@@ -247,7 +249,7 @@ class RetriedWriteSimTest {
   @Test
   void aStrongLeaderStaysActiveWhenAnotherReplicaFails() {
     ReplicationSimulation.begin(cluster, 3, 3);
-    var strong = new WriteOptions(true, WriteOptions.Ordering.STRONG, null);
+    var strong = UpdateFixtures.options(true, WriteOptions.Ordering.STRONG);
     var entry = cluster.peers().getFirst();
     var leader = cluster.peers().getLast();
     var _ = send(entry, upsert(POINT, UpdateMode.UPSERT), strong);
@@ -275,7 +277,7 @@ class RetriedWriteSimTest {
   void aWriteToASilentLeaderEndsWhenTheClockIsSetBack() {
     ReplicationSimulation.begin(cluster, 3, 1);
     var entry = cluster.peers().getFirst();
-    var strong = new WriteOptions(true, WriteOptions.Ordering.STRONG, null);
+    var strong = UpdateFixtures.options(true, WriteOptions.Ordering.STRONG);
     cluster.isolate(cluster.peers().getLast());
 
     var response = send(entry, upsert(POINT, UpdateMode.UPSERT), strong);
@@ -298,7 +300,7 @@ class RetriedWriteSimTest {
             CollectionSetting.CONSISTENCY.key(),
             "linearizable"));
     var survivor = cluster.peers().getFirst();
-    var _ = send(survivor, insert(POINT), WriteOptions.WAIT);
+    var _ = send(survivor, insert(POINT), UpdateFixtures.WAIT);
     cluster.pass(SECOND);
     cluster.peers().get(1).crash();
     cluster.pass(4 * SECOND);
@@ -319,7 +321,7 @@ class RetriedWriteSimTest {
   }
 
   private static CompletableFuture<UpdateResult> send(
-      SimulatedPeer entry, UpdateRequest request, WriteOptions options) {
+      SimulatedPeer entry, UpdateRequest request, UpdateOptions options) {
     return entry.life().write(request, options).toCompletableFuture();
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
@@ -35,7 +36,6 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.Replicator;
@@ -181,7 +181,7 @@ final class SimulatedPeerProcess {
   }
 
   /** Handles a client's update. */
-  CompletionStage<UpdateResult> write(UpdateRequest request, WriteOptions options) {
+  CompletionStage<UpdateResult> write(UpdateRequest request, UpdateOptions options) {
     return CompletableFuture.completedFuture("c")
         .thenApply(routes::of)
         .thenCompose(target -> dispatcher.write(target, target.writers(null), request, options));

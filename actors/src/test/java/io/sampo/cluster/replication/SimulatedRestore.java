@@ -2,6 +2,7 @@ package io.sampo.cluster.replication;
 
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 
+import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.data.incarnation.RestoreIncarnation;
 import io.sampo.cluster.data.routing.ShardRouter;
@@ -79,7 +80,7 @@ final class SimulatedRestore {
     var point = PointId.num(FIRST_ID + random.nextInt(POINTS));
     var request =
         random.nextBoolean() ? delete(List.of(point)) : upsert(List.of(point), Payload.EMPTY);
-    var write = new ClientWrite(point, request, WriteOptions.WAIT, cluster.time().nowNanos());
+    var write = new ClientWrite(point, request, UpdateFixtures.WAIT, cluster.time().nowNanos());
     writes.add(write);
     cluster.writes().send(write);
   }

@@ -3,10 +3,11 @@ package io.sampo.cluster.replication;
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 
 import io.sampo.cluster.api.points.ReadOptions.Consistency;
+import io.sampo.cluster.api.points.UpdateFixtures;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.data.routing.ReadQuorum;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
@@ -64,7 +65,7 @@ final class SimulatedShardClients {
   /** Sends a weakly ordered upsert with {@code wait=true}. Completes with its response. */
   CompletableFuture<Boolean> upsert(SimulatedPeer entry) {
     var point = PointId.num(0);
-    return send(entry, point, upsert(point), WriteOptions.WAIT);
+    return send(entry, point, upsert(point), UpdateFixtures.WAIT);
   }
 
   private static UpdateRequest upsert(PointId point) {
@@ -80,7 +81,7 @@ final class SimulatedShardClients {
   }
 
   private CompletableFuture<Boolean> send(
-      SimulatedPeer entry, PointId point, UpdateRequest request, WriteOptions options) {
+      SimulatedPeer entry, PointId point, UpdateRequest request, UpdateOptions options) {
     var write = new ClientWrite(point, request, options, cluster.time().nowNanos());
     cluster.book().begin(write);
     return cluster.writes().send(entry, write);

@@ -30,8 +30,8 @@ final class CallInference {
         memory);
   }
 
-  static MessageLite withUsage(MessageLite response, InferenceContext context) {
-    if (context.tokens().isEmpty() || !(response instanceof Message known)) {
+  static MessageLite withUsage(MessageLite response, @Nullable InferenceContext context) {
+    if (context == null || context.tokens().isEmpty() || !(response instanceof Message known)) {
       return response;
     }
     var field = known.getDescriptorForType().findFieldByName("usage");

@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.MissingShards;
-import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.requests.RequestProfiler;
 import io.sampo.cluster.listener.ResponseMemoryReleaser;
@@ -115,7 +115,8 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
         .thenApply(
             message -> {
               var response =
-                  response(CallInference.withUsage(message, call.inference()), gzip, call);
+                  response(
+                      CallInference.withUsage(message, call.context().inference()), gzip, call);
               record(request, Status.Code.OK.value(), call.startedNanos(), collection);
               return response;
             })
@@ -243,23 +244,11 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
 
   private Call<Q> call(
       Q message, HttpRequest request, Rights rights, long startedNanos, Reservation memory) {
-    return new Call<>(
-        message,
-        rights,
-        GrpcTimeoutHeader.of(request),
-        header(request, "user-agent"),
-        header(request, ReadOptions.AFFINITY_HEADER),
-        method.access() == RequiredAccess.READ_SCOPED
-            ? MissingShards.ifAllowed(header(request, MissingShards.ALLOW_HEADER))
-            : null,
-        new RequestHeaders(
-            header(request, RequestHeaders.IDEMPOTENCY_KEY),
-            header(request, RequestHeaders.REQUIRE_CHANGE)),
-        startedNanos,
-        context.clock(),
-        null,
-        memory,
-        CallAudit.of(request),
+    Function<String, @Nullable String> header = name -> header(request, name);
+    var timeout = GrpcTimeoutHeader.of(request);
+    var headers = RequestHeaders.of(header);
+    boolean isPartial = method.access() == RequiredAccess.READ_SCOPED && headers.allowsPartial();
+    var profile =
         context
             .responses()
             .profiler()
@@ -267,9 +256,19 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
                 path,
                 method.collection().apply(message).orElse(null),
                 rights,
-                header(request, RequestProfiler.EXPLAIN_HEADER),
-                name -> header(request, name)),
-        CallInference.of(request, memory));
+                header.apply(RequestProfiler.EXPLAIN_HEADER),
+                header);
+    return new Call<>(
+        message,
+        new RequestContext(
+            rights, headers, memory, null, profile.root(), CallInference.of(request, memory)),
+        timeout,
+        header.apply("user-agent"),
+        isPartial ? MissingShards.create() : null,
+        startedNanos,
+        context.clock(),
+        CallAudit.of(request),
+        profile);
   }
 
   private static @Nullable String header(HttpRequest request, String name) {

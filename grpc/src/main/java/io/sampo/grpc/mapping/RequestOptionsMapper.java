@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ReadOptions.Consistency;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
@@ -31,18 +32,13 @@ public final class RequestOptionsMapper {
     var shorter =
         limit == null || (deadline != null && deadline.compareTo(limit) < 0) ? deadline : limit;
     var consistency = field(request, "read_consistency");
-    return new ReadOptions(
+    return call.context()
+        .beginRead(
             request.hasField(consistency)
                 ? consistency((Points.ReadConsistency) request.getField(consistency))
                 : null,
-            shorter,
-            call.affinity(),
-            call.rights().readable())
-        .chargedTo(call.usage())
-        .reserving(call.memory())
-        .partial(call.missing())
-        .within(call.profile().root())
-        .withInference(call.inference());
+            shorter)
+        .partial(call.missing());
   }
 
   private static Consistency consistency(Points.ReadConsistency consistency) {
@@ -68,14 +64,15 @@ public final class RequestOptionsMapper {
   }
 
   /** Returns the options of a point update, which also come from the call's metadata. */
-  public static WriteOptions update(Call<? extends Message> call) {
-    return call.writeHeaders().applyTo(write(call)).withInference(call.inference());
+  public static UpdateOptions update(Call<? extends Message> call) {
+    return UpdateOptions.of(write(call), call.context());
   }
 
   public static WriteOptions write(Call<? extends Message> call) {
     var request = call.message();
     var ordering = (Points.WriteOrdering) request.getField(field(request, "ordering"));
-    return new WriteOptions(
+    return call.context()
+        .beginWrite(
             (boolean) request.getField(field(request, "wait")),
             switch (ordering.getType()) {
               case Weak -> Ordering.WEAK;
@@ -85,9 +82,7 @@ public final class RequestOptionsMapper {
                   throw new InvalidArgumentException(
                       "invalid write ordering type value " + ordering.getTypeValue());
             },
-            timeout(request))
-        .chargedTo(call.usage())
-        .within(call.profile().root());
+            timeout(request));
   }
 
   private static @Nullable Duration timeout(Message request) {

@@ -2,7 +2,6 @@ package io.sampo.grpc.services;
 
 import com.google.protobuf.Message;
 import io.sampo.cluster.api.access.RequiredAccess;
-import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.grpc.call.Call;
@@ -27,7 +26,6 @@ import io.sampo.storage.model.UpdateResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * The methods of {@code qdrant.Points} that write, get, scroll and count points, and manage payload
@@ -35,17 +33,16 @@ import java.util.function.Function;
  */
 public final class PointsService {
   private final CollectionsApi collections;
-  private final Function<Rights, PointsApi> apis;
+  private final PointsApi points;
 
-  private PointsService(CollectionsApi collections, Function<Rights, PointsApi> apis) {
+  private PointsService(CollectionsApi collections, PointsApi points) {
     this.collections = collections;
-    this.apis = apis;
+    this.points = points;
   }
 
-  /** Returns the methods; {@code apis} gives the points API for the rights of a client. */
-  public static List<GrpcMethod> methods(
-      CollectionsApi collections, Function<Rights, PointsApi> apis) {
-    var service = new PointsService(collections, apis);
+  /** Returns the methods. They admit tenant tokens, which {@code points} must restrict. */
+  public static List<GrpcMethod> methods(CollectionsApi collections, PointsApi points) {
+    var service = new PointsService(collections, points);
     return List.of(
         new GrpcMethod.Unary<>(
             PointsGrpc.getUpsertMethod().getFullMethodName(),
@@ -162,7 +159,7 @@ public final class PointsService {
     PointRequestValidator.updateBatch(m);
     var updates = UpdateMapper.batch(m);
     updates.forEach(call.audit()::add);
-    return apis.apply(call.rights())
+    return points
         .updateBatch(m.getCollectionName(), updates, RequestOptionsMapper.update(call))
         .thenApply(
             results ->
@@ -223,9 +220,7 @@ public final class PointsService {
   private CompletionStage<PointsOperationResponse> update(
       Call<? extends Message> call, String collection, UpdateRequest operation) {
     call.audit().add(operation);
-    return changed(
-        call,
-        apis.apply(call.rights()).update(collection, operation, RequestOptionsMapper.update(call)));
+    return changed(call, points.update(collection, operation, RequestOptionsMapper.update(call)));
   }
 
   /** Builds an update's response. Its {@code usage} is empty unless usage reporting is on. */
@@ -243,9 +238,8 @@ public final class PointsService {
   private CompletionStage<Points.GetResponse> get(Call<Points.GetPoints> call) {
     var m = call.message();
     PointRequestValidator.get(m);
-    return apis.apply(call.rights())
-        .retrieve(
-            m.getCollectionName(), ReadRequestMapper.retrieve(m), RequestOptionsMapper.read(call))
+    return points
+        .read(m.getCollectionName(), ReadRequestMapper.retrieve(m), RequestOptionsMapper.read(call))
         .thenApply(
             records ->
                 VectorOutputFormat.ofRecords(
@@ -261,8 +255,8 @@ public final class PointsService {
   private CompletionStage<Points.ScrollResponse> scroll(Call<Points.ScrollPoints> call) {
     var m = call.message();
     PointRequestValidator.scroll(m);
-    return apis.apply(call.rights())
-        .scroll(m.getCollectionName(), ReadRequestMapper.scroll(m), RequestOptionsMapper.read(call))
+    return points
+        .read(m.getCollectionName(), ReadRequestMapper.scroll(m), RequestOptionsMapper.read(call))
         .thenApply(
             page ->
                 VectorOutputFormat.ofRecords(
@@ -274,8 +268,8 @@ public final class PointsService {
   private CompletionStage<Points.CountResponse> count(Call<Points.CountPoints> call) {
     var m = call.message();
     PointRequestValidator.count(m);
-    return apis.apply(call.rights())
-        .count(m.getCollectionName(), ReadRequestMapper.count(m), RequestOptionsMapper.read(call))
+    return points
+        .read(m.getCollectionName(), ReadRequestMapper.count(m), RequestOptionsMapper.read(call))
         .thenApply(
             count ->
                 Points.CountResponse.newBuilder()

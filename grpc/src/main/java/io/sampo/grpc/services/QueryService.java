@@ -3,11 +3,11 @@ package io.sampo.grpc.services;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.sampo.cluster.api.access.RequiredAccess;
-import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.DistanceMatrix;
 import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.LegacyQueryValidator;
 import io.sampo.cluster.api.points.PointGroup;
+import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
@@ -31,15 +31,15 @@ import java.util.function.Function;
 
 /** The methods of {@code qdrant.Points} that search, group, facet and compute distance matrices. */
 public final class QueryService {
-  private final Function<Rights, PointsApi> apis;
+  private final PointsApi points;
 
-  private QueryService(Function<Rights, PointsApi> apis) {
-    this.apis = apis;
+  private QueryService(PointsApi points) {
+    this.points = points;
   }
 
-  /** Returns the methods; {@code apis} gives the points API for the rights of a client. */
-  public static List<GrpcMethod> methods(Function<Rights, PointsApi> apis) {
-    var service = new QueryService(apis);
+  /** Returns the methods. They admit tenant tokens, which {@code points} must restrict. */
+  public static List<GrpcMethod> methods(PointsApi points) {
+    var service = new QueryService(points);
     return List.of(
         GrpcMethod.unary(RequiredAccess.READ_SCOPED, PointsGrpc.getQueryMethod(), service::query),
         GrpcMethod.unary(
@@ -76,8 +76,8 @@ public final class QueryService {
             service::offsets));
   }
 
-  private static LegacyQueryValidator validator(Call<?> call) {
-    return new LegacyQueryValidator(call.rights().readable());
+  private static <S extends PointRead.Search<?>> S checkLegacy(Call<?> call, S request) {
+    return LegacyQueryValidator.check(request, call.rights());
   }
 
   // Single queries.
@@ -110,7 +110,7 @@ public final class QueryService {
     return hits(
         call,
         m.getCollectionName(),
-        validator(call).check(LegacyQueryMapper.recommend(m)),
+        checkLegacy(call, LegacyQueryMapper.recommend(m)),
         hits ->
             Points.RecommendResponse.newBuilder()
                 .addAllResult(hits)
@@ -124,7 +124,7 @@ public final class QueryService {
     return hits(
         call,
         m.getCollectionName(),
-        validator(call).check(LegacyQueryMapper.discover(m)),
+        checkLegacy(call, LegacyQueryMapper.discover(m)),
         hits ->
             Points.DiscoverResponse.newBuilder()
                 .addAllResult(hits)
@@ -137,8 +137,8 @@ public final class QueryService {
       String collection,
       QueryRequest query,
       Function<List<Points.ScoredPoint>, A> buildResponse) {
-    return apis.apply(call.rights())
-        .query(collection, query, RequestOptionsMapper.read(call))
+    return points
+        .read(collection, query, RequestOptionsMapper.read(call))
         .thenApply(
             hits ->
                 VectorOutputFormat.ofHits(
@@ -184,12 +184,10 @@ public final class QueryService {
     return batch(
         call,
         m.getCollectionName(),
-        new QueryBatchRequest(
-            validator(call)
-                .check(
-                    m.getRecommendPointsList().stream()
-                        .map(LegacyQueryMapper::recommend)
-                        .toList())),
+        checkLegacy(
+            call,
+            new QueryBatchRequest(
+                m.getRecommendPointsList().stream().map(LegacyQueryMapper::recommend).toList())),
         results ->
             Points.RecommendBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -204,10 +202,10 @@ public final class QueryService {
     return batch(
         call,
         m.getCollectionName(),
-        new QueryBatchRequest(
-            validator(call)
-                .check(
-                    m.getDiscoverPointsList().stream().map(LegacyQueryMapper::discover).toList())),
+        checkLegacy(
+            call,
+            new QueryBatchRequest(
+                m.getDiscoverPointsList().stream().map(LegacyQueryMapper::discover).toList())),
         results ->
             Points.DiscoverBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -220,14 +218,14 @@ public final class QueryService {
       String collection,
       QueryBatchRequest queries,
       Function<List<Points.BatchResult>, A> buildResponse) {
-    return apis.apply(call.rights())
-        .queryBatch(collection, queries, RequestOptionsMapper.read(call))
+    return points
+        .read(collection, queries, RequestOptionsMapper.read(call))
         .thenApply(
             batch ->
                 VectorOutputFormat.ofBatch(
                     call,
-                    batch.stream().map(QueryResult::hits).toList(),
-                    form -> buildResponse.apply(ResultMapper.batch(batch, form))));
+                    batch.items().stream().map(QueryResult::hits).toList(),
+                    form -> buildResponse.apply(ResultMapper.batch(batch.items(), form))));
   }
 
   // Grouped queries.
@@ -269,7 +267,7 @@ public final class QueryService {
     return groups(
         call,
         m.getCollectionName(),
-        validator(call).check(AggregationMapper.groups(m)),
+        checkLegacy(call, AggregationMapper.groups(m)),
         result ->
             Points.RecommendGroupsResponse.newBuilder()
                 .setResult(result)
@@ -282,10 +280,11 @@ public final class QueryService {
       String collection,
       GroupRequest request,
       Function<Points.GroupsResult, A> buildResponse) {
-    return apis.apply(call.rights())
-        .queryGroups(collection, request, RequestOptionsMapper.read(call))
+    return points
+        .read(collection, request, RequestOptionsMapper.read(call))
         .thenApply(
-            groups -> {
+            result -> {
+              var groups = result.items();
               ResponseHeapEstimator.reserveGroups(call.memory(), groups);
               return VectorOutputFormat.ofBatch(
                   call,
@@ -299,8 +298,8 @@ public final class QueryService {
   private CompletionStage<Points.FacetResponse> facet(Call<Points.FacetCounts> call) {
     var m = call.message();
     SearchRequestValidator.facet(m);
-    return apis.apply(call.rights())
-        .facet(m.getCollectionName(), AggregationMapper.facet(m), RequestOptionsMapper.read(call))
+    return points
+        .read(m.getCollectionName(), AggregationMapper.facet(m), RequestOptionsMapper.read(call))
         .thenApply(hits -> ResponseHeapEstimator.reserveFacet(call.memory(), hits))
         .thenApply(
             hits ->
@@ -337,8 +336,7 @@ public final class QueryService {
   private CompletionStage<DistanceMatrix> matrix(Call<Points.SearchMatrixPoints> call) {
     var m = call.message();
     SearchRequestValidator.matrix(m);
-    return apis.apply(call.rights())
-        .matrix(
-            m.getCollectionName(), AggregationMapper.matrix(m), RequestOptionsMapper.read(call));
+    return points.read(
+        m.getCollectionName(), AggregationMapper.matrix(m), RequestOptionsMapper.read(call));
   }
 }

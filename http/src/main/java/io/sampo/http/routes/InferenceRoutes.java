@@ -36,7 +36,7 @@ public final class InferenceRoutes {
   private CompletionStage<RestResponse> describe(RestCall call) {
     var probe = RequestBodyParser.read(call, (json, _) -> readProbe(json));
     return RestResponseFactory.later(
-        api.embed(probe, call.inference()).thenApply(ModelShape::of), ApiJson::write);
+        api.embed(probe, call.context().inference()).thenApply(ModelShape::of), ApiJson::write);
   }
 
   private static InferenceInput readProbe(Json json) {

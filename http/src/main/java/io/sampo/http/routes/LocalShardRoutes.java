@@ -1,11 +1,12 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.request.PointReadRequestReader;
-import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.PagedResultWriter;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
@@ -20,34 +21,18 @@ public final class LocalShardRoutes {
 
   public static List<Route> of(PointsApi points) {
     return List.of(
-        read(
-            points,
-            "",
-            PointReadRequestReader::retrieve,
-            PointsApi::retrievePages,
-            PagedResultWriter::records),
-        read(
-            points,
-            "/scroll",
-            PointReadRequestReader::scroll,
-            PointsApi::scrollPages,
-            PagedResultWriter::scroll),
-        read(
-            points,
-            "/count",
-            PointReadRequestReader::count,
-            PointsApi::count,
-            count -> JsonFragmentWriter.of(out -> CollectionInfoWriter.count(count, out))));
+        read(points, "", PointReadRequestReader::retrieve, PagedResultWriter::records),
+        read(points, "/scroll", PointReadRequestReader::scroll, PagedResultWriter::scroll),
+        read(points, "/count", PointReadRequestReader::count, PointRoutes::count));
   }
 
   private record Body<Q>(Q request, @Nullable ShardId owner) {}
 
-  private static <Q, A> Route read(
+  private static <R> Route read(
       PointsApi points,
       String path,
-      RequestBodyParser.Parser<Q> parser,
-      PointRoutes.Finder<Q, A> finder,
-      Function<A, JsonFragmentWriter> writer) {
+      RequestBodyParser.Parser<PointRead<R>> parser,
+      Function<ResultPage<R>, JsonFragmentWriter> writer) {
     return Route.withBody(
         RequiredAccess.READ,
         "POST",
@@ -64,7 +49,7 @@ public final class LocalShardRoutes {
                           parser.read(json, at), PointReadRequestReader.hashRingFilter(json)));
           var local = options.restrictedTo(new ReadOptions.LocalShard(shard, body.owner()));
           return PointRoutes.pages(
-              finder.find(points, collection, body.request(), local).thenApply(writer), local);
+              points.readPages(collection, body.request(), local).thenApply(writer), local);
         });
   }
 }

@@ -1,14 +1,13 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.api.access.RequiredAccess;
-import io.sampo.cluster.api.access.Rights;
-import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.LegacyQueryValidator;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.request.AggregationRequestReader;
 import io.sampo.http.json.request.LegacySearchReader;
@@ -27,21 +26,22 @@ import io.sampo.storage.model.VectorSelector;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The endpoints that update, read and search points. */
 public final class PointRoutes {
   private static final String ONE = "/collections/{collection_name}";
   private static final String POINTS = ONE + "/points";
 
-  private final Function<Rights, PointsApi> apis;
+  private final PointsApi points;
 
-  private PointRoutes(Function<Rights, PointsApi> apis) {
-    this.apis = apis;
+  private PointRoutes(PointsApi points) {
+    this.points = points;
   }
 
-  /** Returns the routes; {@code apis} gives the points API for the rights of a client. */
-  public static List<Route> of(Function<Rights, PointsApi> apis) {
-    var routes = new PointRoutes(apis);
+  /** Returns the routes. They admit tenant tokens, which {@code points} must restrict. */
+  public static List<Route> of(PointsApi points) {
+    var routes = new PointRoutes(points);
     return List.of(
         routes.update("PUT", "", PointUpdateRequestReader::upsert),
         routes.update("POST", "/delete", PointUpdateRequestReader::delete),
@@ -55,50 +55,38 @@ public final class PointRoutes {
             RequiredAccess.CHANGE_POINTS, "POST", POINTS + "/batch", routes::updateBatch),
         Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", POINTS + "/{id}", routes::get),
         Route.withBody(RequiredAccess.READ_SCOPED, "POST", POINTS, routes::retrieve),
+        routes.read(POINTS + "/scroll", PointReadRequestReader::scroll, PagedResultWriter::scroll),
+        routes.read(POINTS + "/count", PointReadRequestReader::count, PointRoutes::count),
+        routes.read(POINTS + "/query", QueryReader::query, PagedResultWriter::query),
+        routes.read(POINTS + "/query/batch", QueryReader::batch, PagedResultWriter::queries),
         routes.read(
-            "/scroll",
-            PointReadRequestReader::scroll,
-            PointsApi::scrollPages,
-            PagedResultWriter::scroll),
-        routes.read(
-            "/count",
-            PointReadRequestReader::count,
-            PointsApi::count,
-            count -> JsonFragmentWriter.of(out -> CollectionInfoWriter.count(count, out))),
-        routes.read("/query", QueryReader::query, PointsApi::queryPages, PagedResultWriter::query),
-        routes.read(
-            "/query/batch",
-            QueryReader::batch,
-            PointsApi::queryBatchPages,
-            PagedResultWriter::queries),
-        routes.read(
-            "/query/groups",
+            POINTS + "/query/groups",
             AggregationRequestReader::queryGroups,
-            PointsApi::queryGroupsPages,
             PagedResultWriter::groups),
-        routes.groups("/search/groups", AggregationRequestReader::searchGroups),
-        routes.groups("/recommend/groups", AggregationRequestReader::recommendGroups),
+        routes.legacy(
+            "/search/groups", AggregationRequestReader::searchGroups, PagedResultWriter::groups),
+        routes.legacy(
+            "/recommend/groups",
+            AggregationRequestReader::recommendGroups,
+            PagedResultWriter::groups),
         routes.read(
-            "/search/matrix/pairs",
+            POINTS + "/search/matrix/pairs",
             AggregationRequestReader::matrix,
-            PointsApi::matrixPages,
             PagedResultWriter::pairs),
         routes.read(
-            "/search/matrix/offsets",
+            POINTS + "/search/matrix/offsets",
             AggregationRequestReader::matrix,
-            PointsApi::matrixPages,
             PagedResultWriter::offsets),
-        routes.found(
+        routes.read(
             ONE + "/facet",
             AggregationRequestReader::facet,
-            PointsApi::facet,
-            PagedResultWriter::facet),
-        routes.search("/search", LegacySearchReader::search),
-        routes.searchBatch("/search/batch", LegacySearchReader::searchBatch),
-        routes.search("/recommend", LegacySearchReader::recommend),
-        routes.searchBatch("/recommend/batch", LegacySearchReader::recommendBatch),
-        routes.search("/discover", LegacySearchReader::discover),
-        routes.searchBatch("/discover/batch", LegacySearchReader::discoverBatch));
+            page -> PagedResultWriter.facet(page.content())),
+        routes.legacy("/search", LegacySearchReader::search, PagedResultWriter::hits),
+        routes.legacyBatch("/search/batch", LegacySearchReader::searchBatch),
+        routes.legacy("/recommend", LegacySearchReader::recommend, PagedResultWriter::hits),
+        routes.legacyBatch("/recommend/batch", LegacySearchReader::recommendBatch),
+        routes.legacy("/discover", LegacySearchReader::discover, PagedResultWriter::hits),
+        routes.legacyBatch("/discover/batch", LegacySearchReader::discoverBatch));
   }
 
   private Route update(String method, String path, PointUpdateRequestReader.Parser form) {
@@ -112,8 +100,7 @@ public final class PointRoutes {
           var request = RequestBodyParser.stream(call, form::read);
           call.audit().add(request);
           return RestResponseFactory.later(
-              apis.apply(call.rights()).update(collection, request, options),
-              PointJsonWriter::result);
+              points.update(collection, request, options), PointJsonWriter::result);
         });
   }
 
@@ -123,92 +110,69 @@ public final class PointRoutes {
     var requests = RequestBodyParser.stream(call, PointUpdateRequestReader::batch);
     requests.forEach(call.audit()::add);
     return RestResponseFactory.later(
-        apis.apply(call.rights()).updateBatch(collection, requests, options),
-        PointJsonWriter::results);
+        points.updateBatch(collection, requests, options), PointJsonWriter::results);
   }
 
-  /** Runs a read request on a collection. */
-  @FunctionalInterface
-  interface Finder<Q, A> {
-    CompletionStage<A> find(PointsApi points, String collection, Q request, ReadOptions options);
-  }
-
-  private <Q, A> Route read(
+  private <R> Route read(
       String path,
-      RequestBodyParser.Parser<Q> form,
-      Finder<Q, A> finder,
-      Function<A, JsonFragmentWriter> writer) {
-    return found(POINTS + path, form, finder, writer);
-  }
-
-  private <Q, A> Route found(
-      String path,
-      RequestBodyParser.Parser<Q> form,
-      Finder<Q, A> finder,
-      Function<A, JsonFragmentWriter> writer) {
+      RequestBodyParser.Parser<PointRead<R>> form,
+      Function<ResultPage<R>, JsonFragmentWriter> writer) {
     return Route.withBody(
-        RequiredAccess.READ_SCOPED, "POST", path, call -> respond(call, form, finder, writer));
+        RequiredAccess.READ_SCOPED,
+        "POST",
+        path,
+        call -> respond(call, () -> RequestBodyParser.read(call, form), writer));
   }
 
-  private <Q, A> CompletionStage<RestResponse> respond(
-      RestCall call,
-      RequestBodyParser.Parser<Q> form,
-      Finder<Q, A> finder,
-      Function<A, JsonFragmentWriter> writer) {
-    var collection = RequestParamParser.collection(call);
-    var options =
-        RequestParamParser.readOptions(call).partial(RequestParamParser.missingShards(call));
-    var request = RequestBodyParser.read(call, form);
-    return pages(
-        finder.find(apis.apply(call.rights()), collection, request, options).thenApply(writer),
-        options);
+  private <R> Route legacy(
+      String path,
+      RequestBodyParser.Parser<PointRead.Search<R>> form,
+      Function<ResultPage<R>, JsonFragmentWriter> writer) {
+    return Route.withBody(
+        RequiredAccess.READ_SCOPED,
+        "POST",
+        POINTS + path,
+        call ->
+            respond(
+                call,
+                () -> LegacyQueryValidator.check(RequestBodyParser.read(call, form), call.rights()),
+                writer));
+  }
+
+  private Route legacyBatch(String path, RequestBodyParser.Parser<List<QueryRequest>> form) {
+    return legacy(
+        path,
+        (json, at) -> new QueryBatchRequest(form.read(json, at)),
+        PagedResultWriter::hitLists);
   }
 
   private CompletionStage<RestResponse> retrieve(RestCall call) {
     return respond(
         call,
-        PointReadRequestReader::retrieve,
-        PointsApi::retrievePages,
+        () -> RequestBodyParser.read(call, PointReadRequestReader::retrieve),
         RequestParamParser.bool(call, "hash_vectors")
             ? PagedResultWriter::hashedRecords
             : PagedResultWriter::records);
   }
 
-  private Route search(String path, RequestBodyParser.Parser<QueryRequest> form) {
-    return read(
-        path,
-        form,
-        (points, collection, query, options) ->
-            points.queryPages(collection, validator(options).check(query), options),
-        PagedResultWriter::hits);
+  /** Runs a read. An error in its path or query precedes one in its body. */
+  private <R> CompletionStage<RestResponse> respond(
+      RestCall call,
+      Supplier<PointRead<R>> body,
+      Function<ResultPage<R>, JsonFragmentWriter> writer) {
+    var collection = RequestParamParser.collection(call);
+    var options =
+        RequestParamParser.readOptions(call).partial(RequestParamParser.missingShards(call));
+    return pages(points.readPages(collection, body.get(), options).thenApply(writer), options);
   }
 
-  private Route searchBatch(String path, RequestBodyParser.Parser<List<QueryRequest>> form) {
-    return read(
-        path,
-        form,
-        (points, collection, queries, options) ->
-            points.queryBatchPages(
-                collection, new QueryBatchRequest(validator(options).check(queries)), options),
-        PagedResultWriter::hitLists);
-  }
-
-  private Route groups(String path, RequestBodyParser.Parser<GroupRequest> form) {
-    return read(
-        path,
-        form,
-        (points, collection, request, options) ->
-            points.queryGroupsPages(collection, validator(options).check(request), options),
-        PagedResultWriter::groups);
-  }
-
-  private static LegacyQueryValidator validator(ReadOptions options) {
-    return new LegacyQueryValidator(options.readable());
+  static JsonFragmentWriter count(ResultPage<Long> count) {
+    return JsonFragmentWriter.of(out -> CollectionInfoWriter.count(count.content(), out));
   }
 
   static CompletionStage<RestResponse> pages(
       CompletionStage<JsonFragmentWriter> result, ReadOptions options) {
-    var memory = options.memory();
+    var memory = options.context().memory();
     return result.thenApply(first -> new RestResponse.Pages(first, memory, options.missing()));
   }
 
@@ -218,8 +182,7 @@ public final class PointRoutes {
     var id = id(call.variable("id"));
     var request =
         new PointRead.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.ALL, null);
-    var points = apis.apply(call.rights());
-    var found = points.retrieve(collection, request, options).thenApply(list -> only(list, id));
+    var found = points.read(collection, request, options).thenApply(list -> only(list, id));
     return pages(
         found.thenApply(point -> JsonFragmentWriter.of(out -> PointJsonWriter.record(point, out))),
         options);

@@ -4,6 +4,7 @@ import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ReadOptions.Consistency;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestError.Part;
@@ -105,14 +106,13 @@ final class RequestParamParser {
     boolean await = bool(call, "wait");
     var ordering = ordering(call);
     var seconds = seconds(call);
-    return new WriteOptions(await, ordering, seconds == null ? null : Duration.ofSeconds(seconds))
-        .chargedTo(call.usage())
-        .within(call.profile());
+    return call.context()
+        .beginWrite(await, ordering, seconds == null ? null : Duration.ofSeconds(seconds));
   }
 
   /** Returns the options of a point update, which also come from headers. */
-  static WriteOptions updateOptions(RestCall call) {
-    return call.writeHeaders().applyTo(writeOptions(call)).withInference(call.inference());
+  static UpdateOptions updateOptions(RestCall call) {
+    return UpdateOptions.of(writeOptions(call), call.context());
   }
 
   /** Returns the read options. As in Qdrant, a timeout of zero is a format error here. */
@@ -122,23 +122,17 @@ final class RequestParamParser {
     if (seconds != null && seconds == 0) {
       throw malformed(Part.QUERY, "invalid value: integer `0`, expected a nonzero u64");
     }
-    return new ReadOptions(
-            consistency,
-            seconds == null ? null : Duration.ofSeconds(seconds),
-            call.affinity(),
-            call.rights().readable())
-        .chargedTo(call.usage())
-        .reserving(call.memory())
-        .within(call.profile())
-        .withInference(call.inference());
+    return call.context()
+        .beginRead(consistency, seconds == null ? null : Duration.ofSeconds(seconds));
   }
 
   /** Returns a collector if the client allows partial results. The query overrides the header. */
   static @Nullable MissingShards missingShards(RestCall call) {
-    if (call.query().containsKey("allow_partial")) {
-      return bool(call, "allow_partial") ? MissingShards.create() : null;
-    }
-    return MissingShards.ifAllowed(call.allowPartial());
+    boolean allowed =
+        call.query().containsKey("allow_partial")
+            ? bool(call, "allow_partial")
+            : call.context().headers().allowsPartial();
+    return allowed ? MissingShards.create() : null;
   }
 
   /** Returns a boolean query parameter, false by default. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
@@ -21,8 +20,6 @@ import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.http.FakeCluster;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.ProfileStep;
-import io.sampo.storage.model.Reservation;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.time.Instant;
@@ -321,21 +318,12 @@ class ClusterRoutesTest {
     var parsed = ParsedRequestUri.parse(target);
     var match = router.find(method, parsed.segments()).orElseThrow();
     var call =
-        new RestCall(
+        RestCalls.of(
             match.variables(),
             parsed.query(),
             contentType,
-            rights,
-            null,
-            null,
-            RequestHeaders.NONE,
-            body.getBytes(UTF_8),
-            MultipartUpload.NONE,
-            null,
-            Reservation.UNLIMITED,
-            RequestAudit.NONE,
-            ProfileStep.NONE,
-            null);
+            body,
+            RestCalls.context(rights, RequestHeaders.NONE));
     var response = match.route().endpoint().handle(call).toCompletableFuture().join();
     return switch (response) {
       case RestResponse.Result(var result) -> new String(result.toBytes(), UTF_8);

@@ -3,9 +3,11 @@ package io.sampo.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.api.points.MissingShards;
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ReadOptions.Consistency;
+import io.sampo.cluster.api.points.RequestContext;
+import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.shard.model.WriteOptions;
 import java.time.Duration;
 import java.util.HashMap;
@@ -59,7 +61,7 @@ class RequestParamParserTest {
     assertThatThrownBy(() -> RequestParamParser.timeout(query("timeout", "-1")))
         .hasMessageContaining("invalid digit found in string");
     assertThat(RequestParamParser.readOptions(query("timeout", "7")))
-        .isEqualTo(new ReadOptions(null, Duration.ofSeconds(7)));
+        .isEqualTo(new ReadOptions(null, Duration.ofSeconds(7), RequestContext.INTERNAL));
     assertThat(RequestParamParser.timeout(query("timeout", "18446744073709551615"))).isPositive();
   }
 
@@ -79,17 +81,21 @@ class RequestParamParserTest {
     assertThat(RequestParamParser.missingShards(query())).isNull();
     assertThat(RequestParamParser.missingShards(query("allow_partial", "false"))).isNull();
     assertThat(RequestParamParser.missingShards(query("allow_partial", "true"))).isNotNull();
-    assertThat(MissingShards.ifAllowed("False")).isNull();
-    assertThat(MissingShards.ifAllowed("True")).isNotNull();
-    assertThatThrownBy(() -> MissingShards.ifAllowed("1"))
+    assertThat(RequestParamParser.missingShards(header("x-sampo-allow-partial", "False"))).isNull();
+    assertThat(RequestParamParser.missingShards(header("x-sampo-allow-partial", "True")))
+        .isNotNull();
+    assertThatThrownBy(() -> RequestParamParser.missingShards(header("x-sampo-allow-partial", "1")))
         .hasMessageContaining("`true` or `false`");
   }
 
   @Test
   void readsMayPreferReplicasByAffinity() {
-    var call = new RestCall(Map.of(), Map.of("timeout", "7"), "", "session 5", new byte[0]);
-    assertThat(RequestParamParser.readOptions(call))
-        .isEqualTo(new ReadOptions(null, Duration.ofSeconds(7), "session 5", null));
+    var options =
+        RequestParamParser.readOptions(
+            header("x-qdrant-route-affinity", "session 5", "timeout", "7"));
+
+    assertThat(options.context().headers().affinity()).isEqualTo("session 5");
+    assertThat(options).isEqualTo(new ReadOptions(null, Duration.ofSeconds(7), options.context()));
   }
 
   @Test
@@ -99,12 +105,17 @@ class RequestParamParserTest {
         .hasMessage("Deserialize error in path parameters: Invalid json path: 'a b'");
   }
 
+  private static RestCall header(String name, String value, String... query) {
+    var headers = RequestHeaders.of(Map.of(name, value)::get);
+    return RestCalls.of(Map.of(), map(query), "", "", RestCalls.context(Rights.ALL, headers));
+  }
+
   private static RestCall query(String... pairs) {
-    return new RestCall(Map.of(), map(pairs), "", null, new byte[0]);
+    return RestCalls.of(Map.of(), map(pairs), "", "", RequestContext.INTERNAL);
   }
 
   private static RestCall path(String... pairs) {
-    return new RestCall(map(pairs), Map.of(), "", null, new byte[0]);
+    return RestCalls.of(map(pairs), Map.of(), "", "", RequestContext.INTERNAL);
   }
 
   private static Map<String, String> map(String... pairs) {

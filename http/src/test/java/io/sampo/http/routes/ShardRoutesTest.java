@@ -12,6 +12,7 @@ import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
+import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.http.FakeCluster;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Condition;
@@ -306,8 +307,8 @@ class ShardRoutesTest {
     var parsed = ParsedRequestUri.parse("/collections/c" + words[1]);
     var match = router.find(words[0], parsed.segments()).orElseThrow();
     var call =
-        new RestCall(
-            match.variables(), parsed.query(), "application/json", null, body.getBytes(UTF_8));
+        RestCalls.of(
+            match.variables(), parsed.query(), "application/json", body, RequestContext.INTERNAL);
     return match.route().endpoint().handle(call).toCompletableFuture().join()
             instanceof RestResponse.Result(var json)
         ? new String(json.toBytes(), UTF_8)

@@ -1,5 +1,9 @@
 package io.sampo.storage.model;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
 /** Carries a {@link Rejection} through a future or out of a parser. Has no stack trace. */
 public class RejectedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -1,6 +1,7 @@
 package io.sampo.storage.model;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**

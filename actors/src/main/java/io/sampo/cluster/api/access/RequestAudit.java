@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.access;
 
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;

@@ -1,7 +1,5 @@
 package io.sampo.cluster.api.access;
 
-import io.sampo.cluster.api.points.TenantPointsApi;
-
 /** The permission that a request requires. Every REST route and gRPC method declares one. */
 public enum RequiredAccess {
   /** Requires no authentication: health checks and version information. */
@@ -22,7 +20,7 @@ public enum RequiredAccess {
   INSPECT(false, false, true),
   /**
    * Requires write access to the points of a collection or of some of its shard keys. The endpoint
-   * must write through {@link TenantPointsApi}.
+   * must write through {@code TenantPointsApi}.
    */
   CHANGE_POINTS(true, false, false),
   /** Requires write access to a collection's indexes, vector names and snapshots. */

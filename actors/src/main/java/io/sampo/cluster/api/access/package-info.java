@@ -1,6 +1,7 @@
 /**
  * Authentication and authorization shared by REST and gRPC: API keys, JWTs and per-request
- * permissions. Independent of both protocols.
+ * permissions. It knows neither protocol, nor the points API. Start with {@link
+ * io.sampo.cluster.api.access.Rights}.
  */
 @NullMarked
 package io.sampo.cluster.api.access;

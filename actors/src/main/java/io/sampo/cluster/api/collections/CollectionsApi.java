@@ -1,6 +1,5 @@
 package io.sampo.cluster.api.collections;
 
-import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
@@ -22,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * The collection operations shared by REST and gRPC. Callers validate ranges and names first;
  * futures fail with {@link io.sampo.storage.model.RejectedException}. Every method except {@link
  * #delete} accepts an alias as the collection name. Thread-safe.
- *
- * @see PointsApi
  */
 public interface CollectionsApi {
   /** Returns the names of all collections in ascending order. */

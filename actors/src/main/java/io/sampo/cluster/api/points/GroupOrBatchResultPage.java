@@ -3,8 +3,8 @@ package io.sampo.cluster.api.points;
 import java.util.List;
 
 /**
- * One page of a streamed response whose items are groups or the results of batched queries. The
- * hits of one item may be split across pages.
+ * The groups of a query or the results of batched queries, or one page of them. The hits of one
+ * item may be split across pages.
  *
  * @param continues true if the next page's first item continues this page's last item
  */

@@ -1,7 +1,6 @@
 package io.sampo.cluster.api.points;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.UpdateRequest;
@@ -37,7 +36,7 @@ public interface InferenceApi {
    * empty if they have none.
    */
   Optional<CompletionStage<List<UpdateRequest>>> resolveUpdates(
-      CollectionParams collection, List<UpdateRequest> updates, WriteOptions options);
+      CollectionParams collection, List<UpdateRequest> updates, UpdateOptions options);
 
   /**
    * Returns the queries with their pending vectors embedded and their rerankers bound, or empty if

@@ -1,31 +1,21 @@
 package io.sampo.cluster.api.points;
 
+import io.sampo.cluster.api.access.Rights;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that legacy recommend and discover requests have examples. As in Qdrant, a forbidden
- * lookup is reported first. Each method returns its argument.
- *
- * @param readable the collections that the client may read, or {@code null} for all
+ * lookup is reported first.
  */
-public record LegacyQueryValidator(@Nullable Set<String> readable) {
-  public QueryRequest check(QueryRequest request) {
-    return check(List.of(request)).getFirst();
-  }
+public final class LegacyQueryValidator {
+  private LegacyQueryValidator() {}
 
-  public List<QueryRequest> check(List<QueryRequest> requests) {
-    new LookupAccess(readable).check(requests);
-    requests.forEach(request -> requireExamples(request.query()));
-    return requests;
-  }
-
-  public GroupRequest check(GroupRequest request) {
-    new LookupAccess(readable).check(request);
-    requireExamples(request.query().query());
+  /** Returns the request, or throws its error. */
+  public static <S extends PointRead.Search<?>> S check(S request, Rights rights) {
+    LookupAccess.check(request, rights);
+    request.queries().forEach(query -> requireExamples(query.query()));
     return request;
   }
 

@@ -10,4 +10,5 @@ public record MatrixRequest(
     int limit,
     @Nullable Filter filter,
     String using,
-    @Nullable ShardKeySelector shardKey) {}
+    @Nullable ShardKeySelector shardKey)
+    implements PointRead<DistanceMatrix> {}

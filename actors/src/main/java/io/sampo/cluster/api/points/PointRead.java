@@ -4,20 +4,40 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.VectorSelector;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client read other than a query: retrieve, scroll or count. */
-public sealed interface PointRead {
+/**
+ * A client's read of points.
+ *
+ * @param <R> its result, or one page of it
+ */
+public sealed interface PointRead<R>
+    permits PointRead.Retrieve,
+        PointRead.Scroll,
+        PointRead.Count,
+        PointRead.Search,
+        FacetRequest,
+        MatrixRequest {
+  /** A read that runs queries. */
+  sealed interface Search<R> extends PointRead<R>
+      permits QueryRequest, GroupRequest, QueryBatchRequest {
+    List<QueryRequest> queries();
+
+    /** Returns the same read with each of its queries replaced by the one at its index. */
+    Search<R> withQueries(List<QueryRequest> queries);
+  }
+
   /** Fetches points by id in request order, omitting duplicates and missing points. */
   record Retrieve(
       List<PointId> ids,
       PayloadSelector payload,
       VectorSelector vectors,
       @Nullable ShardKeySelector shardKey)
-      implements PointRead {}
+      implements PointRead<List<PointRecord>> {}
 
   /**
    * Fetches a page of points ordered by id or by a payload field.
@@ -33,7 +53,7 @@ public sealed interface PointRead {
       VectorSelector vectors,
       @Nullable OrderBy orderBy,
       @Nullable ShardKeySelector shardKey)
-      implements PointRead {
+      implements PointRead<ScrollPage> {
     private static final int DEFAULT_LIMIT = 10;
 
     public Scroll from(@Nullable PointId next, int limit) {
@@ -48,5 +68,5 @@ public sealed interface PointRead {
 
   /** Counts the matching points. */
   record Count(@Nullable Filter filter, boolean exact, @Nullable ShardKeySelector shardKey)
-      implements PointRead {}
+      implements PointRead<Long> {}
 }

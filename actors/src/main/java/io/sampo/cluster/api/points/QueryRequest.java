@@ -2,10 +2,13 @@ package io.sampo.cluster.api.points;
 
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.VectorSelector;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A request to the universal query API. Without a query or prefetch it scrolls by id. */
@@ -22,7 +25,8 @@ public record QueryRequest(
     VectorSelector vectors,
     @Nullable LookupLocation lookupFrom,
     @Nullable ShardKeySelector shardKey,
-    boolean withPrefetchScores) {
+    boolean withPrefetchScores)
+    implements PointRead.Search<List<ScoredPoint>> {
 
   public QueryRequest(
       List<Prefetch> prefetch,
@@ -68,6 +72,34 @@ public record QueryRequest(
         lookupFrom,
         shardKey,
         withPrefetchScores);
+  }
+
+  @Override
+  public List<QueryRequest> queries() {
+    return List.of(this);
+  }
+
+  @Override
+  public QueryRequest withQueries(List<QueryRequest> queries) {
+    return queries.getFirst();
+  }
+
+  /**
+   * Returns every collection that a {@code lookup_from} of the query or its prefetches names, even
+   * if no point is looked up there.
+   */
+  public Set<String> lookups() {
+    var collections = new LinkedHashSet<String>();
+    addLookups(lookupFrom, prefetch, collections);
+    return collections;
+  }
+
+  private static void addLookups(
+      @Nullable LookupLocation lookup, List<Prefetch> prefetches, Set<String> collections) {
+    if (lookup != null) {
+      collections.add(lookup.collection());
+    }
+    prefetches.forEach(inner -> addLookups(inner.lookupFrom(), inner.prefetch(), collections));
   }
 
   /** A sub-query whose results are the candidates of the enclosing query. */

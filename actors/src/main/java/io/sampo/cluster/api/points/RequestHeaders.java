@@ -1,21 +1,41 @@
 package io.sampo.cluster.api.points;
 
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The REST headers or gRPC metadata that modify a point update, as the client sent them. They are
- * not validated until they are applied, so that other endpoints ignore them.
+ * The REST headers or gRPC metadata that reads and updates act on, as the client sent them. A
+ * method throws a {@link RejectedException} if its header is malformed, so endpoints that do not
+ * ask for a header ignore it.
  */
-public record RequestHeaders(@Nullable String idempotencyKey, @Nullable String requireChange) {
-  public static final String IDEMPOTENCY_KEY = "idempotency-key";
-  public static final String REQUIRE_CHANGE = "sampo-require-change";
-  public static final RequestHeaders NONE = new RequestHeaders(null, null);
+public record RequestHeaders(Map<Name, String> values) {
+  /** The headers, with their names in lower case. */
+  public enum Name {
+    AFFINITY("x-qdrant-route-affinity"),
+    ALLOW_PARTIAL("x-sampo-allow-partial"),
+    IDEMPOTENCY_KEY("idempotency-key"),
+    REQUIRE_CHANGE("sampo-require-change");
 
+    private final String text;
+
+    Name(String text) {
+      this.text = text;
+    }
+
+    public String text() {
+      return text;
+    }
+  }
+
+  public static final RequestHeaders NONE = new RequestHeaders(Map.of());
+
+  private static final List<Name> NAMES = List.of(Name.values());
   private static final int MAX_KEY_CHARS = 255;
   private static final Pattern KEY = Pattern.compile("[!-~]{1," + MAX_KEY_CHARS + "}");
 
@@ -25,35 +45,42 @@ public record RequestHeaders(@Nullable String idempotencyKey, @Nullable String r
 
   private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
 
-  /**
-   * Returns the options with these headers applied.
-   *
-   * @throws RejectedException if a header is malformed
-   */
-  public WriteOptions applyTo(WriteOptions options) {
-    return options
-        .withIdempotencyKey(idempotencyKey == null ? null : parseKey(idempotencyKey))
-        .withRequireChange(requireChange != null && parseFlag(requireChange));
-  }
-
-  /**
-   * Returns the options for the operation at {@code index} of a batch, which has its own
-   * idempotency key.
-   */
-  public static WriteOptions forOperation(WriteOptions batch, int index) {
-    var key = batch.idempotencyKey();
-    if (key == null) {
-      return batch;
+  /** Collects the headers; {@code header} returns one by its name, or {@code null}. */
+  public static RequestHeaders of(Function<String, @Nullable String> header) {
+    var values = new EnumMap<Name, String>(Name.class);
+    for (var name : NAMES) {
+      var value = header.apply(name.text());
+      if (value != null) {
+        values.put(name, value);
+      }
     }
-    var options = batch.withIdempotencyKey(keyOfOperation(key, index));
-    return batch.originals().isEmpty()
-        ? options
-        : options.withOriginals(List.of(batch.originals().get(index)));
+    return new RequestHeaders(values);
   }
 
-  /** Returns the key of one operation of a batch. It has a space, so no client can send it. */
-  public static String keyOfOperation(String batchKey, int index) {
-    return batchKey + " " + index;
+  /** Returns the value for which reads use the same replica of a shard while it is available. */
+  public @Nullable String affinity() {
+    return values.get(Name.AFFINITY);
+  }
+
+  /** Returns true if the client accepts a result without the shards that are unavailable. */
+  public boolean allowsPartial() {
+    return flag(Name.ALLOW_PARTIAL);
+  }
+
+  public @Nullable String idempotencyKey() {
+    var header = values.get(Name.IDEMPOTENCY_KEY);
+    return header == null ? null : parseKey(header);
+  }
+
+  /** Returns true if a conditional update that changes no point is an error. */
+  public boolean requiresChange() {
+    return flag(Name.REQUIRE_CHANGE);
+  }
+
+  /** Parses the headers of an update, so that a malformed one fails it before it is admitted. */
+  void checkUpdate() {
+    idempotencyKey();
+    requiresChange();
   }
 
   private static String parseKey(String header) {
@@ -74,19 +101,20 @@ public record RequestHeaders(@Nullable String idempotencyKey, @Nullable String r
 
   private static RejectedException malformedKey() {
     return malformed(
-        IDEMPOTENCY_KEY,
+        Name.IDEMPOTENCY_KEY,
         "1 to " + MAX_KEY_CHARS + " visible ASCII characters, optionally in double quotes");
   }
 
-  private static boolean parseFlag(String header) {
+  private boolean flag(Name name) {
+    var header = values.getOrDefault(name, "false");
     if (!header.equalsIgnoreCase("true") && !header.equalsIgnoreCase("false")) {
-      throw malformed(REQUIRE_CHANGE, "`true` or `false`");
+      throw malformed(name, "`true` or `false`");
     }
     return Boolean.parseBoolean(header);
   }
 
-  private static RejectedException malformed(String name, String expected) {
+  private static RejectedException malformed(Name name, String expected) {
     return new RejectedException(
-        new Rejection.BadInput("the header " + name + " must be " + expected));
+        new Rejection.BadInput("the header " + name.text() + " must be " + expected));
   }
 }

@@ -21,12 +21,28 @@ import org.jspecify.annotations.Nullable;
  * @param activeKeys returns those of the given keys that serve reads in a collection
  */
 record TenantScope(Rights rights, BiFunction<String, Set<ShardKey>, List<ShardKey>> activeKeys) {
-  PointRead.Retrieve restrict(String collection, PointRead.Retrieve request) {
+  @SuppressWarnings("unchecked") // each case returns the type that it has matched
+  <R> PointRead<R> restrictRead(String collection, PointRead<R> request) {
+    PointRead<?> own =
+        switch (request) {
+          case PointRead.Retrieve retrieve -> restrict(collection, retrieve);
+          case PointRead.Scroll scroll -> restrict(collection, scroll);
+          case PointRead.Count count -> restrict(collection, count);
+          case FacetRequest facet -> restrict(collection, facet);
+          case MatrixRequest matrix -> restrict(collection, matrix);
+          case PointRead.Search<R> search ->
+              search.withQueries(
+                  search.queries().stream().map(query -> restrict(collection, query)).toList());
+        };
+    return (PointRead<R>) own;
+  }
+
+  private PointRead.Retrieve restrict(String collection, PointRead.Retrieve request) {
     return new PointRead.Retrieve(
         request.ids(), request.payload(), request.vectors(), read(collection, request.shardKey()));
   }
 
-  PointRead.Scroll restrict(String collection, PointRead.Scroll request) {
+  private PointRead.Scroll restrict(String collection, PointRead.Scroll request) {
     return new PointRead.Scroll(
         request.offset(),
         request.givenLimit(),
@@ -37,17 +53,17 @@ record TenantScope(Rights rights, BiFunction<String, Set<ShardKey>, List<ShardKe
         read(collection, request.shardKey()));
   }
 
-  PointRead.Count restrict(String collection, PointRead.Count request) {
+  private PointRead.Count restrict(String collection, PointRead.Count request) {
     return new PointRead.Count(
         request.filter(), request.exact(), read(collection, request.shardKey()));
   }
 
-  FacetRequest restrict(String collection, FacetRequest request) {
+  private FacetRequest restrict(String collection, FacetRequest request) {
     return new FacetRequest(
         request.key(), request.limit(), request.filter(), read(collection, request.shardKey()));
   }
 
-  MatrixRequest restrict(String collection, MatrixRequest request) {
+  private MatrixRequest restrict(String collection, MatrixRequest request) {
     return new MatrixRequest(
         request.sample(),
         request.limit(),
@@ -57,7 +73,7 @@ record TenantScope(Rights rights, BiFunction<String, Set<ShardKey>, List<ShardKe
   }
 
   /** Input points without a {@code lookup_from} are looked up under the query's own selector. */
-  QueryRequest restrict(String collection, QueryRequest request) {
+  private QueryRequest restrict(String collection, QueryRequest request) {
     return new QueryRequest(
         restrict(request.prefetch()),
         request.query(),

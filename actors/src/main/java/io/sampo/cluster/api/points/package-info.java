@@ -1,4 +1,8 @@
-/** The collection and point APIs that the REST and gRPC layers call. */
+/**
+ * The API through which REST and gRPC read and update points, with its requests, results and
+ * options. It knows neither protocol, nor shards. Start with {@link
+ * io.sampo.cluster.api.points.PointsApi}.
+ */
 @NullMarked
 package io.sampo.cluster.api.points;
 

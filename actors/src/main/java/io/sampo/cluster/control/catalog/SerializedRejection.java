@@ -2,6 +2,8 @@ package io.sampo.cluster.control.catalog;
 
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * The wire format of an error.

@@ -30,7 +30,8 @@ public final class CollectionSizeCache {
     }
   }
 
-  CollectionSizeCache(Function<CollectionEntry, CompletionStage<PointCountAndBytes>> shards) {
+  public CollectionSizeCache(
+      Function<CollectionEntry, CompletionStage<PointCountAndBytes>> shards) {
     this.shards = shards;
   }
 

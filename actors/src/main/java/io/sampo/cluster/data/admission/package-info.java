@@ -1,6 +1,7 @@
 /**
- * Implements the collection and point APIs: routes requests to shards and merges the results.
- * Independent of the REST and gRPC layers.
+ * Decides whether a client's request may run, and prepares it: rights, strict mode, rate limits,
+ * quotas, embedding and permits. It does not know how a request reaches its shards. Start with
+ * {@link io.sampo.cluster.data.admission.Admission}.
  */
 @NullMarked
 package io.sampo.cluster.data.admission;

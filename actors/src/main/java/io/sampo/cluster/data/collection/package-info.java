@@ -1,4 +1,7 @@
-/** Creates, updates and deletes collections, shards and shard keys. */
+/**
+ * Implements the collections API, which manages collections, shards and shard keys, and the points
+ * API without admission. It knows neither REST nor gRPC.
+ */
 @NullMarked
 package io.sampo.cluster.data.collection;
 

@@ -3,7 +3,7 @@ package io.sampo.cluster.data.feed;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.data.strict.RateLimits;
+import io.sampo.cluster.data.admission.Admission;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
@@ -45,8 +45,8 @@ public final class ChangeStream implements ChangesApi {
   private volatile boolean stopping;
 
   /** Creates the stream; {@code executor} runs tasks that block. */
-  public ChangeStream(Catalog catalog, ClusterFeed feed, RateLimits rates, Executor executor) {
-    this.admission = new ChangesAdmission(catalog, rates);
+  public ChangeStream(Catalog catalog, ClusterFeed feed, Admission limits, Executor executor) {
+    this.admission = new ChangesAdmission(catalog, limits);
     this.feed = feed;
     this.executor = executor;
   }

@@ -4,23 +4,19 @@ import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.admission.Admission;
 import io.sampo.cluster.data.read.RequestVectorValidator;
-import io.sampo.cluster.data.strict.RateLimits;
-import io.sampo.cluster.data.strict.RequestCost;
-import io.sampo.cluster.data.strict.StrictMode;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a request for changes against its collection, the client's rights and strict mode. Blocks.
  */
-record ChangesAdmission(Catalog catalog, RateLimits rates) {
+record ChangesAdmission(Catalog catalog, Admission limits) {
   /** Returns the request's cursor, once it is known to be of this collection and client. */
   StreamCursor checkCursor(
       String collection, String text, ChangesApi.Request request, Rights rights) {
@@ -45,20 +41,7 @@ record ChangesAdmission(Catalog catalog, RateLimits rates) {
   /** Charges the request like a scroll, and returns it within the limits of strict mode. */
   ChangesApi.Request admit(CollectionEntry entry, ChangesApi.Request request) {
     checkRequest(entry, request);
-    var mode = StrictMode.of(entry.config(), entry.indexes()).orElse(null);
-    if (mode == null) {
-      return request;
-    }
-    int limit = mode.limitPage(request.limit(), request.givenLimit() != null);
-    rates.read(entry.uuid(), mode, RequestCost.of(List.of(Filter.ALL)));
-    return new ChangesApi.Request(
-        request.cursor(),
-        request.start(),
-        limit,
-        mode.limitWait(request.timeout()),
-        request.payload(),
-        request.vectors(),
-        request.keys());
+    return limits.changes(entry, request);
   }
 
   CollectionEntry resolve(String collection) {

@@ -48,24 +48,6 @@ public final class PointIdToVectorRewriter {
     return points;
   }
 
-  /**
-   * Returns every collection that a {@code lookup_from} of the query or its prefetches names, even
-   * if no point is looked up there.
-   */
-  public static Set<String> lookups(QueryRequest request) {
-    var collections = new LinkedHashSet<String>();
-    addLookups(request.lookupFrom(), request.prefetch(), collections);
-    return collections;
-  }
-
-  private static void addLookups(
-      @Nullable LookupLocation lookup, List<Prefetch> prefetches, Set<String> collections) {
-    if (lookup != null) {
-      collections.add(lookup.collection());
-    }
-    prefetches.forEach(inner -> addLookups(inner.lookupFrom(), inner.prefetch(), collections));
-  }
-
   /** Returns the query with every input id replaced by its vector. */
   public static QueryRequest resolved(
       QueryRequest request, Map<LookupTarget, Map<PointId, VectorValue>> found) {

@@ -1,4 +1,7 @@
-/** Query planning and result merging, free of IO and of any knowledge of shard locations. */
+/**
+ * Query planning and result merging, free of IO and of any knowledge of shard locations. Start with
+ * {@link io.sampo.cluster.data.query.QueryPlan}.
+ */
 @NullMarked
 package io.sampo.cluster.data.query;
 

@@ -9,6 +9,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,9 +19,11 @@ import java.util.concurrent.CompletionStage;
  * Finds the missing points of an edit by id that names several shard keys. No shard can report
  * them, because another key may have the point. Never blocks.
  */
-public record EditedPointsCheck(RoutingTable routes, ReshardingReadRetrier retrier) {
+public record EditedPointsCheck(
+    RoutingTable routes, ReshardingReadRetrier retrier, Duration timeout) {
   /** Fails for the first id of the applied edit that none of its shard keys has. */
-  public CompletionStage<Void> run(String collection, UpdateRequest edit, Deadline deadline) {
+  public CompletionStage<Void> run(String collection, UpdateRequest edit) {
+    var deadline = Deadline.in("Retrieve", timeout);
     var ids = UpdateSelections.editedIds(edit);
     return retrier
         .read(collection, () -> existing(collection, edit, ids, deadline))

@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs facet and distance matrix requests across shards. Never blocks. */
-public final class FacetAndDistanceMatrixExecutor {
+final class FacetAndDistanceMatrixExecutor {
   /** Values that a facet over several shards holds at once: about 2 % of the heap, at most. */
   private static final int MAX_FACET_VALUES =
       (int) Math.min(1 << 17, Runtime.getRuntime().maxMemory() >> 14);
@@ -41,13 +41,13 @@ public final class FacetAndDistanceMatrixExecutor {
    * @param seeds supplies seeds for random sampling
    * @param reads the executor for distance computations
    */
-  public FacetAndDistanceMatrixExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
+  FacetAndDistanceMatrixExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
     this.routes = routes;
     this.seeds = seeds;
     this.reads = reads;
   }
 
-  public CompletionStage<List<FacetHit>> facet(
+  CompletionStage<List<FacetHit>> facet(
       String collection, FacetRequest request, ReadOptions options, Deadline deadline) {
     var shards = ScatterGather.over(routes.of(collection).readers(request.shardKey()), options);
     var filter = filter(request.filter());
@@ -76,7 +76,7 @@ public final class FacetAndDistanceMatrixExecutor {
     return shard.ask(_ -> facet, (_, hits) -> hits, deadline).thenApply(List::getFirst);
   }
 
-  public CompletionStage<ResultPage<DistanceMatrix>> matrix(
+  CompletionStage<ResultPage<DistanceMatrix>> matrix(
       String collection,
       MatrixRequest request,
       ReadOptions options,

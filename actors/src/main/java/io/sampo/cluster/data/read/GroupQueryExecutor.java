@@ -22,16 +22,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Runs queries that group their hits by a payload field. Never blocks. */
-public final class GroupQueryExecutor {
+final class GroupQueryExecutor {
   private final QueryExecutor queries;
   private final RetrieveAndScrollExecutor records;
 
-  public GroupQueryExecutor(QueryExecutor queries, RetrieveAndScrollExecutor records) {
+  GroupQueryExecutor(QueryExecutor queries, RetrieveAndScrollExecutor records) {
     this.queries = queries;
     this.records = records;
   }
 
-  public CompletionStage<ResultPage<GroupOrBatchResultPage<PointGroup>>> query(
+  CompletionStage<ResultPage<GroupOrBatchResultPage<PointGroup>>> query(
       String collection,
       GroupRequest request,
       ReadOptions options,

@@ -9,7 +9,6 @@ import io.sampo.cluster.api.points.QueryResult;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.query.ExcludedPoints;
-import io.sampo.cluster.data.query.PointIdToVectorRewriter;
 import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.cluster.data.query.QueryValidator;
@@ -36,7 +35,7 @@ import java.util.function.Supplier;
  * Executes the stages of a query: scatters to the shards, merges their results, and loads the
  * payloads and vectors of the top hits. Never blocks.
  */
-public final class QueryExecutor {
+final class QueryExecutor {
   private final RoutingTable routes;
   private final LongSupplier seeds;
   private final Executor reads;
@@ -47,7 +46,7 @@ public final class QueryExecutor {
    * @param seeds supplies seeds for random sampling
    * @param reads the executor for vector scoring outside of shards
    */
-  public QueryExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
+  QueryExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
     this.reads = reads;
     this.routes = routes;
     this.seeds = seeds;
@@ -75,7 +74,7 @@ public final class QueryExecutor {
     }
   }
 
-  public CompletionStage<ResultPage<List<ScoredPoint>>> query(
+  CompletionStage<ResultPage<List<ScoredPoint>>> query(
       String collection,
       QueryRequest request,
       ReadOptions options,
@@ -92,7 +91,7 @@ public final class QueryExecutor {
   }
 
   /** Runs several queries. The results are in the same order. */
-  public CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> batch(
+  CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> batch(
       String collection,
       QueryBatchRequest batch,
       ReadOptions options,
@@ -128,7 +127,7 @@ public final class QueryExecutor {
     QueryValidator.check(request);
     RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
     var shards = queried.get();
-    for (var lookup : PointIdToVectorRewriter.lookups(request)) {
+    for (var lookup : request.lookups()) {
       InputVectorResolver.lookedUp(routes, lookup);
     }
     return new InputVectorResolver(routes, target, shards.deadline())

@@ -22,21 +22,20 @@ import java.util.function.ToLongFunction;
  * Concatenates the pages of a result for callers that cannot stream it, such as gRPC. The combined
  * result is charged to the request's memory reservation. A single-page result is already charged.
  */
-public final class ResultPageConcatenator {
+final class ResultPageConcatenator {
   private ResultPageConcatenator() {}
 
-  public static CompletionStage<List<ScoredPoint>> hits(
+  static CompletionStage<List<ScoredPoint>> hits(
       ResultPage<List<ScoredPoint>> first, Reservation memory) {
     return join(first, memory, ResultPageConcatenator::hitBytes, ResultPageConcatenator::concat);
   }
 
-  public static CompletionStage<List<PointRecord>> records(
+  static CompletionStage<List<PointRecord>> records(
       ResultPage<List<PointRecord>> first, Reservation memory) {
     return join(first, memory, ResultPageConcatenator::recordBytes, ResultPageConcatenator::concat);
   }
 
-  public static CompletionStage<ScrollPage> scroll(
-      ResultPage<ScrollPage> first, Reservation memory) {
+  static CompletionStage<ScrollPage> scroll(ResultPage<ScrollPage> first, Reservation memory) {
     return join(
         first,
         memory,
@@ -46,7 +45,7 @@ public final class ResultPageConcatenator {
                 concat(pages.stream().map(ScrollPage::points).toList()), pages.getLast().next()));
   }
 
-  public static CompletionStage<List<QueryResult>> batch(
+  static CompletionStage<GroupOrBatchResultPage<QueryResult>> batch(
       ResultPage<GroupOrBatchResultPage<QueryResult>> first, Reservation memory) {
     return items(
         first,
@@ -57,7 +56,7 @@ public final class ResultPageConcatenator {
                 concat(parts.stream().map(QueryResult::hits).toList()), parts.getLast().error()));
   }
 
-  public static CompletionStage<List<PointGroup>> groups(
+  static CompletionStage<GroupOrBatchResultPage<PointGroup>> groups(
       ResultPage<GroupOrBatchResultPage<PointGroup>> first, Reservation memory) {
     return items(
         first,
@@ -72,7 +71,7 @@ public final class ResultPageConcatenator {
                 parts.getLast().lookup()));
   }
 
-  public static CompletionStage<DistanceMatrix> matrix(
+  static CompletionStage<DistanceMatrix> matrix(
       ResultPage<DistanceMatrix> first, Reservation memory) {
     return join(
         first,
@@ -87,30 +86,29 @@ public final class ResultPageConcatenator {
    * Concatenates all pages into one list. An item that is split across pages is reassembled with
    * {@code joinParts}.
    */
-  private static <T> CompletionStage<List<T>> items(
+  private static <T> CompletionStage<GroupOrBatchResultPage<T>> items(
       ResultPage<GroupOrBatchResultPage<T>> first,
       Reservation memory,
       ToLongFunction<T> size,
       Function<List<T>, T> joinParts) {
     return join(
-            first,
-            memory,
-            page -> page.items().stream().mapToLong(size).sum(),
-            pages -> {
-              var items = new ArrayList<T>();
-              var parts = new ArrayList<T>();
-              for (var page : pages) {
-                for (int i = 0; i < page.items().size(); i++) {
-                  parts.add(page.items().get(i));
-                  if (!page.continues() || i < page.items().size() - 1) {
-                    items.add(joinParts.apply(parts));
-                    parts.clear();
-                  }
-                }
+        first,
+        memory,
+        page -> page.items().stream().mapToLong(size).sum(),
+        pages -> {
+          var items = new ArrayList<T>();
+          var parts = new ArrayList<T>();
+          for (var page : pages) {
+            for (int i = 0; i < page.items().size(); i++) {
+              parts.add(page.items().get(i));
+              if (!page.continues() || i < page.items().size() - 1) {
+                items.add(joinParts.apply(parts));
+                parts.clear();
               }
-              return new GroupOrBatchResultPage<>(items, false);
-            })
-        .thenApply(GroupOrBatchResultPage::items);
+            }
+          }
+          return new GroupOrBatchResultPage<>(items, false);
+        });
   }
 
   private static <T> CompletionStage<T> join(

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs retrieve and scroll requests across shards. Never blocks. */
-public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divided) {
-  public CompletionStage<ResultPage<List<PointRecord>>> retrieve(
+record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divided) {
+  CompletionStage<ResultPage<List<PointRecord>>> retrieve(
       String collection,
       PointRead.Retrieve request,
       ReadOptions options,
@@ -117,7 +117,7 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
    * @param step points fetched per step of a scroll in id order; each step resolves the shards
    *     again
    */
-  public CompletionStage<ResultPage<ScrollPage>> scroll(
+  CompletionStage<ResultPage<ScrollPage>> scroll(
       String collection,
       PointRead.Scroll request,
       ReadOptions options,

@@ -11,21 +11,21 @@ import java.util.function.Supplier;
  * Tracks the timeout and memory of a streamed read. The timeout runs only while the node works on
  * the read, and pauses while a page waits for the client.
  */
-public final class StreamingReadResourceTracker {
+final class StreamingReadResourceTracker {
   /** Memory reserved before the response starts, so that later pages rarely wait for memory. */
   private static final long HEADROOM_BYTES = 2 * HitPayloadAndVectorLoader.PAGE_BYTES;
 
   private volatile Deadline deadline;
   private volatile long remainingNanos;
 
-  public StreamingReadResourceTracker(Deadline deadline) {
+  StreamingReadResourceTracker(Deadline deadline) {
     this.deadline = deadline.reserving(ChildMemoryReservation.buffered(deadline.memory()));
   }
 
   /**
    * Returns the deadline for the next step of the read, based on the unused part of its timeout.
    */
-  public Deadline deadline() {
+  Deadline deadline() {
     return deadline;
   }
 
@@ -33,7 +33,7 @@ public final class StreamingReadResourceTracker {
    * Wraps a paged result for streaming to a client. Reserves memory for later pages, and pauses the
    * request timeout while the client consumes each page.
    */
-  public <T> CompletionStage<ResultPage<T>> stream(ResultPage<T> first) {
+  <T> CompletionStage<ResultPage<T>> stream(ResultPage<T> first) {
     if (first.next() == null) {
       return CompletableFuture.completedFuture(first);
     }

@@ -1,4 +1,7 @@
-/** The distributed read path: scatters a read to the shards and merges their results. */
+/**
+ * The distributed read path: scatters a read to the shards and merges their results. It knows
+ * neither admission nor replicas. Start with {@link io.sampo.cluster.data.read.ReadExecutor}.
+ */
 @NullMarked
 package io.sampo.cluster.data.read;
 

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.routing;
 
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Rejection.Kind;
+import java.util.Map;
 
 /** Builds the error for an update that failed on some shards and succeeded on others. */
 final class PartialUpdateError {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.routing;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.RejectedException;

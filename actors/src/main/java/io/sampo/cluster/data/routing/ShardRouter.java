@@ -87,7 +87,7 @@ public final class ShardRouter {
       throw new RejectedException(REMOVED);
     }
     var consistency = options.consistency();
-    var affinity = options.affinity();
+    var affinity = options.context().headers().affinity();
     var spread = dependencies.sets().spread(id);
     var set = dependencies.sets().of(id);
     var own = dependencies.here().apply(id).filter(_ -> mayServe(set));

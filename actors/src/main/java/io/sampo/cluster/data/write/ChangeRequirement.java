@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.write;
 
-import io.sampo.shard.model.WriteOptions;
+import io.sampo.cluster.api.points.RequestHeaders;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;
@@ -8,16 +9,16 @@ import io.sampo.storage.model.UpdateResult;
 import java.util.List;
 
 /**
- * Enforces {@link WriteOptions#requireChange}: a conditional update that changed no point fails.
+ * Enforces {@link RequestHeaders#requiresChange}: a conditional update that changed no point fails.
  * Its other errors have other types, so that a client never takes them for a failed condition.
  */
-public final class ChangeRequirement {
+final class ChangeRequirement {
   private ChangeRequirement() {}
 
   /** Returns the result of the update at {@code index}, or throws if it missed the requirement. */
   static UpdateResult check(
-      List<UpdateRequest> updates, int index, WriteOptions options, UpdateResult result) {
-    if (!options.requireChange() || !updates.get(index).hasCondition()) {
+      List<UpdateRequest> updates, int index, UpdateOptions options, UpdateResult result) {
+    if (!options.context().headers().requiresChange() || !updates.get(index).hasCondition()) {
       return result;
     }
     var changed = result.changed();

@@ -24,18 +24,19 @@ public final class RepetitionExemption {
   private volatile boolean isExempt;
 
   /**
-   * Creates the admission of an update.
+   * Creates the exemption for an update.
    *
    * @param key its idempotency key, if any
    * @param isRepeated looks for its receipts; called only after a check has failed
    */
-  RepetitionExemption(@Nullable String key, Function<String, CompletionStage<Boolean>> isRepeated) {
+  public RepetitionExemption(
+      @Nullable String key, Function<String, CompletionStage<Boolean>> isRepeated) {
     this.key = key;
     this.isRepeated = isRepeated;
   }
 
   /** Runs a check, which may throw its error or complete with it. */
-  CompletionStage<?> check(Supplier<CompletionStage<?>> check) {
+  public CompletionStage<?> check(Supplier<CompletionStage<?>> check) {
     if (isExempt) {
       return CompletableFuture.completedStage(null);
     }

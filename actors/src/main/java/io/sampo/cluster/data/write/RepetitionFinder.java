@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.write;
 
-import io.sampo.cluster.api.points.RequestHeaders;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -48,7 +48,7 @@ public record RepetitionFinder(
       String collection, String key, List<UpdateRequest> batch) {
     CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
     for (int i = 0; i < batch.size(); i++) {
-      var own = RequestHeaders.keyOfOperation(key, i);
+      var own = UpdateOptions.keyOfOperation(key, i);
       var operation = batch.get(i);
       all =
           all.thenCompose(

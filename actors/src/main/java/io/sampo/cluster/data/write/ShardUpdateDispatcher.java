@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.write;
 
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.cluster.data.routing.PointsMovedException;
 import io.sampo.cluster.data.routing.RoutingTable;
@@ -65,9 +66,9 @@ public final class ShardUpdateDispatcher {
       CollectionRouting target,
       List<ShardKeyHashRing> rings,
       UpdateRequest request,
-      WriteOptions options) {
+      UpdateOptions options) {
     routes.checkWritable(target.entry());
-    long untilNanos = deadlineNanos(options);
+    long untilNanos = deadlineNanos(options.write());
     var parts = split(rings, request, List.of());
     parts.forEach(part -> target.router(part.shard()).checkMinInSync());
     var key = options.idempotencyKey();
@@ -78,12 +79,12 @@ public final class ShardUpdateDispatcher {
           new RetryContext(
               RequestIds.of(
                   key, options.originals().isEmpty() ? request : options.originals().getFirst()),
-              options,
+              options.write(),
               untilNanos));
     }
     var id = ids.begin();
     return CompletableFuture.completedFuture(id)
-        .thenCompose(_ -> send(target, parts, new RetryContext(id, options, untilNanos)))
+        .thenCompose(_ -> send(target, parts, new RetryContext(id, options.write(), untilNanos)))
         .whenComplete((_, _) -> ids.finish(id));
   }
 
@@ -92,7 +93,7 @@ public final class ShardUpdateDispatcher {
    * them runs. It fails if a shard knows the key from another update or batch.
    */
   public CompletionStage<?> claimKey(
-      CollectionRouting target, String key, List<UpdateRequest> batch, WriteOptions options) {
+      CollectionRouting target, String key, List<UpdateRequest> batch, UpdateOptions options) {
     routes.checkWritable(target.entry());
     var parts = new LinkedHashMap<ShardId, Part>();
     for (var operation : batch) {
@@ -105,11 +106,11 @@ public final class ShardUpdateDispatcher {
     }
     parts.keySet().forEach(shard -> target.router(shard).checkMinInSync());
     var id = RequestIds.ofBatch(key, options.originals().isEmpty() ? batch : options.originals());
-    var logged = new WriteOptions(false, options.ordering(), options.timeout());
+    var logged = new WriteOptions(false, options.write().ordering(), options.write().timeout());
     return send(
         target,
         List.copyOf(parts.values()),
-        new RetryContext(id, logged, deadlineNanos(options), true, false));
+        new RetryContext(id, logged, deadlineNanos(logged), true, false));
   }
 
   private long deadlineNanos(WriteOptions options) {

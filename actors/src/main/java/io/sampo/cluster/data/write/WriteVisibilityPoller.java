@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.write;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.WriteVisibilityWatermark;

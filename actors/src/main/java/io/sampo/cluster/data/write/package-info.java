@@ -1,4 +1,7 @@
-/** The distributed write path: splits an update by shard and collects the results. */
+/**
+ * The distributed write path: splits an update by shard and collects the results. It knows neither
+ * admission nor replication. Start with {@link io.sampo.cluster.data.write.UpdateExecutor}.
+ */
 @NullMarked
 package io.sampo.cluster.data.write;
 

@@ -4,18 +4,21 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.RejectedException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RequestHeadersTest {
-  private static WriteOptions withKey(String header) {
-    return new RequestHeaders(header, null).applyTo(WriteOptions.WAIT);
+  private static UpdateOptions withKey(String header) {
+    return UpdateFixtures.withHeader(RequestHeaders.Name.IDEMPOTENCY_KEY, header);
   }
 
   private static boolean requiresChange(String header) {
-    return new RequestHeaders(null, header).applyTo(WriteOptions.WAIT).requireChange();
+    return UpdateFixtures.withHeader(RequestHeaders.Name.REQUIRE_CHANGE, header)
+        .context()
+        .headers()
+        .requiresChange();
   }
 
   @Test
@@ -61,10 +64,25 @@ class RequestHeadersTest {
 
   @Test
   void operationsOfABatchHaveKeysThatNoClientCanSend() {
-    var first = RequestHeaders.forOperation(withKey("k"), 0).idempotencyKey();
+    var first = withKey("k").forOperation(0).idempotencyKey();
 
-    assertThat(first).isNotEqualTo(RequestHeaders.forOperation(withKey("k"), 1).idempotencyKey());
+    assertThat(first).isNotEqualTo(withKey("k").forOperation(1).idempotencyKey());
     assertThatThrownBy(() -> withKey(requireNonNull(first))).isInstanceOf(RejectedException.class);
-    assertThat(RequestHeaders.forOperation(WriteOptions.WAIT, 0).idempotencyKey()).isNull();
+    assertThat(UpdateFixtures.WAIT.forOperation(0).idempotencyKey()).isNull();
+  }
+
+  @Test
+  void aMalformedHeaderFailsAnUpdateBeforeItRuns() {
+    assertThatThrownBy(() -> UpdateFixtures.withHeader(RequestHeaders.Name.REQUIRE_CHANGE, "1"))
+        .hasMessage("Wrong input: the header sampo-require-change must be `true` or `false`");
+  }
+
+  @Test
+  void aMalformedHeaderFailsOnlyWhatAsksForIt() {
+    var headers =
+        RequestHeaders.of(Map.of("idempotency-key", "", "x-qdrant-route-affinity", "a")::get);
+
+    assertThat(headers.affinity()).isEqualTo("a");
+    assertThatThrownBy(headers::idempotencyKey).isInstanceOf(RejectedException.class);
   }
 }

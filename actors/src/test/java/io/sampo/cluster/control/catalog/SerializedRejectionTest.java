@@ -2,6 +2,7 @@ package io.sampo.cluster.control.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.model.Rejection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

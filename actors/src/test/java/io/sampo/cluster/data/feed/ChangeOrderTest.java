@@ -12,9 +12,9 @@ import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.MigratedShard;
 import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.data.admission.Admission;
 import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
-import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.SequenceNumberSet;
@@ -67,7 +67,7 @@ class ChangeOrderTest {
           InstantSource.system(),
           Runnable::run);
   private final ChangeStream stream =
-      new ChangeStream(catalog, feed, new RateLimits(() -> 0), Runnable::run);
+      new ChangeStream(catalog, feed, new Admission(List.of()), Runnable::run);
   private @Nullable String cursor;
 
   private void subscribe(int shards) {

@@ -2,6 +2,9 @@ package io.sampo.cluster.data.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PartialUpdateErrorTest {

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ReadOptions.Consistency;
+import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
@@ -63,7 +64,7 @@ class ShardRouterTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final ReadOptions OF_ALL =
-      new ReadOptions(new Consistency.Level(Consistency.Name.ALL), null);
+      new ReadOptions(new Consistency.Level(Consistency.Name.ALL), null, RequestContext.INTERNAL);
 
   private static final ShardReader UNREACHABLE =
       rejecting(new Rejection.Internal("the peer cannot answer"));

@@ -3,7 +3,9 @@ package io.sampo.cluster.data.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.sampo.shard.model.WriteOptions;
+import io.sampo.cluster.api.points.RequestHeaders;
+import io.sampo.cluster.api.points.UpdateFixtures;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ChangeRequirementTest {
-  private static final WriteOptions REQUIRED = WriteOptions.WAIT.withRequireChange(true);
+  private static final UpdateOptions REQUIRED =
+      UpdateFixtures.withHeader(RequestHeaders.Name.REQUIRE_CHANGE, "true");
   private static final UpdateRequest BY_FILTER =
       new UpdateRequest.Delete(new PointSelector.Matching(Filter.ALL), null);
   private static final UpdateRequest BY_ID =
@@ -41,7 +44,7 @@ class ChangeRequirementTest {
   void onlyAConditionalUpdateWithoutChangesFails() {
     assertThat(ChangeRequirement.check(BATCH, 0, REQUIRED, changed(null))).isEqualTo(changed(null));
     assertThat(ChangeRequirement.check(BATCH, 1, REQUIRED, changed(1L))).isEqualTo(changed(1L));
-    assertThat(ChangeRequirement.check(BATCH, 1, WriteOptions.WAIT, changed(0L)))
+    assertThat(ChangeRequirement.check(BATCH, 1, UpdateFixtures.WAIT, changed(0L)))
         .isEqualTo(changed(0L));
     assertRejected(
         () -> ChangeRequirement.check(BATCH, 1, REQUIRED, changed(0L)),

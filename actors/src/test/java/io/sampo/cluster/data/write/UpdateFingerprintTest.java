@@ -2,7 +2,7 @@ package io.sampo.cluster.data.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.points.RequestHeaders;
+import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.shard.model.RequestId;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -82,7 +82,7 @@ class UpdateFingerprintTest {
     assertThat(RequestIds.of("k", update))
         .isEqualTo(
             new RequestId(0x8254c329a92850f6L, 0xd539dd376f4816eeL, 0, 8343790548835837972L));
-    assertThat(RequestIds.of(RequestHeaders.keyOfOperation("k", 1), update))
+    assertThat(RequestIds.of(UpdateOptions.keyOfOperation("k", 1), update))
         .isEqualTo(
             new RequestId(0xca786f1e02cd1fa6L, 0x858ba7d98a5653bbL, 0, 8343790548835837972L));
   }

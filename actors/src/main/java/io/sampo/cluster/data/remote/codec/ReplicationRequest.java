@@ -95,8 +95,8 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
   }
 
   /**
-   * Requests the peer's {@link io.sampo.cluster.data.routing.SchemaProgress} for the
-   * replica's whole collection, once its catalog has {@code index}.
+   * Requests the peer's {@link io.sampo.cluster.data.routing.SchemaProgress} for the replica's
+   * whole collection, once its catalog has {@code index}.
    */
   record GetSchemaProgress(long index) implements ReplicationRequest<Long> {
     @Override

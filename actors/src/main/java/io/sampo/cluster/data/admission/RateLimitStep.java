@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.admission;
 
+import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.QueryRequest;
@@ -10,30 +11,64 @@ import io.sampo.cluster.data.strict.QueryCost.StoredVector;
 import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.cluster.data.strict.RequestCost;
 import io.sampo.cluster.data.strict.StrictMode;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.VectorSelector;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Charges queries and updates against strict mode's rate limits. If the cost depends on stored
- * data, that data is read first. If this read fails, nothing is charged for it, and the error
- * surfaces when the request runs. Methods throw or fail with a {@code RejectedException} when the
- * limit is exceeded.
+ * Charges requests against strict mode's rate limits. If the cost depends on stored data, that data
+ * is read first. If this read fails, nothing is charged for it, and the error surfaces when the
+ * request runs.
  *
- * @param points a points API that bypasses strict mode
+ * @param points a points API without admission
  */
-record RequestRateLimiter(PointsApi points, RateLimits rates) {
+public record RateLimitStep(PointsApi points, RateLimits rates) implements AdmissionStep {
   private static final CompletionStage<Long> NOTHING = CompletableFuture.completedStage(0L);
 
-  CompletionStage<?> queries(
-      CollectionEntry entry, StrictMode mode, List<QueryRequest> queries, ReadOptions options) {
-    if (mode.readsPerMinute() == null) {
-      return NOTHING;
+  @Override
+  public <R, T> CompletionStage<T> read(IncomingRead<R, T> read, Admission next) {
+    var strict = read.strict();
+    if (strict == null || strict.readsPerMinute() == null) {
+      return next.read(read);
     }
+    if (read.request() instanceof PointRead.Search<R> search) {
+      return chargeQueries(read.entry(), strict, search.queries(), read.options())
+          .thenCompose(_ -> next.read(read));
+    }
+    rates.read(read.entry().uuid(), strict, RequestCost.of(read.stages()));
+    return next.read(read);
+  }
+
+  @Override
+  public CompletionStage<List<UpdateResult>> update(IncomingUpdate update, Admission next) {
+    var strict = update.strict();
+    return strict == null || strict.writesPerMinute() == null
+        ? next.update(update)
+        : next.updateAfter(update, () -> chargeUpdates(update.entry(), strict, update.requests()));
+  }
+
+  /** Charges the request like a scroll. */
+  @Override
+  public ChangesApi.Request changes(
+      CollectionEntry entry, StrictMode strict, ChangesApi.Request request) {
+    rates.read(entry.uuid(), strict, RequestCost.of(List.of(Filter.ALL)));
+    return request;
+  }
+
+  @Override
+  public void evict(UUID collection) {
+    rates.evict(collection);
+  }
+
+  private CompletionStage<?> chargeQueries(
+      CollectionEntry entry, StrictMode mode, List<QueryRequest> queries, ReadOptions options) {
     var costs = queries.stream().map(QueryCost::of).toList();
     rates.read(entry.uuid(), mode, costs.stream().mapToLong(QueryCost::tokens).sum());
     var extra = NOTHING;
@@ -68,8 +103,8 @@ record RequestRateLimiter(PointsApi points, RateLimits rates) {
             new VectorSelector.Named(List.of(vector.name())),
             query.shardKey());
     return points
-        .retrieve(entry.name(), lookup, options)
-        .thenApply(found -> found.stream().mapToLong(RequestRateLimiter::extra).max().orElse(0))
+        .read(entry.name(), lookup, options)
+        .thenApply(found -> found.stream().mapToLong(RateLimitStep::extra).max().orElse(0))
         .exceptionally(_ -> 0L);
   }
 
@@ -80,10 +115,8 @@ record RequestRateLimiter(PointsApi points, RateLimits rates) {
   }
 
   /** Charges the total cost of the updates to the write rate limit, all or nothing. */
-  CompletionStage<?> updates(CollectionEntry entry, StrictMode mode, List<UpdateRequest> updates) {
-    if (mode.writesPerMinute() == null) {
-      return NOTHING;
-    }
+  private CompletionStage<?> chargeUpdates(
+      CollectionEntry entry, StrictMode mode, List<UpdateRequest> updates) {
     var total = NOTHING;
     for (var update : updates) {
       total =
@@ -97,7 +130,7 @@ record RequestRateLimiter(PointsApi points, RateLimits rates) {
   private CompletionStage<Long> matching(CollectionEntry entry, UpdateRequest update) {
     return RequestCost.filter(update)
         .map(filter -> new PointRead.Count(filter, false, update.shardKey()))
-        .map(count -> points.count(entry.name(), count, ReadOptions.DEFAULT).exceptionally(_ -> 0L))
+        .map(count -> points.read(entry.name(), count, ReadOptions.DEFAULT).exceptionally(_ -> 0L))
         .orElse(NOTHING);
   }
 }

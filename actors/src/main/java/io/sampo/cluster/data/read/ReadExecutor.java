@@ -1,0 +1,174 @@
+package io.sampo.cluster.data.read;
+
+import io.sampo.cluster.api.points.FacetRequest;
+import io.sampo.cluster.api.points.GroupRequest;
+import io.sampo.cluster.api.points.MatrixRequest;
+import io.sampo.cluster.api.points.PointRead;
+import io.sampo.cluster.api.points.QueryBatchRequest;
+import io.sampo.cluster.api.points.QueryRequest;
+import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.ResultPage;
+import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Runs a client's read on local or remote shards, and returns it in pages or whole. Never blocks.
+ */
+public final class ReadExecutor {
+  /** The number of points fetched at a time while a scroll in id order is streamed. */
+  private static final int SCROLL_STEP = 500;
+
+  private final RoutingTable routes;
+  private final ReshardingReadRetrier retrier;
+  private final RetrieveAndScrollExecutor records;
+  private final QueryExecutor queries;
+  private final GroupQueryExecutor grouped;
+  private final FacetAndDistanceMatrixExecutor aggregations;
+  private final Duration searchTimeout;
+
+  /**
+   * How one read runs.
+   *
+   * @param operation its name in the error of a timeout
+   * @param retriesItself false if it has to be repeated from the start after a resharding
+   * @param start loads its first page
+   * @param join loads the later pages and concatenates all
+   */
+  private record Plan<R>(
+      String operation,
+      boolean retriesItself,
+      Function<StreamingReadResourceTracker, CompletionStage<ResultPage<R>>> start,
+      BiFunction<ResultPage<R>, Reservation, CompletionStage<R>> join) {}
+
+  /**
+   * Creates the executor over a routing table.
+   *
+   * @param seeds supplies seeds for random sampling
+   * @param reads the executor for vector scoring outside of shards
+   * @param searchTimeout the timeout of a read that names none
+   */
+  public ReadExecutor(
+      RoutingTable routes,
+      ReshardingReadRetrier retrier,
+      LongSupplier seeds,
+      Executor reads,
+      Duration searchTimeout) {
+    this.routes = routes;
+    this.retrier = retrier;
+    this.records = new RetrieveAndScrollExecutor(routes, retrier);
+    this.queries = new QueryExecutor(routes, seeds, reads);
+    this.grouped = new GroupQueryExecutor(queries, records);
+    this.aggregations = new FacetAndDistanceMatrixExecutor(routes, seeds, reads);
+    this.searchTimeout = searchTimeout;
+  }
+
+  /** The client has seen no page yet, so a resharding during a later one can repeat the read. */
+  public <R> CompletionStage<R> read(String collection, PointRead<R> request, ReadOptions options) {
+    var plan = plan(collection, request, options, Integer.MAX_VALUE);
+    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options));
+    Supplier<CompletionStage<R>> whole =
+        () ->
+            plan.start()
+                .apply(read)
+                .thenCompose(first -> plan.join().apply(first, options.context().memory()));
+    return plan.retriesItself() ? whole.get() : retrier.read(collection, whole);
+  }
+
+  public <R> CompletionStage<ResultPage<R>> readPages(
+      String collection, PointRead<R> request, ReadOptions options) {
+    var plan = plan(collection, request, options, SCROLL_STEP);
+    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options));
+    Supplier<CompletionStage<ResultPage<R>>> first = () -> plan.start().apply(read);
+    return (plan.retriesItself() ? first.get() : retrier.pages(collection, first))
+        .thenCompose(read::stream);
+  }
+
+  @SuppressWarnings("unchecked") // the type of the request determines R
+  private <R> Plan<R> plan(
+      String collection, PointRead<R> request, ReadOptions options, int scrollStep) {
+    Plan<?> plan =
+        switch (request) {
+          case PointRead.Retrieve retrieve ->
+              new Plan<>(
+                  "Retrieve",
+                  true,
+                  read -> records.retrieve(collection, retrieve, options, read),
+                  ResultPageConcatenator::records);
+          case PointRead.Scroll scroll ->
+              new Plan<>(
+                  "Scroll",
+                  true,
+                  read -> records.scroll(collection, scroll, options, read, scrollStep),
+                  ResultPageConcatenator::scroll);
+          case QueryRequest query ->
+              new Plan<>(
+                  "Query",
+                  false,
+                  read -> queries.query(collection, query, options, read),
+                  ResultPageConcatenator::hits);
+          case QueryBatchRequest batch ->
+              new Plan<>(
+                  "Query",
+                  false,
+                  read -> queries.batch(collection, batch, options, read),
+                  ResultPageConcatenator::batch);
+          case GroupRequest groups ->
+              new Plan<>(
+                  "Query",
+                  false,
+                  read -> grouped.query(collection, groups, options, read),
+                  ResultPageConcatenator::groups);
+          case MatrixRequest matrix ->
+              new Plan<>(
+                  "Query",
+                  false,
+                  read -> aggregations.matrix(collection, matrix, options, read),
+                  ResultPageConcatenator::matrix);
+          case FacetRequest facet ->
+              onePage(
+                  "Facet", read -> aggregations.facet(collection, facet, options, read.deadline()));
+          case PointRead.Count count -> onePage("Count", _ -> count(collection, count, options));
+        };
+    return (Plan<R>) plan;
+  }
+
+  private static <R> Plan<R> onePage(
+      String operation, Function<StreamingReadResourceTracker, CompletionStage<R>> result) {
+    return new Plan<>(
+        operation,
+        false,
+        read -> result.apply(read).thenApply(ResultPage::of),
+        (page, _) -> CompletableFuture.completedFuture(page.content()));
+  }
+
+  /** Each attempt of a count has the whole timeout. */
+  private CompletionStage<Long> count(
+      String collection, PointRead.Count request, ReadOptions options) {
+    var count =
+        new ShardReadRequest.Count(
+            Objects.requireNonNullElse(request.filter(), Filter.ALL), request.exact());
+    return ScatterGather.over(routes.of(collection).readers(request.shardKey(), options), options)
+        .ask(_ -> count, (_, points) -> points, deadline("Count", options))
+        .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
+  }
+
+  private Deadline deadline(String operation, ReadOptions options) {
+    var context = options.context();
+    return Deadline.in(operation, Objects.requireNonNullElse(options.timeout(), searchTimeout))
+        .chargedTo(context.usage())
+        .reserving(context.memory())
+        .within(context.profile());
+  }
+}
