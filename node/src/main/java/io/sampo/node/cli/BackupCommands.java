@@ -1,5 +1,6 @@
 package io.sampo.node.cli;
 
+import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.BackupClient;
 import io.sampo.node.cli.admin.Membership;
@@ -7,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -29,6 +32,29 @@ final class BackupCommands {
 
   private static final String IF_UNFINISHED =
       "The server may still finish. Check with 'sampo backup list'.";
+
+  /** A backup as {@code --json} prints it. */
+  private record Result(
+      String name,
+      String creationTime,
+      List<String> collections,
+      long sizeBytes,
+      long addedBytes,
+      @Nullable String schedule,
+      @Nullable UUID archive) {
+    static Result of(BackupsApi.Backup backup) {
+      return new Result(
+          backup.name(),
+          backup.creationTime(),
+          backup.collections(),
+          backup.sizeBytes(),
+          backup.addedBytes(),
+          backup.schedule(),
+          backup.archive());
+    }
+  }
+
+  private record Verified(String backup, int shards, int files, long sizeBytes) {}
 
   private BackupCommands() {}
 
@@ -54,7 +80,7 @@ final class BackupCommands {
               IF_UNFINISHED,
               _ -> new BackupClient(session.client()).create(collections, operation.timeout()));
       return session.succeed(
-          backup,
+          Result.of(backup),
           "Created backup %s: %s, %s (%s new)."
               .formatted(
                   backup.name(),
@@ -83,7 +109,7 @@ final class BackupCommands {
       if (backups.isEmpty()) {
         session.terminal().note("No backups. " + WHERE_STORED);
       }
-      session.result(backups, table.lines());
+      session.result(backups.stream().map(Result::of).toList(), table.lines());
       return CommandExitCode.OK;
     }
   }
@@ -114,7 +140,7 @@ final class BackupCommands {
               "Nothing was changed. Run the command again.",
               _ -> new BackupClient(session.client()).verify(name, operation.timeout()));
       return session.succeed(
-          verified,
+          new Verified(name, verified.shards(), verified.files(), verified.sizeBytes()),
           "Backup %s can be restored: %s, %s."
               .formatted(
                   name,

@@ -1,13 +1,14 @@
 package io.sampo.node.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.api.backup.BackupSchedule;
+import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.BackupClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -98,18 +99,18 @@ final class BackupScheduleCommands {
           new Table("NAME", "EVERY", "KEEP", "STATE", "LAST BACKUP", "NEXT RUN", "COLLECTIONS")
               .alignRight("EVERY", "KEEP");
       for (var schedule : schedules) {
-        var name = schedule.path("name").asText();
-        var collections = schedule.path("collections").valueStream().map(JsonNode::asText).toList();
         table.add(
-            name,
-            DurationConverter.format(Duration.ofSeconds(schedule.path("interval_sec").asLong())),
-            schedule.path("keep_last").asText(),
+            schedule.name(),
+            DurationConverter.format(Duration.ofSeconds(schedule.intervalSec())),
+            schedule.keepLast(),
             state(schedule),
-            schedule.path("last_backup").asText("-"),
-            schedule.path("next_run_at").asText(),
-            collections.isEmpty() ? "(all)" : TerminalTextFormatter.list(collections));
-        if (schedule.has("last_error")) {
-          session.terminal().note(name + ": " + schedule.path("last_error").asText());
+            Objects.requireNonNullElse(schedule.lastBackup(), "-"),
+            schedule.nextRunAt(),
+            schedule.collections().isEmpty()
+                ? "(all)"
+                : TerminalTextFormatter.list(schedule.collections()));
+        if (schedule.lastError() != null) {
+          session.terminal().note(schedule.name() + ": " + schedule.lastError());
         }
       }
       if (schedules.isEmpty()) {
@@ -119,11 +120,11 @@ final class BackupScheduleCommands {
       return CommandExitCode.OK;
     }
 
-    private static String state(JsonNode schedule) {
-      if (schedule.path("overdue").asBoolean()) {
+    private static String state(ScheduleStatus schedule) {
+      if (schedule.overdue()) {
         return "overdue";
       }
-      return schedule.has("last_error") ? "failing" : "ok";
+      return schedule.lastError() == null ? "ok" : "failing";
     }
   }
 

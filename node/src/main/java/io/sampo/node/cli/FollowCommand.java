@@ -1,5 +1,6 @@
 package io.sampo.node.cli;
 
+import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.StandbyClient;
 import io.sampo.node.cli.admin.StandbyReport;
@@ -52,9 +53,9 @@ final class FollowCommand extends ClientCommand {
 
   private record Result(
       String remote,
-      List<StandbyReport.Copy> collections,
+      List<StandbyStatus.Copy> collections,
       List<UnsentWrites.Export> exports,
-      List<StandbyReport.Difference> differences,
+      List<StandbyStatus.Difference> differences,
       List<String> ownCollections) {}
 
   @Override
@@ -78,11 +79,12 @@ final class FollowCommand extends ClientCommand {
                     copy ->
                         (copy.is("missing") && copy.error() == null)
                             || copy.is("fenced")
-                            || (copy.is("diverged") && copy.unsent().isMissingNode())));
+                            || (copy.is("diverged") && copy.unsent() == null)));
     var exports = new ArrayList<UnsentWrites.Export>();
     if (export != null) {
       for (var copy : found.in("diverged", "conflict", "stopped")) {
-        exports.add(save(session, copy.name(), copy.unsent().path("cursor").textValue(), export));
+        var cursor = copy.unsent() == null ? null : copy.unsent().cursor();
+        exports.add(save(session, copy.name(), cursor, export));
       }
       for (var own : wasPrimary ? found.ownCollections() : List.<String>of()) {
         exports.add(save(session, own, null, export));
@@ -174,7 +176,7 @@ final class FollowCommand extends ClientCommand {
     if (copies.isEmpty()) {
       return;
     }
-    var names = quoted(copies.stream().map(StandbyReport.Copy::name).toList());
+    var names = quoted(copies.stream().map(StandbyStatus.Copy::name).toList());
     if (!overwrite) {
       throw CommandFailure.failed(
           "These collections may have points that '%s' lacks, and do not follow it: %s"

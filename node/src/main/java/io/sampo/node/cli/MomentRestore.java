@@ -1,5 +1,6 @@
 package io.sampo.node.cli;
 
+import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.moment.Moment;
 import io.sampo.cluster.api.moment.MomentParser;
 import io.sampo.node.cli.admin.AdminException;
@@ -21,6 +22,8 @@ record MomentRestore(Session session, LongOperationRunner operation) {
   private static final String IF_UNFINISHED =
       "The restore may continue. Check with 'sampo restore --status'.";
 
+  private record Result(String source, Instant at, String collection) {}
+
   /** Lists the ranges of one collection, or of all if that is null. */
   CommandExitCode listRanges(@Nullable String collection)
       throws AdminException, InterruptedException {
@@ -30,7 +33,8 @@ record MomentRestore(Session session, LongOperationRunner operation) {
                 .filter(
                     archive ->
                         collection == null
-                            || List.of(archive.collection(), archive.id()).contains(collection))
+                            || List.of(archive.collection(), archive.id().toString())
+                                .contains(collection))
                 .toList();
     var table = new Table("COLLECTION", "FROM", "TO", "STATE", "ARCHIVE");
     for (var archive : archives) {
@@ -59,7 +63,7 @@ record MomentRestore(Session session, LongOperationRunner operation) {
   CommandExitCode restore(@Nullable String source, String typed, String name)
       throws CommandFailure, InterruptedException {
     var at = confirm(typed);
-    var restored = new AtomicReference<ArchiveClient.Restored>();
+    var restored = new AtomicReference<ArchivesApi.Restored>();
     operation.follow(
         session,
         "Restoring '" + name + "'",
@@ -84,8 +88,9 @@ record MomentRestore(Session session, LongOperationRunner operation) {
         });
     var result = Objects.requireNonNull(restored.get());
     return session.succeed(
-        result,
-        "Restored '%s' as it was at %s into '%s'.".formatted(result.source(), result.at(), name));
+        new Result(result.collection(), result.at(), name),
+        "Restored '%s' as it was at %s into '%s'."
+            .formatted(result.collection(), result.at(), name));
   }
 
   /** Returns a text with one reading. The server resolves a relative time, on its own clock. */

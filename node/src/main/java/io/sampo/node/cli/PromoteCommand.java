@@ -1,5 +1,6 @@
 package io.sampo.node.cli;
 
+import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.StandbyClient;
 import io.sampo.node.cli.admin.StandbyReport;
@@ -16,8 +17,8 @@ final class PromoteCommand extends ClientCommand {
 
   private record Result(
       String formerSource,
-      List<StandbyReport.Copy> collections,
-      List<StandbyReport.Difference> differences) {}
+      List<StandbyStatus.Copy> collections,
+      List<StandbyStatus.Difference> differences) {}
 
   static StandbyReport requireStandby(Session session)
       throws CommandFailure, AdminException, InterruptedException {

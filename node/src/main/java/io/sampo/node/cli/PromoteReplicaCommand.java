@@ -1,8 +1,8 @@
 package io.sampo.node.cli;
 
+import io.sampo.cluster.api.cluster.ReplicaPromotionApi.Replica;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.ReplicaPromotionClient;
-import io.sampo.node.cli.admin.ReplicaPromotionClient.Replica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -51,10 +51,10 @@ final class PromoteReplicaCommand extends ClientCommand {
     table(replicas).forEach(session.terminal()::note);
     var chosen = choose(replicas);
     confirmation.require(session, consequences(replicas, chosen));
-    client.promote(chosen.peer());
+    client.promote(chosen.peerId());
     return session.succeed(
-        new Result(collection, shard, chosen.peer(), chosen.points()),
-        "Shard %s of '%s' is now served by peer %s.".formatted(shard, collection, chosen.peer()));
+        new Result(collection, shard, chosen.peerId(), points(chosen)),
+        "Shard %s of '%s' is now served by peer %s.".formatted(shard, collection, chosen.peerId()));
   }
 
   private static List<String> table(List<Replica> replicas) {
@@ -63,12 +63,12 @@ final class PromoteReplicaCommand extends ClientCommand {
             .alignRight("POINTS", "BEHIND");
     for (var replica : replicas) {
       table.add(
-          replica.peer(),
+          replica.peerId(),
           replica.state(),
           replica.status().replace('_', ' '),
-          replica.isOpen() ? TerminalTextFormatter.number(replica.points()) : "-",
-          replica.isOpen() ? TerminalTextFormatter.number(replica.behind()) : "-",
-          Objects.requireNonNullElse(replica.lastWrite(), "-"));
+          replica.isOpen() ? TerminalTextFormatter.number(points(replica)) : "-",
+          replica.isOpen() ? TerminalTextFormatter.number(behind(replica)) : "-",
+          Objects.toString(replica.lastWrite(), "-"));
     }
     return table.lines();
   }
@@ -77,14 +77,14 @@ final class PromoteReplicaCommand extends ClientCommand {
     for (var replica : replicas) {
       if (replica.inSync() && !replica.isLost()) {
         throw CommandFailure.failed(
-            "Shard %s has a healthy in-sync replica on peer %s".formatted(shard, replica.peer()),
+            "Shard %s has a healthy in-sync replica on peer %s".formatted(shard, replica.peerId()),
             "Stale replicas recover from it without any loss. See 'sampo status --replicas'.");
       }
     }
     var wanted = peer;
     return replicas.stream()
-        .filter(replica -> replica.isOpen() && (wanted == null || wanted == replica.peer()))
-        .min(Comparator.comparingLong(Replica::behind))
+        .filter(replica -> replica.isOpen() && (wanted == null || wanted == replica.peerId()))
+        .min(Comparator.comparingLong(PromoteReplicaCommand::behind))
         .orElseThrow(
             () ->
                 CommandFailure.failed(
@@ -97,28 +97,36 @@ final class PromoteReplicaCommand extends ClientCommand {
     var lines = new ArrayList<String>();
     lines.add(
         "Promoting the replica on peer %s, with %s, will:"
-            .formatted(chosen.peer(), TerminalTextFormatter.count(chosen.points(), "point")));
+            .formatted(chosen.peerId(), TerminalTextFormatter.count(points(chosen), "point")));
     lines.add(
         chosen.lastWrite() == null
             ? "  lose every write to the shard, because the replica has none"
             : "  lose all writes after %s, and any that it missed before; deleted points may return"
                 .formatted(chosen.lastWrite()));
-    if (chosen.behind() > 0) {
+    if (behind(chosen) > 0) {
       lines.add(
           "  lose %s that other open replicas have"
-              .formatted(TerminalTextFormatter.count(chosen.behind(), "operation")));
+              .formatted(TerminalTextFormatter.count(behind(chosen), "operation")));
     }
     for (var other : replicas) {
-      if (other.peer() != chosen.peer()) {
+      if (other.peerId() != chosen.peerId()) {
         lines.add(
             "  erase the %s replica on peer %s%s%s"
                 .formatted(
                     other.inSync() ? "in-sync" : "stale",
-                    other.peer(),
-                    other.status().equals("down") ? " if it returns" : "",
+                    other.peerId(),
+                    other.status().equals(Replica.DOWN) ? " if it returns" : "",
                     other.error() == null ? "" : " (" + other.error() + ")"));
       }
     }
     return lines;
+  }
+
+  private static long points(Replica open) {
+    return Objects.requireNonNullElse(open.pointsCount(), 0L);
+  }
+
+  private static long behind(Replica open) {
+    return Objects.requireNonNullElse(open.operationsBehind(), 0L);
   }
 }

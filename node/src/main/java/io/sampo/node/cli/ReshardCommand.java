@@ -2,6 +2,7 @@ package io.sampo.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.ClusterInspector;
 import io.sampo.node.cli.admin.CollectionReplicaPlacement;
@@ -21,8 +22,6 @@ import picocli.CommandLine.Parameters;
     name = "reshard",
     description = "Change the number of shards of a collection while it is in use.")
 final class ReshardCommand extends ClientCommand {
-  /** The server's shard limit. */
-  private static final int MAX_SHARDS = 1024;
 
   private static final String IF_UNFINISHED =
       "The resharding continues. Run the command again to wait for it.";
@@ -61,9 +60,10 @@ final class ReshardCommand extends ClientCommand {
 
   private CommandExitCode reshard(Session session, int target)
       throws CommandFailure, AdminException, InterruptedException {
-    if (target < 1 || target > MAX_SHARDS) {
+    if (target < 1 || target > ReshardingControlRequest.MAX_SHARDS) {
       throw CommandFailure.usage(
-          "--shards is out of range", "Use a number from 1 to " + MAX_SHARDS + ".");
+          "--shards is out of range",
+          "Use a number from 1 to " + ReshardingControlRequest.MAX_SHARDS + ".");
     }
     var cluster = ClusterInspector.inspect(session.client(), List.of(collection));
     if (cluster.peers().isEmpty()) {

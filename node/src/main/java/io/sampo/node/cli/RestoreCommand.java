@@ -1,5 +1,6 @@
 package io.sampo.node.cli;
 
+import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.BackupClient;
@@ -195,7 +196,7 @@ final class RestoreCommand extends ClientCommand {
     }
   }
 
-  private List<String> select(BackupClient.Backup backup) throws CommandFailure {
+  private List<String> select(BackupsApi.Backup backup) throws CommandFailure {
     for (var collection : collections) {
       if (!backup.collections().contains(collection)) {
         throw CommandFailure.failed(
@@ -207,7 +208,7 @@ final class RestoreCommand extends ClientCommand {
   }
 
   private static List<String> consequences(
-      BackupClient.Backup backup, List<String> selected, Map<String, String> targets) {
+      BackupsApi.Backup backup, List<String> selected, Map<String, String> targets) {
     var lines = new ArrayList<String>();
     lines.add("Restoring the backup of " + backup.creationTime() + " will:");
     for (var collection : selected) {

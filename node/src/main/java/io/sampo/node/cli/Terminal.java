@@ -1,15 +1,9 @@
 package io.sampo.node.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -38,19 +32,8 @@ record Terminal(
     out.println(TerminalTextFormatter.escape(line));
   }
 
-  /** Prints records as JSON with snake-case keys, and maps with sorted keys. */
   void printJson(Object value) {
-    var mapper =
-        JsonMapper.builder()
-            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
-            .build();
-    try {
-      out.println(mapper.writeValueAsString(value));
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    out.println(PrintedJson.of(value));
   }
 
   void note(String line) {

@@ -13,7 +13,8 @@ class MomentRestoreTest {
   @AutoClose private final ScriptedServer server = new ScriptedServer();
 
   private CommandRun restore(@Nullable String input, String time) throws InterruptedException {
-    server.results("POST /restores", "{'collection': 'c', 'at': 'then', 'as': 'r'}");
+    server.results(
+        "POST /restores", "{'collection': 'c', 'at': '2026-03-01T14:05:00Z', 'as': 'r'}");
     return CommandRun.typing(
         input,
         Map.of("SAMPO_URL", server.url().toString()),

@@ -1,45 +1,23 @@
 package io.sampo.node.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.nio.charset.StandardCharsets;
+import io.sampo.cluster.api.backup.BackupsApi.Backup;
+import io.sampo.cluster.api.backup.BackupsApi.Verification;
+import io.sampo.cluster.api.backup.ScheduleStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client for the backup endpoints. It never retries, because a repeated restore would undo the
  * writes made since the first attempt.
  */
 public record BackupClient(RestClient client) {
-  private static final int MAX_RESPONSE_BYTES = 1 << 20;
-
-  /**
-   * A stored backup.
-   *
-   * @param creationTime in the server's time zone
-   * @param addedBytes the size of the files that no earlier backup contained
-   * @param schedule {@code null} for a backup that was made on request
-   * @param archive the id of the archive that took it as a base, if any
-   */
-  public record Backup(
-      String name,
-      String creationTime,
-      List<String> collections,
-      long sizeBytes,
-      long addedBytes,
-      @Nullable String schedule,
-      @Nullable String archive) {}
-
-  /** What a successful verification has read. */
-  public record Verification(String backup, int shards, int files, long sizeBytes) {}
 
   /** Lists the backups in the connected node's snapshot store, oldest first. */
   public List<Backup> list() throws AdminException, InterruptedException {
-    return client.get("/backups").valueStream().map(BackupClient::backup).toList();
+    return List.of(client.get("/backups", Backup[].class));
   }
 
   public Optional<Backup> find(String name) throws AdminException, InterruptedException {
@@ -49,7 +27,7 @@ public record BackupClient(RestClient client) {
   /** Backs up the collections, or all if the list is empty. */
   public Backup create(List<String> collections, Duration timeout)
       throws AdminException, InterruptedException {
-    return backup(client.post("/backups", Map.of("collections", collections), timeout));
+    return client.post("/backups", Map.of("collections", collections), timeout, Backup.class);
   }
 
   /**
@@ -67,20 +45,16 @@ public record BackupClient(RestClient client) {
 
   public Verification verify(String name, Duration timeout)
       throws AdminException, InterruptedException {
-    var json = client.post(path(name) + "/verify", Map.of(), timeout);
-    return new Verification(
-        name, json.path("shards").asInt(), json.path("files").asInt(), json.path("size").asLong());
+    return client.post(path(name) + "/verify", Map.of(), timeout, Verification.class);
   }
 
-  /** Returns the schedules with their state, as the REST API describes them. */
-  public JsonNode schedules() throws AdminException, InterruptedException {
-    return client.get("/backups/schedules");
+  public List<ScheduleStatus> schedules() throws AdminException, InterruptedException {
+    return List.of(client.get("/backups/schedules", ScheduleStatus[].class));
   }
 
   public void putSchedule(String name, Map<String, ?> schedule)
       throws AdminException, InterruptedException {
-    var json = new ObjectMapper().valueToTree(schedule).toString().getBytes(StandardCharsets.UTF_8);
-    client.exchange("PUT", schedulePath(name), json, MAX_RESPONSE_BYTES);
+    client.put(schedulePath(name), schedule, client.requestTimeout());
   }
 
   public void deleteSchedule(String name) throws AdminException, InterruptedException {
@@ -106,16 +80,5 @@ public record BackupClient(RestClient client) {
 
   private static String path(String name) {
     return "/backups/" + RestClient.segment(name);
-  }
-
-  private static Backup backup(JsonNode json) {
-    return new Backup(
-        json.path("name").asText(),
-        json.path("creation_time").asText(),
-        json.path("collections").valueStream().map(JsonNode::asText).toList(),
-        json.path("size").asLong(),
-        json.path("added").asLong(),
-        json.path("schedule").textValue(),
-        json.path("archive").textValue());
   }
 }

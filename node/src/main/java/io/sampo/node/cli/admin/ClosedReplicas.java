@@ -1,6 +1,6 @@
 package io.sampo.node.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.api.monitoring.CollectionOverview;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -15,19 +15,16 @@ public final class ClosedReplicas {
   /** Reads them from the cluster overview. */
   public static ClosedReplicas read(RestClient client) throws AdminException, InterruptedException {
     var closed = new ClosedReplicas();
-    ClusterInspector.overview(client).path("collections").forEach(closed::add);
+    ClusterInspector.overview(client)
+        .ifPresent(overview -> overview.collections().forEach(closed::add));
     return closed;
   }
 
-  private void add(JsonNode collection) {
-    for (var shard : collection.path("shards")) {
-      for (var replica : shard.path("replicas")) {
-        if (replica.path("closed").asBoolean()) {
-          keys.add(
-              new Key(
-                  collection.path("name").asText(),
-                  shard.path("shard_id").asInt(),
-                  replica.path("peer_id").asLong()));
+  private void add(CollectionOverview collection) {
+    for (var shard : collection.shards()) {
+      for (var replica : shard.replicas()) {
+        if (replica.closed()) {
+          keys.add(new Key(collection.name(), shard.shardId(), replica.peerId()));
         }
       }
     }

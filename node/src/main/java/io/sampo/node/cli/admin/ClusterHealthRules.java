@@ -1,5 +1,6 @@
 package io.sampo.node.cli.admin;
 
+import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
 import io.sampo.node.cli.admin.ClusterReport.Problem;
 import io.sampo.node.cli.admin.CollectionReplicaPlacement.Replica;
@@ -71,7 +72,7 @@ final class ClusterHealthRules {
         .toList();
   }
 
-  static Optional<Problem> overdueArchive(ArchiveClient.Status archive) {
+  static Optional<Problem> overdueArchive(ArchivesApi.Status archive) {
     return archive.overdue()
         ? Optional.of(
             new Problem(
@@ -84,7 +85,7 @@ final class ClusterHealthRules {
         : Optional.empty();
   }
 
-  static Optional<Problem> damagedArchive(ArchiveClient.Status archive) {
+  static Optional<Problem> damagedArchive(ArchivesApi.Status archive) {
     return Optional.ofNullable(archive.damage())
         .map(
             damage ->

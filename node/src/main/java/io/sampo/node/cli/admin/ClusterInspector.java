@@ -2,6 +2,7 @@ package io.sampo.node.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
 import io.sampo.node.cli.admin.ClusterReport.Problem;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -49,24 +51,16 @@ public final class ClusterInspector {
     if (peerTelemetry.valueStream().allMatch(peer -> peer.at("/details/is_voter").asBoolean())) {
       return Set.of();
     }
-    return overview(client)
-        .path("peers")
-        .valueStream()
-        .filter(peer -> !peer.path("voter").asBoolean(true))
-        .map(peer -> peer.path("peer_id").asLong())
+    return overview(client).stream()
+        .flatMap(overview -> overview.peers().stream())
+        .filter(peer -> Boolean.FALSE.equals(peer.voter()))
+        .map(ClusterOverview.Peer::peerId)
         .collect(Collectors.toSet());
   }
 
-  /** Returns the cluster overview, or a missing node if the server lacks that route. */
-  static JsonNode overview(RestClient client) throws AdminException, InterruptedException {
-    try {
-      return client.get("/cluster/overview");
-    } catch (AdminException e) {
-      if (e.kind() != Kind.BAD_RESPONSE) {
-        throw e;
-      }
-      return MissingNode.getInstance();
-    }
+  static Optional<ClusterOverview> overview(RestClient client)
+      throws AdminException, InterruptedException {
+    return client.getIfSupported("/cluster/overview", ClusterOverview.class);
   }
 
   /** Reports on the peers and the named collections, or all collections if the list is empty. */

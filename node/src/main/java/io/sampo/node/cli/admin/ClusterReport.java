@@ -1,6 +1,7 @@
 package io.sampo.node.cli.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sampo.cluster.api.backup.ArchivesApi;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ public record ClusterReport(
     List<CollectionReport> collections,
     List<Problem> problems,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StandbyReport standby,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ArchiveClient.Status> archives) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ArchivesApi.Status> archives) {
   /**
    * A member of the cluster.
    *

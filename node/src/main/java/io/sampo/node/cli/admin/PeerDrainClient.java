@@ -1,5 +1,6 @@
 package io.sampo.node.cli.admin;
 
+import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,8 +29,8 @@ public final class PeerDrainClient {
   /** Returns the number of replicas left on each peer that is being drained. */
   static Map<Long, Integer> running(RestClient client) throws AdminException, InterruptedException {
     var left = new HashMap<Long, Integer>();
-    for (var drain : client.get("/cluster/plan").path("draining")) {
-      left.put(drain.path("peer_id").asLong(), drain.path("replicas_left").asInt());
+    for (var drain : client.get("/cluster/plan", BalanceReport.class).draining()) {
+      left.put(drain.peerId(), drain.replicasLeft());
     }
     return left;
   }

@@ -2,11 +2,14 @@ package io.sampo.node.cli.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.network.HttpProxy;
+import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.http.RetryAfter;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -104,6 +107,26 @@ public final class RestClient implements AutoCloseable {
     return send(request(path).GET(), requestTimeout);
   }
 
+  /** Requests one of Sampo's own responses, as its record or an array of them. */
+  public <T> T get(String path, Class<T> type) throws AdminException, InterruptedException {
+    return bind(get(path), type);
+  }
+
+  /** As {@link #get(String, Class)}, but empty if the server is Qdrant or predates the route. */
+  public <T> Optional<T> getIfSupported(String path, Class<T> type)
+      throws AdminException, InterruptedException {
+    JsonNode result;
+    try {
+      result = get(path);
+    } catch (AdminException e) {
+      if (e.kind() == Kind.BAD_RESPONSE || e.kind() == Kind.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+    return Optional.of(bind(result, type));
+  }
+
   public JsonNode delete(String path) throws AdminException, InterruptedException {
     return delete(path, requestTimeout);
   }
@@ -121,6 +144,11 @@ public final class RestClient implements AutoCloseable {
   public JsonNode post(String path, Map<String, ?> body, Duration timeout)
       throws AdminException, InterruptedException {
     return send("POST", path, body, timeout);
+  }
+
+  public <T> T post(String path, Map<String, ?> body, Duration timeout, Class<T> type)
+      throws AdminException, InterruptedException {
+    return bind(post(path, body, timeout), type);
   }
 
   public JsonNode put(String path, Map<String, ?> body, Duration timeout)
@@ -167,6 +195,17 @@ public final class RestClient implements AutoCloseable {
       throw failure(response);
     }
     return body.path("result");
+  }
+
+  private <T> T bind(JsonNode result, Class<T> type) throws AdminException {
+    try {
+      return ApiJson.read(result, type);
+    } catch (JsonProcessingException e) {
+      throw new AdminException(
+          Kind.BAD_RESPONSE,
+          "%s returned an unexpected result: %s"
+              .formatted(base, ErrorTextTruncator.abbreviate(result.toString(), MAX_QUOTED_CHARS)));
+    }
   }
 
   private HttpResponse<byte[]> receive(HttpRequest.Builder request, Duration timeout, int maxBytes)

@@ -1,6 +1,6 @@
 package io.sampo.node.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.api.backup.RestoresApi.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,53 +9,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** A client for the endpoints that show and abort restores, and for forks. */
 public record RestoreProgressClient(RestClient client) {
   private static final long POLL_SECONDS = 1;
-
-  /**
-   * A restore that is running or has failed.
-   *
-   * @param name the backup or the forked collection; {@code null} for a snapshot
-   */
-  public record Restore(
-      String collection,
-      String source,
-      @Nullable String name,
-      String stage,
-      int shardsDone,
-      int shardsTotal,
-      int collectionsDone,
-      int collectionsTotal,
-      boolean createsCollection,
-      @Nullable String error) {
-
-    public boolean hasFailed() {
-      return stage.equals("failed");
-    }
-
-    Progress progress() {
-      var turn =
-          collectionsTotal == 1
-              ? ""
-              : " (%s of %s)".formatted(collectionsDone + 1, collectionsTotal);
-      var doing = stage.equals("installing") ? "copying" : stage; // they alternate for each shard
-      return new Progress(
-          shardsDone,
-          shardsTotal,
-          "'%s'%s: %s, %s of %s %s%s"
-              .formatted(
-                  collection,
-                  turn,
-                  doing,
-                  shardsDone,
-                  shardsTotal,
-                  stage.equals("replaying") ? "chunks" : "shards",
-                  error == null ? "" : ". Retrying: " + error));
-    }
-  }
 
   /** A request that responds when its restore has ended. */
   @FunctionalInterface
@@ -63,8 +20,8 @@ public record RestoreProgressClient(RestClient client) {
     void send() throws AdminException, InterruptedException;
   }
 
-  public List<Restore> list() throws AdminException, InterruptedException {
-    return client.get("/restores").valueStream().map(RestoreProgressClient::restore).toList();
+  public List<Status> list() throws AdminException, InterruptedException {
+    return List.of(client.get("/restores", Status[].class));
   }
 
   /** Creates a collection as a fork of another, and waits until it is filled. */
@@ -82,7 +39,7 @@ public record RestoreProgressClient(RestClient client) {
   }
 
   /** Sends the request once, and reports the progress of the restore that {@code isOwn} accepts. */
-  public void follow(Request request, Predicate<Restore> isOwn, Poller poller)
+  public void follow(Request request, Predicate<Status> isOwn, Poller poller)
       throws AdminException, InterruptedException {
     var response =
         new FutureTask<>(
@@ -110,28 +67,34 @@ public record RestoreProgressClient(RestClient client) {
     }
   }
 
-  private void report(Predicate<Restore> isOwn, Poller poller) throws InterruptedException {
+  private void report(Predicate<Status> isOwn, Poller poller) throws InterruptedException {
     try {
       list().stream()
-          .filter(isOwn.and(restore -> !restore.hasFailed()))
+          .filter(isOwn.and(restore -> !restore.stage().equals("failed")))
           .findFirst()
-          .ifPresent(restore -> poller.report(restore.progress()));
+          .ifPresent(restore -> poller.report(progress(restore)));
     } catch (AdminException _) {
       // Earlier releases show no progress, and the request itself reports any outage.
     }
   }
 
-  private static Restore restore(JsonNode json) {
-    return new Restore(
-        json.path("collection").asText(),
-        json.path("source").asText(),
-        json.path("name").textValue(),
-        json.path("stage").asText(),
-        json.path("shards_done").asInt(),
-        json.path("shards_total").asInt(),
-        json.path("collections_done").asInt(),
-        json.path("collections_total").asInt(),
-        json.path("creates_collection").asBoolean(),
-        json.path("error").textValue());
+  private static Progress progress(Status restore) {
+    var turn =
+        restore.collectionsTotal() == 1
+            ? ""
+            : " (%s of %s)".formatted(restore.collectionsDone() + 1, restore.collectionsTotal());
+    var stage = restore.stage();
+    return new Progress(
+        restore.shardsDone(),
+        restore.shardsTotal(),
+        "'%s'%s: %s, %s of %s %s%s"
+            .formatted(
+                restore.collection(),
+                turn,
+                stage.equals("installing") ? "copying" : stage, // they alternate for each shard
+                restore.shardsDone(),
+                restore.shardsTotal(),
+                stage.equals("replaying") ? "chunks" : "shards",
+                restore.error() == null ? "" : ". Retrying: " + restore.error()));
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.node.cli.admin;
 
+import io.sampo.cluster.api.standby.StandbyStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ public record StandbyClient(RestClient client) {
   }
 
   /** Polls until the remote has responded, and no collection is {@code pending}. */
-  public StandbyReport await(Poller poller, Predicate<StandbyReport.Copy> pending)
+  public StandbyReport await(Poller poller, Predicate<StandbyStatus.Copy> pending)
       throws AdminException, InterruptedException {
     while (true) {
       var report =
@@ -51,7 +52,7 @@ public record StandbyClient(RestClient client) {
               .or(
                   () ->
                       waiting.stream()
-                          .map(StandbyReport.Copy::error)
+                          .map(StandbyStatus.Copy::error)
                           .filter(Objects::nonNull)
                           .findFirst());
       poller.report(

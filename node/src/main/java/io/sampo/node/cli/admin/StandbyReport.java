@@ -1,10 +1,12 @@
 package io.sampo.node.cli.admin;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.api.standby.StandbyStatus;
+import io.sampo.cluster.api.standby.StandbyStatus.Copy;
+import io.sampo.cluster.api.standby.StandbyStatus.Difference;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -25,67 +27,20 @@ public record StandbyReport(
   /** The threshold of the SampoStandbyLagging alert. */
   private static final double MAX_LAG_SECONDS = 60;
 
-  /**
-   * One collection, in a state of {@code GET /standby}.
-   *
-   * @param unsent present once a diverged collection can be exported; not printed
-   */
-  public record Copy(
-      String name,
-      String state,
-      @Nullable Double lagSec,
-      long copiedPoints,
-      @Nullable String error,
-      @JsonIgnore JsonNode unsent) {
-    public boolean is(String wanted) {
-      return state.equals(wanted);
-    }
-  }
-
-  /** A difference of {@code GET /standby}. It needs an operator if it has a remedy. */
-  public record Difference(String kind, String name, String description, @Nullable String remedy) {}
-
   /** Reads the report; empty for a primary, or a server without standbys. */
   public static Optional<StandbyReport> read(RestClient client)
       throws AdminException, InterruptedException {
-    JsonNode json;
-    try {
-      json = client.get("/standby");
-    } catch (AdminException e) {
-      if (e.kind() != AdminException.Kind.BAD_RESPONSE
-          && e.kind() != AdminException.Kind.NOT_FOUND) {
-        throw e;
-      }
-      return Optional.empty();
-    }
-    return json.has("remote")
-        ? Optional.of(
+    var status = client.getIfSupported("/standby", StandbyStatus.class).orElse(null);
+    return status == null || status.remote() == null
+        ? Optional.empty()
+        : Optional.of(
             new StandbyReport(
-                json.path("remote").asText(),
-                json.path("switching").asBoolean(),
-                json.path("error").textValue(),
-                json.path("collections").valueStream().map(StandbyReport::copy).toList(),
-                json.path("differences").valueStream().map(StandbyReport::difference).toList(),
-                json.path("own_collections").valueStream().map(JsonNode::asText).toList()))
-        : Optional.empty();
-  }
-
-  private static Copy copy(JsonNode json) {
-    return new Copy(
-        json.path("name").asText(),
-        json.path("state").asText(),
-        json.has("lag_sec") ? json.path("lag_sec").asDouble() : null,
-        json.path("copied_points").asLong(),
-        json.path("error").textValue(),
-        json.path("unsent"));
-  }
-
-  private static Difference difference(JsonNode json) {
-    return new Difference(
-        json.path("kind").asText(),
-        json.path("name").asText(),
-        json.path("description").asText(),
-        json.path("remedy").textValue());
+                status.remote(),
+                status.switching(),
+                status.error(),
+                status.collections(),
+                Objects.requireNonNullElse(status.differences(), List.of()),
+                status.ownCollections()));
   }
 
   /** Describes the differences that the collections' states do not show. */

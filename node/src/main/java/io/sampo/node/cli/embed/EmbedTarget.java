@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
@@ -62,9 +63,14 @@ final class EmbedTarget {
   }
 
   /** Returns the type and size of a model's vectors. It retries only after a rate limit. */
-  JsonNode describe(String model) throws AdminException, InterruptedException {
-    Poller.Request<JsonNode> request =
-        () -> client.post("/inference/describe", Map.of("model", model));
+  ModelShape describe(String model) throws AdminException, InterruptedException {
+    Poller.Request<ModelShape> request =
+        () ->
+            client.post(
+                "/inference/describe",
+                Map.of("model", model),
+                client.requestTimeout(),
+                ModelShape.class);
     try {
       return request.send();
     } catch (AdminException e) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.sampo.cluster.api.points.InferenceApi;
+import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
@@ -72,21 +74,12 @@ final class LoadTarget {
 
   /** Returns the models that the server lists. Qdrant lists none. */
   List<String> embeddingModels() throws AdminException, InterruptedException {
-    try {
-      return offline
-          ? List.of()
-          : poller
-              .retry(() -> client.get("/inference/models"))
-              .path("embedding")
-              .valueStream()
-              .map(JsonNode::asText)
-              .toList();
-    } catch (AdminException e) {
-      if (isUnknownRoute(e)) {
-        return List.of();
-      }
-      throw e;
-    }
+    return offline
+        ? List.of()
+        : poller
+            .retry(() -> client.getIfSupported("/inference/models", InferenceApi.Models.class))
+            .map(InferenceApi.Models::embedding)
+            .orElse(List.of());
   }
 
   /**
@@ -95,7 +88,12 @@ final class LoadTarget {
    */
   ColumnShape shapeOf(String model) throws AdminException, DataException, InterruptedException {
     try {
-      return ColumnShape.ofModel(client.post("/inference/describe", Map.of("model", model)));
+      return ColumnShape.ofModel(
+          client.post(
+              "/inference/describe",
+              Map.of("model", model),
+              client.requestTimeout(),
+              ModelShape.class));
     } catch (AdminException e) {
       if (isUnknownRoute(e)) {
         throw new DataException(

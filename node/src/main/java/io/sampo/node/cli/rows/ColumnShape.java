@@ -1,7 +1,9 @@
 package io.sampo.node.cli.rows;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.api.points.ModelShape;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -35,12 +37,12 @@ public record ColumnShape(Kind kind, int size) {
     return shapes;
   }
 
-  /** Reads the result of {@code POST /inference/describe}. */
-  public static ColumnShape ofModel(JsonNode description) {
-    return switch (description.path("type").asText()) {
+  public static ColumnShape ofModel(ModelShape model) {
+    int size = Objects.requireNonNullElse(model.size(), 0);
+    return switch (model.type()) {
       case "sparse" -> SPARSE;
-      case "multi" -> new ColumnShape(Kind.MULTI, description.path("size").asInt());
-      default -> new ColumnShape(Kind.DENSE, description.path("size").asInt());
+      case "multi" -> new ColumnShape(Kind.MULTI, size);
+      default -> new ColumnShape(Kind.DENSE, size);
     };
   }
 
