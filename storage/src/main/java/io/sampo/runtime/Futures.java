@@ -1,6 +1,8 @@
 package io.sampo.runtime;
 
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 
 /** Unwraps the exceptions of failed futures. */
 public final class Futures {
@@ -11,5 +13,33 @@ public final class Futures {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()
         : failure;
+  }
+
+  /**
+   * Waits for a task, and throws an error or an exception of the expected type as it was thrown.
+   */
+  public static <T, X extends Exception> T await(Future<T> task, Class<X> expected)
+      throws X, InterruptedException {
+    return await(task, expected, expected);
+  }
+
+  /** As {@link #await(Future, Class)}, for a task with two types of exceptions. */
+  public static <T, X extends Exception, Y extends Exception> T await(
+      Future<T> task, Class<X> first, Class<Y> second) throws X, Y, InterruptedException {
+    try {
+      return task.get();
+    } catch (ExecutionException e) {
+      var cause = e.getCause();
+      if (first.isInstance(cause)) {
+        throw first.cast(cause);
+      }
+      if (second.isInstance(cause)) {
+        throw second.cast(cause);
+      }
+      if (cause instanceof Error error) {
+        throw error;
+      }
+      throw new IllegalStateException(e);
+    }
   }
 }

@@ -2,9 +2,9 @@ package io.sampo.cluster.inference;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.inference.InferenceMetrics.Outcome;
 import io.sampo.runtime.ErrorTextTruncator;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.runtime.http.RetryAfter;
@@ -32,7 +32,6 @@ import java.util.function.LongSupplier;
  * redirect and repeats no call. Errors contain neither the URL nor a key. Thread-safe.
  */
 final class ProviderClient {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
   private static final int CHUNK_BYTES = 16 << 10;
 
@@ -85,7 +84,7 @@ final class ProviderClient {
     long start = nanoTime.getAsLong();
     var outcome = Outcome.FAILED;
     try (var scratch = ChildMemoryReservation.within(memory)) {
-      var result = reader.apply(JSON.readTree(exchange(request, scratch)));
+      var result = reader.apply(JsonMappers.PLAIN.readTree(exchange(request, scratch)));
       outcome = Outcome.OK;
       return result;
     } catch (JsonProcessingException _) {
@@ -104,7 +103,7 @@ final class ProviderClient {
   }
 
   private byte[] exchange(Request request, Reservation memory) throws IOException {
-    var body = JSON.writeValueAsBytes(request.body());
+    var body = JsonMappers.PLAIN.writeValueAsBytes(request.body());
     memory.grow(body.length);
     var connection = open(request, body.length);
     boolean isReusable = false;

@@ -2,8 +2,8 @@ package io.sampo.cluster.inference;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.runtime.http.RetryAfter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param delay the time that the server wants to pass before the next call
  */
 record ProviderError(int status, JsonNode body, Duration delay) {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration MIN_DELAY = Duration.ofSeconds(1);
   private static final int TOO_MANY_REQUESTS = 429;
 
@@ -37,7 +36,7 @@ record ProviderError(int status, JsonNode body, Duration delay) {
 
   private static JsonNode parse(String text) {
     try {
-      var json = JSON.readTree(text);
+      var json = JsonMappers.PLAIN.readTree(text);
       // Gemini wraps its error in a list.
       return json.path(0).has("error") ? json.path(0) : json;
     } catch (JsonProcessingException _) {

@@ -1,23 +1,16 @@
 package io.sampo.cluster.peer;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,13 +27,6 @@ record NetworkPeerBroadcastClient(
     PeerId self,
     Executor executor)
     implements PeerBroadcastClient {
-  private static final ObjectMapper JSON =
-      new ObjectMapper()
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .registerModule(
-              new SimpleModule()
-                  .addSerializer(Instant.class, ToStringSerializer.instance)
-                  .addDeserializer(Instant.class, new InstantDeserializer()));
 
   @Override
   public <Q, A> void serve(
@@ -99,7 +85,7 @@ record NetworkPeerBroadcastClient(
 
   private static byte[] encode(Object message) {
     try {
-      return JSON.writeValueAsBytes(message);
+      return JsonMappers.peers().writeValueAsBytes(message);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -107,16 +93,9 @@ record NetworkPeerBroadcastClient(
 
   private static <T> T decode(byte[] body, Class<T> type) {
     try {
-      return JSON.readValue(body, type);
+      return JsonMappers.peers().readValue(body, type);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private static final class InstantDeserializer extends JsonDeserializer<Instant> {
-    @Override
-    public Instant deserialize(JsonParser in, DeserializationContext context) throws IOException {
-      return Instant.parse(in.getText());
     }
   }
 }

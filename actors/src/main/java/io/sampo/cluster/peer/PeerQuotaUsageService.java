@@ -1,12 +1,11 @@
 package io.sampo.cluster.peer;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -26,8 +25,6 @@ import java.util.concurrent.Executor;
 /** Exchanges quota usage between peers. */
 record PeerQuotaUsageService(
     PeerNetwork network, ClusterStateHolder metadata, ClusterMembershipView peers) {
-  private static final ObjectMapper JSON =
-      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   /** Timeout of a quota usage request to a peer; short, because writes wait for the responses. */
   private static final Duration LIMIT = Duration.ofMillis(500);
@@ -45,7 +42,8 @@ record PeerQuotaUsageService(
                 .await(ByteBuffer.wrap(body).getLong(), LIMIT)
                 .thenApplyAsync(
                     _ ->
-                        JSON.valueToTree(own.peerUsage())
+                        JsonMappers.peers()
+                            .valueToTree(own.peerUsage())
                             .toString()
                             .getBytes(StandardCharsets.UTF_8),
                     executor));
@@ -73,7 +71,7 @@ record PeerQuotaUsageService(
 
   private static PeerUsage read(byte[] body) {
     try {
-      return JSON.readValue(body, PeerUsage.class);
+      return JsonMappers.peers().readValue(body, PeerUsage.class);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

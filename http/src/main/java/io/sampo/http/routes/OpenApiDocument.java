@@ -2,14 +2,13 @@ package io.sampo.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.runtime.JsonMappers;
 import java.io.IOException;
 import java.util.Objects;
 
 /** Serves the OpenAPI description from the resource {@code openapi.json}. */
 final class OpenApiDocument {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private OpenApiDocument() {}
 
@@ -19,13 +18,13 @@ final class OpenApiDocument {
    */
   static JsonNode read() throws IOException {
     try (var in = OpenApiDocument.class.getResourceAsStream("openapi.json")) {
-      return JSON.readTree(Objects.requireNonNull(in));
+      return JsonMappers.PLAIN.readTree(Objects.requireNonNull(in));
     }
   }
 
   static void write(String version, JsonGenerator out) throws IOException {
     var description = read();
     ((ObjectNode) description.path("info")).put("version", version);
-    JSON.writeTree(out, description);
+    JsonMappers.PLAIN.writeTree(out, description);
   }
 }

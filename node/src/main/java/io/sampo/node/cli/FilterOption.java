@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.runtime.JsonMappers;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -25,9 +25,10 @@ final class FilterOption {
         "Write it as in the API: --filter '{\"must\": [{\"key\": \"city\", \"match\": {\"value\": \"Oulu\"}}]}'";
     try {
       var json =
-          new ObjectMapper()
-              .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-              .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+          JsonMappers.PLAIN
+              .reader()
+              .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+              .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
               .readTree(filter);
       if (!json.isObject()) {
         throw CommandFailure.usage("--filter is not a JSON object", hint);

@@ -2,10 +2,10 @@ package io.sampo.node.logging;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.access.AuditEntry;
 import io.sampo.cluster.api.access.AuditMethods;
 import io.sampo.cluster.api.access.AuditQuery;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
@@ -30,7 +30,6 @@ import java.util.stream.Stream;
  * an entry with Qdrant's field names.
  */
 final class AuditFileSearch {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern FILE_NAME =
       Pattern.compile("audit\\.\\d{4}-\\d\\d-\\d\\d(-\\d\\d)?\\.log");
 
@@ -85,7 +84,7 @@ final class AuditFileSearch {
   /** Parses an audit log line. Returns empty if it is incomplete, as after a crash. */
   private static Optional<AuditEntry> parse(String line) {
     try {
-      var json = JSON.readTree(line);
+      var json = JsonMappers.PLAIN.readTree(line);
       return Optional.of(
           new AuditEntry(Instant.parse(json.path("timestamp").asText()), fields(json)));
     } catch (JsonProcessingException | DateTimeParseException _) {

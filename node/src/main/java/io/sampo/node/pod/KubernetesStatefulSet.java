@@ -5,8 +5,8 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.node.network.ClientSslContexts;
+import io.sampo.runtime.JsonMappers;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -87,7 +87,7 @@ public final class KubernetesStatefulSet implements StatefulSet {
     var response = get(path);
     var failure = "Kubernetes returned HTTP %s for %s".formatted(response.statusCode(), path);
     return switch (response.statusCode()) {
-      case 200 -> new ObjectMapper().readTree(response.body());
+      case 200 -> JsonMappers.PLAIN.readTree(response.body());
       case 401, 403, 404 -> throw new InaccessibleException(failure);
       default -> throw new IOException(failure);
     };

@@ -3,15 +3,16 @@ package io.sampo.runtime.settings;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.sampo.runtime.JsonMappers;
 import java.util.Optional;
 
 /** Reads the values of a {@link ConfigSyntax.Options} key. */
 public final class OptionValues {
-  private static final ObjectMapper JSON =
-      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  private static final ObjectReader JSON =
+      JsonMappers.PLAIN.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private OptionValues() {}
 

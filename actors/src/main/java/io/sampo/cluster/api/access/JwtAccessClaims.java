@@ -3,7 +3,7 @@ package io.sampo.cluster.api.access;
 import com.auth0.jwt.interfaces.DecodedJWT;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The parsed access claims of a JWT. */
 sealed interface JwtAccessClaims {
-  ObjectMapper JSON = new ObjectMapper();
 
   /** Valid claims; {@code condition} is the {@code value_exists} claim, if any. */
   record Valid(Rights rights, @Nullable ValueExists condition) implements JwtAccessClaims {}
@@ -40,7 +39,7 @@ sealed interface JwtAccessClaims {
     JsonNode claims;
     try {
       var payload = Base64.getUrlDecoder().decode(token.getPayload());
-      claims = JSON.readTree(new String(payload, StandardCharsets.UTF_8));
+      claims = JsonMappers.PLAIN.readTree(new String(payload, StandardCharsets.UTF_8));
     } catch (JsonProcessingException | IllegalArgumentException _) {
       return Invalid.SHAPE;
     }

@@ -1,7 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
@@ -10,6 +9,7 @@ import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import io.sampo.cluster.backup.store.HttpSnapshotDownloader;
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.model.RejectedException;
@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * files, and downloads only the files that are missing. Thread-safe; methods block.
  */
 public final class PartialSnapshotSynchronizer {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Catalog catalog;
   private final ReplicaFilePinner holds;
@@ -111,7 +110,7 @@ public final class PartialSnapshotSynchronizer {
 
   private static byte[] json(ShardManifest manifest) {
     try {
-      return JSON.writeValueAsBytes(manifest);
+      return JsonMappers.PLAIN.writeValueAsBytes(manifest);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("keys are plain text", e);
     }

@@ -2,10 +2,10 @@ package io.sampo.cluster.control.membership;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetKey;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -37,7 +37,6 @@ public record BalancerState(
     Map<PeerId, PeerAttributes> traits,
     Set<PeerId> draining,
     SortedMap<String, Map<ReplicaId, Integer>> orders) {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private static final String AUTO = "sampo/balance";
   private static final String PEER_ATTRIBUTES_PREFIX = "sampo/peer/";
@@ -93,9 +92,9 @@ public record BalancerState(
 
   private static JsonNode read(String text) {
     try {
-      return JSON.readTree(text);
+      return JsonMappers.PLAIN.readTree(text);
     } catch (JsonProcessingException e) {
-      return JSON.nullNode();
+      return JsonMappers.PLAIN.nullNode();
     }
   }
 
@@ -166,7 +165,8 @@ public record BalancerState(
 
   /** Returns the command to set the cluster-wide mode; null restores each peer's own setting. */
   public static SetKey set(@Nullable BalanceMode auto) {
-    return new SetKey(AUTO, auto == null ? null : JSON.valueToTree(auto.label()).toString());
+    return new SetKey(
+        AUTO, auto == null ? null : JsonMappers.PLAIN.valueToTree(auto.label()).toString());
   }
 
   public static SetKey set(PeerId peer, PeerAttributes traits) {
@@ -174,7 +174,8 @@ public record BalancerState(
         PEER_ATTRIBUTES_PREFIX + peer,
         traits.equals(PeerAttributes.NONE)
             ? null
-            : JSON.createObjectNode()
+            : JsonMappers.PLAIN
+                .createObjectNode()
                 .put("zone", traits.zone())
                 .put("listener", traits.listener())
                 .toString());
@@ -189,7 +190,7 @@ public record BalancerState(
    * peer id. An empty map removes them.
    */
   public static SetKey order(String name, Map<ReplicaId, Integer> replicas) {
-    var json = JSON.createObjectNode();
+    var json = JsonMappers.PLAIN.createObjectNode();
     replicas.forEach(
         (shard, number) ->
             json.withObjectProperty(shard.collection().toString())

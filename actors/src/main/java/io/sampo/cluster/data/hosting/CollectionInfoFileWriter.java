@@ -1,12 +1,11 @@
 package io.sampo.cluster.data.hosting;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
@@ -50,7 +49,6 @@ public final class CollectionInfoFileWriter {
   static final String REPLICA_STATE = "replica_state.json";
 
   private static final Logger LOG = LoggerFactory.getLogger(CollectionInfoFileWriter.class);
-  private static final ObjectMapper JSON = JsonMapper.builder().build();
 
   /** A longer list of shard keys is not rewritten at once for each new key. */
   static final int MAX_KEYS_WRITTEN_AT_ONCE = 100;
@@ -267,7 +265,7 @@ public final class CollectionInfoFileWriter {
 
   private static byte[] bytes(Object value) {
     try {
-      return JSON.writeValueAsBytes(value);
+      return JsonMappers.PLAIN.writeValueAsBytes(value);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("a copy that has no JSON form: " + value, e);
     }

@@ -1,11 +1,10 @@
 package io.sampo.cluster.data.hosting;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
@@ -31,7 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftStateFileWriter {
   private static final Logger LOG = LoggerFactory.getLogger(RaftStateFileWriter.class);
-  private static final ObjectMapper JSON = JsonMapper.builder().build();
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Disk disk;
@@ -78,7 +76,7 @@ public final class RaftStateFileWriter {
   private void write() {
     waiting.set(false);
     try {
-      disk.replaceWithoutSync(file, JSON.writeValueAsBytes(content()));
+      disk.replaceWithoutSync(file, JsonMappers.PLAIN.writeValueAsBytes(content()));
     } catch (StorageException e) {
       LOG.warn("Cannot write {}: {}", file, e.failure().describe());
     } catch (JsonProcessingException e) {

@@ -1,12 +1,12 @@
 package io.sampo.cluster.data.upkeep;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.api.upkeep.QuotaStatus;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.data.upkeep.ResourceQuotaState.Resource;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.Objects;
@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeQuotaEnforcer {
   private static final Logger LOG = LoggerFactory.getLogger(NodeQuotaEnforcer.class);
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final long FRESH_NANOS = 1_000_000_000;
   private static final int DEFAULT_MARGIN_PERCENT = 5;
 
@@ -73,7 +72,7 @@ public final class NodeQuotaEnforcer {
   /** Ignores an invalid value, which earlier releases let clients store as a metadata key. */
   private static Optional<QuotaConfig> parse(String text) {
     try {
-      var config = JSON.readValue(text, QuotaConfig.class);
+      var config = JsonMappers.PLAIN.readValue(text, QuotaConfig.class);
       if (config != null && hasValidLimits(config)) {
         return Optional.of(config);
       }
@@ -101,7 +100,7 @@ public final class NodeQuotaEnforcer {
   /** Replaces the quota configuration on all nodes. */
   public CompletionStage<Boolean> change(QuotaConfig config) {
     try {
-      return store.write(JSON.writeValueAsString(config));
+      return store.write(JsonMappers.PLAIN.writeValueAsString(config));
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(e);
     }

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.network.HttpProxy;
 import io.sampo.runtime.ErrorTextTruncator;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.runtime.http.RetryAfter;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -41,7 +41,6 @@ import javax.net.ssl.SSLException;
  * Redirects are not followed, so the API key never goes to another host. Thread-safe.
  */
 public final class RestClient implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   /**
@@ -158,7 +157,7 @@ public final class RestClient implements AutoCloseable {
 
   private JsonNode send(String method, String path, Map<String, ?> body, Duration timeout)
       throws AdminException, InterruptedException {
-    var json = BodyPublishers.ofString(JSON.valueToTree(body).toString());
+    var json = BodyPublishers.ofString(JsonMappers.PLAIN.valueToTree(body).toString());
     return send(
         request(path).header("Content-Type", "application/json").method(method, json), timeout);
   }
@@ -295,7 +294,7 @@ public final class RestClient implements AutoCloseable {
 
   private static JsonNode parse(byte[] body) {
     try {
-      return JSON.readTree(body);
+      return JsonMappers.PLAIN.readTree(body);
     } catch (IOException e) {
       return MissingNode.getInstance();
     }

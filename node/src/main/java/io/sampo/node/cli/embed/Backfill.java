@@ -11,12 +11,12 @@ import io.sampo.node.cli.admin.TextHash;
 import io.sampo.node.cli.importer.CollectionDefinition;
 import io.sampo.node.cli.rows.BadValueException;
 import io.sampo.node.cli.rows.DataException;
+import io.sampo.runtime.Futures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -193,18 +193,10 @@ public final class Backfill implements AutoCloseable {
             .toList();
     var failures = new ArrayList<BatchWriter.Failure>();
     for (var batch : batches) {
-      try {
-        var outcome = batch.get();
-        pass.stored += outcome.stored;
-        pass.changed += outcome.changed;
-        failures.addAll(outcome.failures);
-      } catch (ExecutionException e) {
-        switch (e.getCause()) {
-          case AdminException cause -> throw cause;
-          case Error cause -> throw cause;
-          case null, default -> throw new IllegalStateException(e);
-        }
-      }
+      var outcome = Futures.await(batch, AdminException.class);
+      pass.stored += outcome.stored;
+      pass.changed += outcome.changed;
+      failures.addAll(outcome.failures);
     }
     failures.forEach(failure -> rejectedTexts.put(failure.update().hash(), failure.reason()));
     if (rejectedTexts.size() > MAX_REJECTED_TEXTS) {

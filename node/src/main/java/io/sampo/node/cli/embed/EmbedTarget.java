@@ -3,7 +3,6 @@ package io.sampo.node.cli.embed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
@@ -11,6 +10,7 @@ import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextHash;
 import io.sampo.node.cli.importer.CollectionDefinition;
 import io.sampo.node.cli.rows.JsonValues;
+import io.sampo.runtime.JsonMappers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * otherwise. Thread-safe.
  */
 final class EmbedTarget {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int MAX_PAGE_BYTES = 8 << 20;
 
   /** Twice the server's default limit for a request. */
@@ -199,7 +198,7 @@ final class EmbedTarget {
   }
 
   private static byte[] encode(Map<String, ?> request) {
-    return JSON.valueToTree(request).toString().getBytes(UTF_8);
+    return JsonMappers.PLAIN.valueToTree(request).toString().getBytes(UTF_8);
   }
 
   private AdminException badResponse() {

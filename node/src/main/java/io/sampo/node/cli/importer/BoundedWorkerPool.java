@@ -1,7 +1,7 @@
 package io.sampo.node.cli.importer;
 
+import io.sampo.runtime.Futures;
 import java.util.concurrent.CompletionService;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -67,15 +67,7 @@ final class BoundedWorkerPool implements AutoCloseable {
 
   private void awaitOne() throws ImportException, InterruptedException {
     running--;
-    try {
-      finished.take().get();
-    } catch (ExecutionException e) {
-      switch (e.getCause()) {
-        case ImportException cause -> throw cause;
-        case Error cause -> throw cause;
-        case null, default -> throw new IllegalStateException(e);
-      }
-    }
+    Futures.await(finished.take(), ImportException.class);
   }
 
   /** Interrupts the running tasks and waits for them. */

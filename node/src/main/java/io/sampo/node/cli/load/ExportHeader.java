@@ -2,10 +2,10 @@ package io.sampo.node.cli.load;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.cli.importer.CollectionDefinition;
 import io.sampo.node.cli.rows.DataException;
+import io.sampo.runtime.JsonMappers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,10 +17,10 @@ import java.util.TreeMap;
  */
 public record ExportHeader(CollectionDefinition collection, Map<String, String> vectorColumns) {
   private static final int FORMAT = 1;
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   public String toJson() {
-    var json = JSON.createObjectNode().put("format", FORMAT).put("name", collection.name());
+    var json =
+        JsonMappers.PLAIN.createObjectNode().put("format", FORMAT).put("name", collection.name());
     ObjectNode config = collection.config().deepCopy();
     if (config.path("metadata") instanceof ObjectNode metadata) {
       metadata.remove(LoadCheckpoint.METADATA_KEY);
@@ -38,9 +38,9 @@ public record ExportHeader(CollectionDefinition collection, Map<String, String> 
   static ExportHeader parse(String text, String file) throws DataException {
     JsonNode json;
     try {
-      json = JSON.readTree(text);
+      json = JsonMappers.PLAIN.readTree(text);
     } catch (JsonProcessingException e) {
-      json = JSON.missingNode();
+      json = JsonMappers.PLAIN.missingNode();
     }
     if (json.path("format").asInt() != FORMAT || !json.at("/config/params").isObject()) {
       throw new DataException(

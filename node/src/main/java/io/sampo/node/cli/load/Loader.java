@@ -1,7 +1,6 @@
 package io.sampo.node.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
@@ -13,6 +12,7 @@ import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.Input;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.runtime.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -202,7 +202,7 @@ public final class Loader {
 
   private static JsonNode toTree(LoadPoint point) {
     try {
-      return new ObjectMapper().readTree(JsonValues.toBytes(point.json()));
+      return JsonMappers.PLAIN.readTree(JsonValues.toBytes(point.json()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

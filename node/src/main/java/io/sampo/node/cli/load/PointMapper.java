@@ -3,7 +3,6 @@ package io.sampo.node.cli.load;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -14,6 +13,7 @@ import io.sampo.node.cli.rows.ColumnShape;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
 import io.sampo.node.cli.rows.RowVector;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.vector.CosinePreimage;
 import io.sampo.storage.vector.DenseVectorEncoding;
@@ -78,12 +78,11 @@ final class PointMapper {
         .export()
         .ifPresent(header -> stored.putAll(header.collection().cosineEncodings()));
     stored.entrySet().retainAll(plan.collection().cosineEncodings().entrySet());
-    var json = new ObjectMapper();
     for (var text : plan.texts()) {
       documents.put(
           text.vector(),
           Objects.requireNonNull(
-              JsonValues.asObject(json.convertValue(text.document(), Map.class))));
+              JsonValues.asObject(JsonMappers.PLAIN.convertValue(text.document(), Map.class))));
     }
     shardKeys =
         plan.present().filter(_ -> plan.survey().export().isEmpty()).stream()

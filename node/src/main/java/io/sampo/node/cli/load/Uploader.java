@@ -5,6 +5,7 @@ import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PointId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -179,16 +179,7 @@ final class Uploader implements AutoCloseable {
 
   private void awaitOldest() throws DataException, AdminException, InterruptedException {
     var upload = uploads.removeFirst();
-    try {
-      upload.done().get();
-    } catch (ExecutionException e) {
-      switch (e.getCause()) {
-        case DataException cause -> throw cause;
-        case AdminException cause -> throw cause;
-        case Error cause -> throw cause;
-        case null, default -> throw new IllegalStateException(e);
-      }
-    }
+    Futures.await(upload.done(), DataException.class, AdminException.class);
     listener.onDone(upload.batch().written, upload.batch().rejected);
   }
 

@@ -2,7 +2,7 @@ package io.sampo.node.cli.rows;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.sampo.runtime.JsonMappers;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +23,9 @@ public record PandasIndex(String name, long start, long step) {
     }
     try {
       var levels =
-          JsonMapper.builder()
-              .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
-              .build()
+          JsonMappers.PLAIN
+              .reader()
+              .with(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
               .readTree(metadata)
               .path("index_columns");
       var level = levels.path(0);
