@@ -6,6 +6,8 @@ import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.TenantPointsApi;
+import io.sampo.cluster.api.NodeApi;
+import io.sampo.cluster.api.access.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.grpc.call.GrpcHandlerDependencies;
 import io.sampo.grpc.call.GrpcMethod;
@@ -65,15 +67,12 @@ public final class GrpcServer {
       ActorSystem<?> system,
       GrpcSettings settings,
       LongSupplier nanoClock,
-      CollectionsApi collections,
-      PointsApi points,
-      ClusterApi cluster,
-      SnapshotsApi snapshots,
+      NodeApi api,
       ResponseMetricsRecorder responses,
       Supplier<CompletionStage<Boolean>> ready) {
     var router =
         new GrpcRouter(
-            methods(settings, collections, points, cluster, snapshots, ready),
+            methods(settings, api, ready),
             settings.clientSecurity(),
             new GrpcHandlerDependencies(
                 system,
@@ -91,22 +90,17 @@ public final class GrpcServer {
 
   /** Returns a handler for every method of every service. */
   static List<GrpcMethod> methods(
-      GrpcSettings settings,
-      CollectionsApi collections,
-      PointsApi points,
-      ClusterApi cluster,
-      SnapshotsApi snapshots,
-      Supplier<CompletionStage<Boolean>> ready) {
+      GrpcSettings settings, NodeApi api, Supplier<CompletionStage<Boolean>> ready) {
     var names = SERVICES.stream().map(ServiceDescriptor::getName).collect(Collectors.toSet());
     var methods = new ArrayList<GrpcMethod>();
-    methods.addAll(CollectionsService.methods(collections, cluster));
-    var restricted = new TenantPointsApi(points, collections);
-    methods.addAll(PointsService.methods(collections, restricted));
+    methods.addAll(CollectionsService.methods(api.collections(), api.cluster()));
+    var restricted = new TenantPointsApi(api.points(), api.collections());
+    methods.addAll(PointsService.methods(api.collections(), restricted));
     methods.addAll(QueryService.methods(restricted));
     if (settings.clientSecurity().reportsUsage()) {
       methods.replaceAll(HardwareUsageInterceptor::of);
     }
-    methods.addAll(SnapshotsService.methods(snapshots));
+    methods.addAll(SnapshotsService.methods(api.snapshots()));
     methods.addAll(QdrantService.methods(settings.title(), settings.version(), settings.commit()));
     methods.addAll(HealthService.methods(names, ready));
     methods.addAll(ReflectionService.methods(SERVICES));

@@ -81,10 +81,11 @@ class GrpcAccessTest {
                     MemoryBudget.unlimited(),
                     ClientSecuritySettings.of(keys)),
                 System::nanoTime,
-                new NoCollections(),
-                new RecordedPoints(),
-                noCluster(),
-                new RecordedSnapshots(),
+                PartialNodeApi.of(
+                    new NoCollections(),
+                    new RecordedPoints(),
+                    noCluster(),
+                    new RecordedSnapshots()),
                 new ResponseMetricsRecorder(InstantSource.system()),
                 () -> CompletableFuture.completedFuture(true))
             .toCompletableFuture()

@@ -95,10 +95,11 @@ class GrpcConnectionTest {
                 GrpcSettings.of(
                     "127.0.0.1", 0, "t", "1", "a", 4 << 20, memory, ClientSecuritySettings.OPEN),
                 System::nanoTime,
-                new NoCollections(),
-                fake(PointsApi.class),
-                fake(ClusterApi.class),
-                new RecordedSnapshots(),
+                PartialNodeApi.of(
+                    new NoCollections(),
+                    fake(PointsApi.class),
+                    fake(ClusterApi.class),
+                    new RecordedSnapshots()),
                 responses,
                 () -> CompletableFuture.completedFuture(true))
             .toCompletableFuture()

@@ -74,10 +74,11 @@ class GrpcLoadTest {
                     memory,
                     ClientSecuritySettings.OPEN),
                 System::nanoTime,
-                new NoCollections(),
-                fake(PointsApi.class),
-                fake(ClusterApi.class),
-                new RecordedSnapshots(),
+                PartialNodeApi.of(
+                    new NoCollections(),
+                    fake(PointsApi.class),
+                    fake(ClusterApi.class),
+                    new RecordedSnapshots()),
                 new ResponseMetricsRecorder(InstantSource.system()),
                 () -> CompletableFuture.completedFuture(true))
             .toCompletableFuture()

@@ -112,10 +112,7 @@ class GrpcServerTest {
                     MemoryBudget.unlimited(),
                     ClientSecuritySettings.OPEN),
                 System::nanoTime,
-                COLLECTIONS,
-                POINTS,
-                twoReplicas(),
-                SNAPSHOTS,
+                PartialNodeApi.of(COLLECTIONS, POINTS, twoReplicas(), SNAPSHOTS),
                 RESPONSES,
                 () -> CompletableFuture.completedFuture(ready))
             .toCompletableFuture()

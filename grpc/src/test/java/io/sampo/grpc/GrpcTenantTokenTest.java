@@ -113,10 +113,11 @@ class GrpcTenantTokenTest {
                 GrpcSettings.of(
                     "127.0.0.1", 0, "t", "1", "a", 1 << 20, MemoryBudget.unlimited(), security),
                 System::nanoTime,
-                echoing(CollectionsApi.class),
-                echoing(PointsApi.class),
-                echoing(ClusterApi.class),
-                new RecordedSnapshots(),
+                PartialNodeApi.of(
+                    echoing(CollectionsApi.class),
+                    echoing(PointsApi.class),
+                    echoing(ClusterApi.class),
+                    new RecordedSnapshots()),
                 new ResponseMetricsRecorder(InstantSource.system()),
                 () -> CompletableFuture.completedFuture(true))
             .toCompletableFuture()

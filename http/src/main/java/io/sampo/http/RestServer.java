@@ -2,6 +2,8 @@ package io.sampo.http;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.monitoring.TelemetryApi;
+import io.sampo.cluster.api.NodeApi;
+import io.sampo.cluster.api.access.TenantPointsApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
@@ -57,45 +59,43 @@ public final class RestServer {
   public static CompletionStage<ServerBinding> start(
       ActorSystem<?> system,
       RestSettings settings,
-      RestServerDependencies apis,
-      TelemetryApi telemetry) {
-    var routes = routes(settings, apis, telemetry);
-    return bind(system, settings, routes, apis.dashboard(), telemetry.rest());
+      NodeApi api,
+      Optional<StaticAssetProvider> dashboard) {
+    return bind(system, settings, routes(settings, api), dashboard, api.telemetry().rest());
   }
 
-  static List<Route> routes(
-      RestSettings settings, RestServerDependencies apis, TelemetryApi telemetry) {
+  static List<Route> routes(RestSettings settings, NodeApi api) {
     var routes = new ArrayList<Route>();
     routes.addAll(
-        HealthAndVersionRoutes.of(settings.identity(), settings.serving(), apis.cluster()));
-    routes.addAll(CollectionRoutes.of(apis.collections()));
-    routes.addAll(PointRoutes.of(new TenantPointsApi(apis.points(), apis.collections())));
-    routes.addAll(ChangeRoutes.of(apis.changes()));
-    routes.addAll(LocalShardRoutes.of(apis.points()));
-    routes.addAll(InferenceRoutes.of(apis.inference()));
-    routes.addAll(ClusterRoutes.of(apis.cluster()));
-    routes.addAll(ShardRoutes.of(apis.collections(), apis.cluster()));
-    routes.addAll(ReplicaPromotionRoutes.of(apis.promotions()));
-    routes.addAll(SnapshotRoutes.of(apis.snapshots()));
-    routes.addAll(BackupRoutes.of(apis.snapshots()));
-    routes.addAll(RestoreRoutes.of(apis.snapshots()));
-    routes.addAll(ArchiveRoutes.of(apis.snapshots()));
-    routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));
-    routes.addAll(StandbyRoutes.of(apis.standby()));
-    routes.addAll(TelemetryRoutes.of(telemetry, metricsPrefix(settings)));
+        HealthAndVersionRoutes.of(settings.identity(), settings.serving(), api.cluster()));
+    routes.addAll(CollectionRoutes.of(api.collections()));
+    routes.addAll(PointRoutes.of(new TenantPointsApi(api.points(), api.collections())));
+    routes.addAll(ChangeRoutes.of(api.changes()));
+    routes.addAll(LocalShardRoutes.of(api.points()));
+    routes.addAll(InferenceRoutes.of(api.inference()));
+    routes.addAll(ClusterRoutes.of(api.cluster()));
+    routes.addAll(ShardRoutes.of(api.collections(), api.cluster()));
+    routes.addAll(ReplicaPromotionRoutes.of(api.promotions()));
+    routes.addAll(SnapshotRoutes.of(api.snapshots()));
+    routes.addAll(BackupRoutes.of(api.snapshots()));
+    routes.addAll(RestoreRoutes.of(api.snapshots()));
+    routes.addAll(ArchiveRoutes.of(api.snapshots()));
+    routes.addAll(QuotaAndIssueRoutes.of(api.upkeep()));
+    routes.addAll(StandbyRoutes.of(api.standby()));
+    routes.addAll(TelemetryRoutes.of(api.telemetry(), metricsPrefix(settings)));
     routes.addAll(
-        DiagnosticRoutes.of(apis.diagnostics(), telemetry.rest().profiler().slowRequests()));
+        DiagnosticRoutes.of(api.diagnostics(), api.telemetry().rest().profiler().slowRequests()));
     routes.addAll(
-        DashboardApiRoutes.of(apis.overview(), settings.clientSecurity().keys().areRequired()));
+        DashboardApiRoutes.of(api.overview(), settings.clientSecurity().keys().areRequired()));
     return routes;
   }
 
   /** Starts a server for metrics and health checks. The stage completes when the port is bound. */
   public static CompletionStage<ServerBinding> startMetrics(
-      ActorSystem<?> system, RestSettings settings, ClusterApi cluster, TelemetryApi telemetry) {
-    var routes = new ArrayList<>(HealthAndVersionRoutes.health(settings.serving(), cluster));
-    routes.add(TelemetryRoutes.metricsOnly(telemetry, metricsPrefix(settings)));
-    return bind(system, settings, routes, Optional.empty(), telemetry.rest());
+      ActorSystem<?> system, RestSettings settings, NodeApi api) {
+    var routes = new ArrayList<>(HealthAndVersionRoutes.health(settings.serving(), api.cluster()));
+    routes.add(TelemetryRoutes.metricsOnly(api.telemetry(), metricsPrefix(settings)));
+    return bind(system, settings, routes, Optional.empty(), api.telemetry().rest());
   }
 
   /**

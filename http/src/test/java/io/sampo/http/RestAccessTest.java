@@ -5,24 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.api.NodeApi;
 import io.sampo.cluster.api.access.ApiKeyAuthenticator;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
-import io.sampo.cluster.api.backup.SnapshotsApi;
-import io.sampo.cluster.api.changes.ChangesApi;
-import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
-import io.sampo.cluster.api.collections.CollectionsApi;
-import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
-import io.sampo.cluster.api.monitoring.DiagnosticsApi;
-import io.sampo.cluster.api.monitoring.TelemetryApi;
-import io.sampo.cluster.api.points.InferenceApi;
-import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
-import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.http.routes.Route;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.memory.MemoryBudget;
-import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -110,7 +100,11 @@ class RestAccessTest {
   @BeforeAll
   static void bind() {
     port =
-        RestServer.start(system, SETTINGS, apis(), telemetry())
+        RestServer.start(
+                system,
+                SETTINGS,
+                api(),
+                Optional.of(new ClasspathStaticAssetProvider("static-fixture")))
             .toCompletableFuture()
             .join()
             .localAddress()
@@ -240,23 +234,13 @@ class RestAccessTest {
   }
 
   private static List<Route> routes() {
-    return RestServer.routes(SETTINGS, apis(), telemetry());
+    return RestServer.routes(SETTINGS, api());
   }
 
-  private static RestServerDependencies apis() {
-    return new RestServerDependencies(
-        nothing(CollectionsApi.class),
-        nothing(PointsApi.class),
-        nothing(ChangesApi.class),
-        nothing(InferenceApi.class),
-        CLUSTER,
-        nothing(ReplicaPromotionApi.class),
-        nothing(SnapshotsApi.class),
-        new UpkeepFixture(),
-        nothing(DiagnosticsApi.class),
-        nothing(ClusterOverviewApi.class),
-        nothing(StandbyApi.class),
-        Optional.of(new ClasspathStaticAssetProvider("static-fixture")));
+  /** A request that reaches one of the missing parts has passed the access check. */
+  private static NodeApi api() {
+    return PartialNodeApi.of(
+        CLUSTER, new UpkeepFixture(), TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES));
   }
 
   private static HttpResponse<String> ask(
@@ -275,22 +259,5 @@ class RestAccessTest {
             URI.create("http://127.0.0.1:" + port + parts[1].replaceAll("[{}]", "")))
         .timeout(Duration.ofSeconds(20))
         .method(parts[0], BodyPublishers.ofString(parts[0].equals("GET") ? "" : "{}"));
-  }
-
-  private static TelemetryApi telemetry() {
-    return TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES);
-  }
-
-  /**
-   * Returns a stub whose methods all throw. A request that reaches it has passed the access check.
-   */
-  private static <T> T nothing(Class<T> type) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, _) -> {
-              throw new UnsupportedOperationException(method.getName());
-            }));
   }
 }

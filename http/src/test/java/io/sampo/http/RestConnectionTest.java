@@ -10,15 +10,9 @@ import ch.qos.logback.core.read.ListAppender;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.cluster.api.backup.SnapshotsApi;
-import io.sampo.cluster.api.changes.ChangesApi;
-import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
-import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
-import io.sampo.cluster.api.monitoring.DiagnosticsApi;
-import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
-import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.memory.MemoryBudget;
@@ -96,20 +90,14 @@ class RestConnectionTest {
                     () -> true,
                     System::nanoTime,
                     ClientSecuritySettings.OPEN),
-                new RestServerDependencies(
+                PartialNodeApi.of(
                     fake(CollectionsApi.class),
                     fake(PointsApi.class),
-                    fake(ChangesApi.class),
-                    fake(InferenceApi.class),
-                    cluster,
-                    fake(ReplicaPromotionApi.class),
                     fake(SnapshotsApi.class),
+                    cluster,
                     new UpkeepFixture(),
-                    fake(DiagnosticsApi.class),
-                    fake(ClusterOverviewApi.class),
-                    fake(StandbyApi.class),
-                    Optional.empty()),
-                TelemetryFixture.telemetry(cluster, responses, responses))
+                    TelemetryFixture.telemetry(cluster, responses, responses)),
+                Optional.empty())
             .toCompletableFuture()
             .join();
     client = new Socket(InetAddress.getLoopbackAddress(), server.localAddress().getPort());

@@ -7,9 +7,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.access.ClientSecuritySettings;
-import io.sampo.cluster.api.backup.SnapshotsApi;
-import io.sampo.cluster.api.changes.ChangesApi;
-import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
@@ -21,7 +18,6 @@ import io.sampo.cluster.api.points.ScrollPage;
 import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ServiceKeys;
-import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.memory.MemoryBudget;
@@ -117,20 +113,13 @@ class RestServerTest {
         RestServer.start(
                 system,
                 settings,
-                new RestServerDependencies(
+                PartialNodeApi.of(
                     collections(),
                     fakePoints(),
-                    fake(ChangesApi.class, UnsupportedOperationException::new),
-                    fake(InferenceApi.class, UnsupportedOperationException::new),
                     CLUSTER,
-                    fake(ReplicaPromotionApi.class, UnsupportedOperationException::new),
-                    fake(SnapshotsApi.class, UnsupportedOperationException::new),
                     new UpkeepFixture(),
-                    fake(DiagnosticsApi.class, UnsupportedOperationException::new),
-                    fake(ClusterOverviewApi.class, UnsupportedOperationException::new),
-                    fake(StandbyApi.class, UnsupportedOperationException::new),
-                    Optional.empty()),
-                TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
+                    TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES)),
+                Optional.empty())
             .toCompletableFuture()
             .join();
     port = binding.localAddress().getPort();
@@ -520,8 +509,8 @@ class RestServerTest {
         RestServer.startMetrics(
                 system,
                 settings,
-                CLUSTER,
-                TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
+                PartialNodeApi.of(
+                    CLUSTER, TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES)))
             .toCompletableFuture()
             .join();
     var base = "http://127.0.0.1:" + binding.localAddress().getPort();

@@ -3,16 +3,9 @@ package io.sampo.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.api.backup.SnapshotsApi;
-import io.sampo.cluster.api.changes.ChangesApi;
-import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
-import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
-import io.sampo.cluster.api.monitoring.DiagnosticsApi;
-import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
-import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.memory.MemoryBudget;
@@ -102,20 +95,13 @@ class SlowClientsTest {
                 () -> true,
                 System::nanoTime,
                 io.sampo.cluster.api.access.ClientSecuritySettings.OPEN),
-            new RestServerDependencies(
+            PartialNodeApi.of(
                 fake(CollectionsApi.class),
                 fake(PointsApi.class),
-                fake(ChangesApi.class),
-                fake(InferenceApi.class),
                 cluster,
-                fake(ReplicaPromotionApi.class),
-                fake(SnapshotsApi.class),
                 new UpkeepFixture(),
-                fake(DiagnosticsApi.class),
-                fake(ClusterOverviewApi.class),
-                fake(StandbyApi.class),
-                Optional.empty()),
-            TelemetryFixture.telemetry(cluster, responses, responses))
+                TelemetryFixture.telemetry(cluster, responses, responses)),
+            Optional.empty())
         .toCompletableFuture()
         .join()
         .localAddress()

@@ -15,7 +15,6 @@ import io.sampo.cluster.peer.NodeMetrics;
 import io.sampo.cluster.wire.PeerBindException;
 import io.sampo.grpc.GrpcServer;
 import io.sampo.http.RestServer;
-import io.sampo.http.RestServerDependencies;
 import io.sampo.node.config.AuditKeys;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PekkoConfig;
@@ -195,11 +194,13 @@ final class Node {
     var telemetry =
         ModuleSettingsFactory.telemetry(
             settings, opened, metrics, audit, history, exporter, standby);
+    var api =
+        opened.startApi(audit, Logging.control(settings.config()), overview, standby, telemetry);
     if (settings.get(StorageKeys.WARM_UP)) {
       warmup =
           new Warmup(
               opened,
-              new WarmupServerLauncher(system, settings, memory, opened)::start,
+              new WarmupServerLauncher(system, settings, memory, api)::start,
               new ClientRequestCounts(telemetry.rest(), telemetry.grpc()),
               warm);
       warmup.start();
@@ -216,10 +217,7 @@ final class Node {
                   system,
                   ModuleSettingsFactory.grpc(settings, memory, host, port, security),
                   System::nanoTime,
-                  opened.collections(),
-                  opened.points(),
-                  opened.cluster(),
-                  opened.snapshots(),
+                  api,
                   telemetry.grpc(),
                   () -> opened.cluster().ready(Duration.ZERO).thenApply(ready -> ready && serving)),
               ServiceKeys.GRPC_PORT,
@@ -234,20 +232,8 @@ final class Node {
                 system,
                 ModuleSettingsFactory.rest(
                     settings, memory, host, httpPort, security, () -> serving),
-                new RestServerDependencies(
-                    opened.collections(),
-                    opened.points(),
-                    opened.changes(),
-                    opened.inference(),
-                    opened.cluster(),
-                    opened.promotions(),
-                    opened.snapshots(),
-                    opened.upkeep(),
-                    opened.startDiagnostics(audit, Logging.control(settings.config())),
-                    overview,
-                    standby,
-                    FolderStaticAssetProvider.select(settings.config())),
-                telemetry),
+                api,
+                FolderStaticAssetProvider.select(settings.config())),
             ServiceKeys.HTTP_PORT,
             httpPort);
     LOG.info("REST on {}:{}", host, rest.localAddress().getPort());
@@ -258,8 +244,7 @@ final class Node {
               RestServer.startMetrics(
                   system,
                   ModuleSettingsFactory.metrics(settings, memory, port, () -> serving),
-                  opened.cluster(),
-                  telemetry),
+                  api),
               ServiceKeys.METRICS_PORT,
               port);
       metricsServer = metrics;

@@ -1,10 +1,10 @@
 package io.sampo.node;
 
+import io.sampo.cluster.api.NodeApi;
 import io.sampo.cluster.api.access.ApiKeyAuthenticator;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
-import io.sampo.cluster.peer.LocalNode;
 import io.sampo.grpc.GrpcServer;
 import io.sampo.http.RestServer;
 import io.sampo.node.config.NodeSettings;
@@ -28,7 +28,7 @@ import org.apache.pekko.http.javadsl.ServerBinding;
  * no metrics or audit log.
  */
 record WarmupServerLauncher(
-    ActorSystem<?> system, NodeSettings settings, MemoryBudget memory, LocalNode node) {
+    ActorSystem<?> system, NodeSettings settings, MemoryBudget memory, NodeApi api) {
   private static final int ANY_PORT = 0;
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
@@ -49,10 +49,7 @@ record WarmupServerLauncher(
             system,
             ModuleSettingsFactory.grpc(settings, memory, host, ANY_PORT, security),
             System::nanoTime,
-            node.collections(),
-            points,
-            node.cluster(),
-            node.snapshots(),
+            api.withPoints(points),
             unreported,
             () -> CompletableFuture.completedStage(true));
     Runnable stop =

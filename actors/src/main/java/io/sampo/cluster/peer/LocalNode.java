@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.NodeApi;
 import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.changes.ChangesApi;
@@ -7,12 +8,13 @@ import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
-import io.sampo.cluster.api.monitoring.DiagnosticsApi;
 import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
+import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.backup.SnapshotOperationCounters;
 import io.sampo.cluster.backup.SnapshotService;
@@ -357,11 +359,26 @@ public final class LocalNode {
     return health;
   }
 
-  /**
-   * Starts serving diagnostic queries to other peers, and returns the API for this node's clients.
-   */
-  public DiagnosticsApi startDiagnostics(AuditLog audit, RuntimeLoggingConfigurator logging) {
-    return new NodeApiFactory(context, data).diagnostics(audit, logging);
+  /** Starts serving diagnostic queries to other peers, and returns all that clients can call. */
+  public NodeApi startApi(
+      AuditLog audit,
+      RuntimeLoggingConfigurator logging,
+      ClusterOverviewApi overview,
+      StandbyApi standby,
+      TelemetryApi nodeTelemetry) {
+    return new NodeApi(
+        collections(),
+        points(),
+        changes,
+        inference,
+        cluster,
+        incarnations,
+        snapshots,
+        upkeep,
+        new NodeApiFactory(context, data).diagnostics(audit, logging),
+        overview,
+        standby,
+        nodeTelemetry);
   }
 
   /**

@@ -1,4 +1,7 @@
-/** The snapshot and backup operations that REST and gRPC call. */
+/**
+ * Snapshots, backups, schedules, archives and restores, as clients see them. Start with {@link
+ * io.sampo.cluster.api.backup.SnapshotsApi}. It must not know stores or file formats.
+ */
 @NullMarked
 package io.sampo.cluster.api.backup;
 

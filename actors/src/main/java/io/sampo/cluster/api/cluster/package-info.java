@@ -1,4 +1,7 @@
-/** The status of the cluster, and what an operator can do with it. */
+/**
+ * The status of the cluster, and what an operator can do with it. Start with {@link
+ * io.sampo.cluster.api.cluster.ClusterApi}. It must not know the catalog or how steps are planned.
+ */
 @NullMarked
 package io.sampo.cluster.api.cluster;
 

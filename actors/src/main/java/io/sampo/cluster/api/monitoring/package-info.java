@@ -1,4 +1,7 @@
-/** Telemetry, diagnostics and the overview of the cluster, as REST reports them. */
+/**
+ * Telemetry, diagnostics and the overview of the cluster, as REST reports them. Start with {@link
+ * io.sampo.cluster.api.monitoring.TelemetryApi}. It must not know how they are collected.
+ */
 @NullMarked
 package io.sampo.cluster.api.monitoring;
 

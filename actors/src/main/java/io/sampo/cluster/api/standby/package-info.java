@@ -1,4 +1,7 @@
-/** The status of a standby cluster, and its switchover and promotion. */
+/**
+ * The status of a standby cluster, and its switchover and promotion. Start with {@link
+ * io.sampo.cluster.api.standby.StandbyApi}. It must not know the protocol between sites.
+ */
 @NullMarked
 package io.sampo.cluster.api.standby;
 

@@ -1,4 +1,7 @@
-/** Memory and disk quotas, and the issues reported to operators. Independent of REST and gRPC. */
+/**
+ * Enforces memory and disk quotas, and finds the issues that are reported to operators. Start with
+ * {@link io.sampo.cluster.data.upkeep.QuotaAndIssueServices}. It must not know REST or gRPC.
+ */
 @NullMarked
 package io.sampo.cluster.data.upkeep;
 

@@ -1,4 +1,8 @@
-/** The cluster overview, recent events and request history. Must not change the cluster. */
+/**
+ * The cluster overview, recent events and request history. Start with {@link
+ * io.sampo.cluster.monitoring.overview.ClusterOverviewService}. It must not change the cluster, or
+ * know another feature.
+ */
 @NullMarked
 package io.sampo.cluster.monitoring.overview;
 

@@ -3,6 +3,8 @@ package io.sampo.cluster.monitoring.overview;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -74,6 +76,26 @@ class CollectionOverviewBuilderTest {
   void countsOneServingReplicaPerShard() {
     assertThat(total(Set.of(ONE, TWO), Map.of(ONE, report(5, 7), TWO, report(5, 99))))
         .isEqualTo(new ShardStatusAndSize(Status.GREEN, 12, 120));
+  }
+
+  @Test
+  void showsShardsAndAliasesOnlyWithTheRightsForThem() {
+    var builder =
+        new CollectionOverviewBuilder(
+            CatalogFixtures.entry(TWO_SHARDS), Set.of(ONE), Map.of(ONE, report(5, 7)));
+    var reader = new Rights.PerCollection(Map.of("c", Rights.Level.READ));
+
+    var whole = builder.build(Rights.ALL, List.of("a"), Map.of(), Duration.ZERO);
+    var restricted = builder.build(reader, List.of("a"), Map.of(), Duration.ZERO);
+
+    assertThat(whole.aliases()).containsExactly("a");
+    assertThat(whole.shards().getLast().replicas())
+        .containsExactly(
+            new CollectionOverview.Replica(1, "Active", 7L, 70L, false),
+            new CollectionOverview.Replica(2, "Dead", null, null, false));
+    assertThat(restricted.pointsCount()).isEqualTo(12);
+    assertThat(restricted.aliases()).isEmpty();
+    assertThat(restricted.shards()).isEmpty();
   }
 
   @Test

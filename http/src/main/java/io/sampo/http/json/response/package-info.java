@@ -1,4 +1,7 @@
-/** Writes REST response bodies. Must not know routes or the HTTP server. */
+/**
+ * Writes points and the responses that have Qdrant's shapes. Sampo's own are records that {@link
+ * io.sampo.cluster.api.json.ApiJson} binds. Must not know routes or the HTTP server.
+ */
 @NullMarked
 package io.sampo.http.json.response;
 

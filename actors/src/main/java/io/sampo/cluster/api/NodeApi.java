@@ -1,4 +1,4 @@
-package io.sampo.http;
+package io.sampo.cluster.api;
 
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.changes.ChangesApi;
@@ -7,14 +7,16 @@ import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
+import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.cluster.api.upkeep.UpkeepApi;
-import java.util.Optional;
 
-/** The dependencies of the REST server: the node's APIs and the dashboard's static files. */
-public record RestServerDependencies(
+/**
+ * Everything that a node offers to its clients. The assembly builds it, and both servers take it.
+ */
+public record NodeApi(
     CollectionsApi collections,
     PointsApi points,
     ChangesApi changes,
@@ -26,4 +28,22 @@ public record RestServerDependencies(
     DiagnosticsApi diagnostics,
     ClusterOverviewApi overview,
     StandbyApi standby,
-    Optional<StaticAssetProvider> dashboard) {}
+    TelemetryApi telemetry) {
+
+  /** Returns the same node with other points, such as those of the warm-up. */
+  public NodeApi withPoints(PointsApi other) {
+    return new NodeApi(
+        collections,
+        other,
+        changes,
+        inference,
+        cluster,
+        promotions,
+        snapshots,
+        upkeep,
+        diagnostics,
+        overview,
+        standby,
+        telemetry);
+  }
+}
