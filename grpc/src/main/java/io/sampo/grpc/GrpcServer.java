@@ -1,13 +1,8 @@
 package io.sampo.grpc;
 
 import io.grpc.ServiceDescriptor;
-import io.sampo.cluster.api.backup.SnapshotsApi;
-import io.sampo.cluster.api.cluster.ClusterApi;
-import io.sampo.cluster.api.collections.CollectionsApi;
-import io.sampo.cluster.api.points.PointsApi;
-import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.NodeApi;
-import io.sampo.cluster.api.access.TenantPointsApi;
+import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.grpc.call.GrpcHandlerDependencies;
 import io.sampo.grpc.call.GrpcMethod;

@@ -1,9 +1,6 @@
 package io.sampo.http;
 
-import io.sampo.cluster.api.cluster.ClusterApi;
-import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.NodeApi;
-import io.sampo.cluster.api.access.TenantPointsApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;

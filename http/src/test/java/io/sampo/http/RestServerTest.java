@@ -8,9 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.collections.CollectionsApi;
-import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
-import io.sampo.cluster.api.monitoring.DiagnosticsApi;
-import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.ResultPage;

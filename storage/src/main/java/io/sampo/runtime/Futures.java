@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/** Unwraps the exceptions of failed futures. */
+/** Waits for futures, and unwraps their exceptions. */
 public final class Futures {
   private Futures() {}
 
