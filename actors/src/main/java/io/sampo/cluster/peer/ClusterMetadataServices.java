@@ -235,6 +235,11 @@ final class ClusterMetadataServices implements MetadataServices {
   }
 
   @Override
+  public boolean isAwake() {
+    return liveness.isAwake(settings.nanoTime().getAsLong());
+  }
+
+  @Override
   public RemoteShardClient replicas() {
     return remote;
   }
@@ -334,9 +339,6 @@ final class ClusterMetadataServices implements MetadataServices {
         .start(replicas, replication, files, updates, feed, executors);
     liveness.onStall(replication.caughtUp()::markAllStale);
     liveness.onBeat(replication.partitionHealing()::check);
-    replicas.readableIf(
-        id ->
-            liveness.isAwake(settings.nanoTime().getAsLong()) || !replication.sets().hasOthers(id));
     group.listen(
         view -> {
           if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {

@@ -20,6 +20,8 @@ import io.sampo.cluster.data.upkeep.RepairedVectors;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.actor.ReadPolicy;
+import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ReplicaSettings;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
@@ -104,20 +106,17 @@ final class DataPlane {
     var committed = new CatalogReplicaMetadataView(catalog);
     var sets = new ReplicaSetTracker(committed, self, FENCING);
     replication = newReplication(sets, committed);
-    registry.expireBy(
-        id -> sets.of(id).settings().expiry().map(expiry -> ExpiryCutoff.of(expiry, now())));
     expiredPoints = newExpiredPointDeleter();
     recall =
         new RecallSampler(
             new RecallSampler.Dependencies(
                 catalog::state,
-                registry::find,
+                id -> registry.find(id).map(ReplicaHandle::reads),
                 settings.memory(),
                 executors.recall(),
                 settings.nanoTime(),
                 settings.config()));
     catalog.listenToCollections(recall::follow);
-    registry.wrapClientViews(recall::wrap);
     repairs = new RepairedVectors(settings.clock());
     scrubber =
         Scrubber.start(settings.get(StorageKeys.SCRUB_BYTES_PER_SECOND), settings.nanoTime());
@@ -130,6 +129,7 @@ final class DataPlane {
             engines(idle, moving),
             registry,
             replicaSettings(system, sets, space),
+            readPolicy(sets),
             settings.get(StorageKeys.RECOVERY_MODE),
             executors.opens(),
             idle.watching(executors.applies()),
@@ -215,6 +215,14 @@ final class DataPlane {
         new TombstoneRetention(sets, plane.peers()),
         self,
         this::now);
+  }
+
+  /** A replica that has others serves no reads after a pause of this process: it may be stale. */
+  private ReadPolicy readPolicy(ReplicaSetTracker sets) {
+    return new ReadPolicy(
+        id -> plane.isAwake() || !sets.hasOthers(id),
+        id -> sets.of(id).settings().expiry().map(expiry -> ExpiryCutoff.of(expiry, now())),
+        recall::wrap);
   }
 
   private FreeDiskSpaceProvider diskSpace() {

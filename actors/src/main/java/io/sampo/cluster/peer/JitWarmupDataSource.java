@@ -75,7 +75,7 @@ public final class JitWarmupDataSource {
   private List<Target> targets(ReplicaId id, ReplicaHandle replica) {
     if (!replica.isOpen()
         || replica.damage().isPresent()
-        || replica.info().indexedVectors() < MIN_INDEXED_VECTORS) {
+        || replica.stats().info().indexedVectors() < MIN_INDEXED_VECTORS) {
       return List.of();
     }
     var collection = context.catalog().state().collection(id.collection()).orElse(null);
@@ -83,7 +83,7 @@ public final class JitWarmupDataSource {
       return List.of();
     }
     var targets = new ArrayList<Target>();
-    var segments = replica.stats().segments();
+    var segments = replica.stats().engine().segments();
     for (var field : collection.config().params().vectors().byName().entrySet()) {
       var vectors =
           segments.stream()

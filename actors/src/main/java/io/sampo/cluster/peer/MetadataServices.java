@@ -42,6 +42,9 @@ interface MetadataServices {
 
   ClusterMembershipView peers();
 
+  /** Returns false after a pause of this process, in which other peers may have given it up. */
+  boolean isAwake();
+
   /** Returns the client for reading and writing remote replicas. */
   RemoteShardClient replicas();
 

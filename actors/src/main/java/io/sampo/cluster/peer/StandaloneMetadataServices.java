@@ -122,6 +122,11 @@ record StandaloneMetadataServices(
   }
 
   @Override
+  public boolean isAwake() {
+    return true;
+  }
+
+  @Override
   public RemoteShardClient replicas() {
     return RemoteShardClient.none();
   }

@@ -31,8 +31,8 @@ record ReplicaVersions(Site site) {
                     .find(id)
                     .orElseThrow(
                         () ->
-                            Site.unavailable(
-                                "the replica of shard " + id.shard() + " is not open")))
+                            Site.unavailable("the replica of shard " + id.shard() + " is not open"))
+                    .log())
             : replicas.client().fence(peer, id, site.state().index(), LEVEL_TIMEOUT));
   }
 

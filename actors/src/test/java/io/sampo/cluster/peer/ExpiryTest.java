@@ -341,9 +341,14 @@ class ExpiryTest {
     var leader = entry.epochsOf(id.shard()).leader() == first.id().value() ? first : second;
     var other = leader.id().equals(first.id()) ? second : first;
     var replica = other.node().dataPlane().registry().find(id).orElseThrow();
-    var stamp = new Stamp(other.id(), 1, 1, get(replica.replica()).latestHlt() + 1);
+    var stamp = new Stamp(other.id(), 1, 1, get(replica.log().fsmState()).latestHlt() + 1);
     var renewal = new UpdateOperation.SetPayload(ids(0, 10), seenAt(START), null);
-    get(replica.submit(new ReplicaWriteRequest.Copied(stamp, renewal), true).here().applied());
+    get(
+        replica
+            .writes()
+            .submit(new ReplicaWriteRequest.Copied(stamp, renewal), true)
+            .here()
+            .applied());
 
     expireAfter(HOUR);
     Polling.await(

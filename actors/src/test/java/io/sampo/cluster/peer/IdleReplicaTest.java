@@ -94,7 +94,7 @@ class IdleReplicaTest {
 
     assertThat(count(peer)).isEqualTo(150);
     assertThat(replicas(peer).all().values())
-        .allSatisfy(replica -> assertThat(replica.versionVector().clocks()).hasSize(1));
+        .allSatisfy(replica -> assertThat(replica.log().versionVector().clocks()).hasSize(1));
   }
 
   private static List<String> openFiles() throws IOException {
@@ -120,7 +120,7 @@ class IdleReplicaTest {
 
   private static int visitResident(TestNode peer) {
     var views = new ArrayList<LocalShardReader>();
-    replicas(peer).all().values().forEach(replica -> replica.ifResident(views::add));
+    replicas(peer).all().values().forEach(replica -> replica.reads().ifResident(views::add));
     return views.size();
   }
 
@@ -174,8 +174,12 @@ class IdleReplicaTest {
     var peer = startFilled();
     var count = new ShardReadRequest.Count(Filter.ALL, true);
     var replica = replicas(peer).all().values().iterator().next();
-    long before = replica.data().readSync(count, Deadline.in("Count", PATIENCE));
-    var forgotten = get(replica.whileOpen(() -> CompletableFuture.completedFuture(replica.data())));
+    long before = replica.reads().data().readSync(count, Deadline.in("Count", PATIENCE));
+    var forgotten =
+        get(
+            replica
+                .files()
+                .whileOpen(() -> CompletableFuture.completedFuture(replica.reads().data())));
     peers.awaitClosed();
 
     var points =
@@ -243,7 +247,7 @@ class IdleReplicaTest {
         () ->
             replicas(returned).all().values().stream()
                     .filter(replica -> replica.state().isActive() && replica.isCaughtUp())
-                    .mapToLong(replica -> replica.summary().points())
+                    .mapToLong(replica -> replica.stats().summary().points())
                     .sum()
                 == 101);
     assertThat(replicas(returned).counts().open()).isOne();

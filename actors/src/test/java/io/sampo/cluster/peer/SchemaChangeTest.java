@@ -87,10 +87,10 @@ class SchemaChangeTest {
     Polling.await(
         () ->
             replicas(returned).all().values().stream()
-                .allMatch(one -> one.isResident() && !one.isOutdated()));
+                .allMatch(one -> one.isResident() && !one.stats().isOutdated()));
     assertThat(storedPoints(returned)).hasSize(20).noneMatch(SchemaChangeTest::hasImage);
     assertThat(replicas(returned).all().values())
-        .flatMap(replica -> replica.stats().segments())
+        .flatMap(replica -> replica.stats().engine().segments())
         .allMatch(
             segment ->
                 Objects.requireNonNull(segment.fieldIndexes().get(AT)).schema().type()
@@ -130,7 +130,7 @@ class SchemaChangeTest {
     Polling.await(
         () ->
             replicas(returned).all().values().stream()
-                .allMatch(replica -> replica.earliestDatetimeMicros().isPresent()));
+                .allMatch(replica -> replica.stats().earliestDatetimeMicros().isPresent()));
   }
 
   @Test
@@ -144,7 +144,7 @@ class SchemaChangeTest {
 
     assertThat(replicas(peer).all().values())
         .singleElement()
-        .matches(replica -> !replica.isOutdated());
+        .matches(replica -> !replica.stats().isOutdated());
   }
 
   @Test
@@ -240,7 +240,8 @@ class SchemaChangeTest {
             null, 100, Filter.ALL, PayloadSelector.NONE, VectorSelector.ALL);
     return replicas(peer).all().values().stream()
         .flatMap(
-            replica -> replica.data().readSync(scroll, Deadline.in("Scroll", PATIENCE)).stream())
+            replica ->
+                replica.reads().data().readSync(scroll, Deadline.in("Scroll", PATIENCE)).stream())
         .toList();
   }
 

@@ -28,7 +28,7 @@ import io.sampo.cluster.data.write.ShardUpdateDispatcher;
 import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.shard.actor.ModelledDisk;
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.RegistryFixture;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ReplicaSettings;
 import io.sampo.shard.actor.SimulatedReplicas;
@@ -111,7 +111,7 @@ final class SimulatedPeerProcess {
     this.random = random;
     process = new VirtualProcess(cluster.time(), random.split(), cluster::bug);
     catalog = new Catalog(peer.knows(), process);
-    registry = new ReplicaRegistry(process);
+    registry = RegistryFixture.empty(process);
     view = new SimulatedPeerView(peer, cluster, liveness);
     var committed = new CatalogReplicaMetadataView(catalog);
     sets = new ReplicaSetTracker(committed, peer.id(), !lacks(SafetyMechanism.FENCING));
@@ -150,6 +150,7 @@ final class SimulatedPeerProcess {
                 deletions(),
                 peer.id(),
                 peer::clock),
+            replica -> liveness.isAwake(process.nanoTime()) || !sets.hasOthers(replica),
             process,
             () -> random.nextLong(100_000, 3_000_000),
             id ->
@@ -334,8 +335,6 @@ final class SimulatedPeerProcess {
                 process,
                 process))
         .start();
-    registry.readableIf(
-        replica -> liveness.isAwake(process.nanoTime()) || !sets.hasOthers(replica));
     if (!lacks(SafetyMechanism.STALL)) {
       liveness.onStall(replication.caughtUp()::markAllStale);
     }
@@ -343,11 +342,13 @@ final class SimulatedPeerProcess {
       liveness.onBeat(replication.partitionHealing()::check);
     }
     if (lacks(SafetyMechanism.CAUGHT_UP_CHECK)) {
-      registry.onOpened(id -> registry.find(id).ifPresent(ReplicaHandle::markCaughtUp));
+      registry.onOpened(
+          id -> registry.find(id).ifPresent(found -> found.freshness().markCaughtUp()));
     }
     replication.caughtUp().start();
     if (lacks(SafetyMechanism.LACKING)) {
-      registry.onMissedWrite(id -> registry.find(id).ifPresent(ReplicaHandle::markCaughtUp));
+      registry.onMissedWrite(
+          id -> registry.find(id).ifPresent(found -> found.freshness().markCaughtUp()));
     }
     replication.deactivation().start();
     if (!lacks(SafetyMechanism.ANTI_ENTROPY)) {

@@ -5,6 +5,8 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -23,6 +26,7 @@ public final class SimulatedReplicas {
   private final ReplicaRegistry registry;
   private final ModelledDisk disk;
   private final ReplicaSettings settings;
+  private final LocalReplica.Dependencies dependencies;
   private final Scheduler process;
   private final LongSupplier diskNanos;
   private final ToLongFunction<ReplicaId> incarnations;
@@ -32,6 +36,7 @@ public final class SimulatedReplicas {
   /**
    * Creates a host without replicas.
    *
+   * @param readable the condition that a replica must meet to serve a read
    * @param diskNanos supplies the duration of each disk write
    * @param incarnations supplies a shard's incarnation in this peer's catalog
    */
@@ -39,6 +44,7 @@ public final class SimulatedReplicas {
       ReplicaRegistry registry,
       ModelledDisk disk,
       ReplicaSettings settings,
+      Predicate<ReplicaId> readable,
       Scheduler process,
       LongSupplier diskNanos,
       ToLongFunction<ReplicaId> incarnations) {
@@ -48,6 +54,8 @@ public final class SimulatedReplicas {
     this.settings = settings;
     this.process = process;
     this.diskNanos = diskNanos;
+    var policy = new ReadPolicy(readable, _ -> Optional.empty(), (_, view) -> view);
+    this.dependencies = registry.dependencies(new NoHost(), policy, disk, process);
   }
 
   /** Opens the desired replicas and removes those that are no longer assigned. */
@@ -108,11 +116,10 @@ public final class SimulatedReplicas {
         registry.serve(
             id,
             new ModelledEngine(log),
-            new WalDeltaReader(disk),
-            process,
-            new WalApplyWorker.Setup(wanted.folder(), process, _ -> {}));
+            new WalApplyWorker.Setup(wanted.folder(), process, _ -> {}),
+            dependencies);
     if (wanted.alone()) {
-      replica.markCaughtUp();
+      replica.freshness().markCaughtUp();
     }
     running.put(id, new SimulatedMailbox(replica, log, settings, process, diskNanos));
     follow(wanted);
@@ -122,7 +129,7 @@ public final class SimulatedReplicas {
     var actor = running.get(wanted.id());
     if (actor != null) {
       if (wanted.alone()) {
-        actor.replica.markCaughtUp();
+        actor.replica.freshness().markCaughtUp();
       }
       actor.tell(new ShardReplica.Command.Become(wanted.state(), new CompletableFuture<>()));
     }
@@ -144,7 +151,7 @@ public final class SimulatedReplicas {
 
   private static CompletionStage<ModelledDisk.ReplicaImage> freeze(SimulatedMailbox actor) {
     var engine = (ModelledEngine) actor.replica.engine();
-    return actor.replica.freeze(engine.newFolder()).thenApply(engine::take);
+    return actor.replica.files().freeze(engine.newFolder()).thenApply(engine::take);
   }
 
   /** Installs another replica's snapshot into a local replica. */
@@ -186,7 +193,21 @@ public final class SimulatedReplicas {
   public Optional<ModelledPoints> readable(ReplicaId id) {
     return registry
         .find(id)
-        .filter(replica -> replica.view().isPresent())
+        .filter(replica -> replica.reads().view().isPresent())
         .map(replica -> ((ModelledEngine) ((LocalReplica) replica).engine()).points());
+  }
+
+  /** The host of replicas that never close. */
+  private static final class NoHost implements ReplicaHost {
+    @Override
+    public void open(ReplicaId id) {}
+
+    @Override
+    public void started(ReplicaId id) {}
+
+    @Override
+    public CompletionStage<Optional<ShardSnapshotFiles>> freezeClosed(ReplicaId id, Path into) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
   }
 }

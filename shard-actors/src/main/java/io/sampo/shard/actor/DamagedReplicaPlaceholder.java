@@ -16,12 +16,20 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Stands in for a replica whose data cannot be opened, and rejects every request with the reason.
  * Reads go to other replicas if there are any.
  */
-record DamagedReplicaPlaceholder(ReplicaState state, String why) implements ReplicaHandle {
+record DamagedReplicaPlaceholder(ReplicaState state, String why)
+    implements ReplicaHandle,
+        ReplicaReads,
+        ReplicaWrites,
+        ReplicaLog,
+        ReplicaFiles,
+        ReplicaStats,
+        ReplicaFreshness {
   private RejectedException rejected(String operation) {
     return new RejectedException(
         new Rejection.Internal(AlwaysFailingShardReader.text(operation, why)));
@@ -29,6 +37,36 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why) implements Repl
 
   private <T> CompletionStage<T> rejectedLater(String operation) {
     return CompletableFuture.failedStage(rejected(operation));
+  }
+
+  @Override
+  public ReplicaReads reads() {
+    return this;
+  }
+
+  @Override
+  public ReplicaWrites writes() {
+    return this;
+  }
+
+  @Override
+  public ReplicaLog log() {
+    return this;
+  }
+
+  @Override
+  public ReplicaFiles files() {
+    return this;
+  }
+
+  @Override
+  public ReplicaStats stats() {
+    return this;
+  }
+
+  @Override
+  public ReplicaFreshness freshness() {
+    return this;
   }
 
   @Override
@@ -51,6 +89,21 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why) implements Repl
   }
 
   @Override
+  public LocalShardReader hideExpired(LocalShardReader view) {
+    return view;
+  }
+
+  @Override
+  public <T> CompletionStage<T> whileOpen(Supplier<CompletionStage<T>> work) {
+    return work.get();
+  }
+
+  @Override
+  public boolean isResident() {
+    return false;
+  }
+
+  @Override
   public boolean isOpen() {
     return false;
   }
@@ -66,7 +119,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why) implements Repl
   }
 
   @Override
-  public int leadershipEpoch() {
+  public int demotions() {
     return 0;
   }
 
@@ -88,7 +141,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why) implements Repl
   }
 
   @Override
-  public ShardStats stats() {
+  public ShardStats engine() {
     throw rejected("Get Info");
   }
 
@@ -103,7 +156,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why) implements Repl
   }
 
   @Override
-  public CompletionStage<ReplicaFsmState> replica() {
+  public CompletionStage<ReplicaFsmState> fsmState() {
     return rejectedLater("Get Info");
   }
 
@@ -141,7 +194,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why) implements Repl
   public void markCaughtUp() {}
 
   @Override
-  public boolean markCaughtUp(int leadershipEpoch) {
+  public boolean markCaughtUp(int demotions) {
     return true;
   }
 

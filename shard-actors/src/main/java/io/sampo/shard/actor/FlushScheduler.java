@@ -116,7 +116,7 @@ final class FlushScheduler {
   private long tombstoneMillis(ReplicaFsmState state) {
 
     long millis = shardTime.forTombstones(state.latestHlt(), settings.time().millis());
-    boolean wasShifted = replica.getAndSetClockShifted(shardTime.isShifted());
+    boolean wasShifted = replica.clock().getAndSetShifted(shardTime.isShifted());
     if (shardTime.isShifted() && !wasShifted) {
       LOG.warn(
           "{} holds timestamps from the future: a clock was far ahead, or is far behind now. New"

@@ -1,17 +1,17 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.actor.LocalReplicaManager.Event;
+import io.sampo.shard.actor.ReplicaLifecycleState.Stage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ShardEngine;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -21,55 +21,40 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * dropped. Only the LocalReplicaManager actor's thread may use this class.
  */
 final class ReplicaActorRegistry {
+  static final Rejection CLOSING = new Rejection.ShardUnavailable("the shard is closing");
+
   private static final String DISPATCHER = "sampo.replica-dispatcher";
 
   private record Running(LocalReplica replica, ActorRef<ShardReplica.Command> actor) {}
 
   private final ActorContext<LocalReplicaManager.Command> context;
   private final LocalReplicaManager.Setup setup;
-  private final WalDeltaReader history;
-  private final Function<ReplicaId, LocalReplicaManager.Command> ended;
-  private final BiFunction<ReplicaId, Throwable, LocalReplicaManager.Command> replayFailed;
+  private final LocalReplica.Dependencies dependencies;
   private final Map<ReplicaId, Running> running = new HashMap<>();
 
-  /**
-   * Creates an empty set of actors.
-   *
-   * @param ended creates the host's message for an actor that has stopped, for any reason
-   * @param replayFailed creates the host's message for an actor that cannot replay its WAL
-   */
   ReplicaActorRegistry(
       ActorContext<LocalReplicaManager.Command> context,
       LocalReplicaManager.Setup setup,
-      Function<ReplicaId, LocalReplicaManager.Command> ended,
-      BiFunction<ReplicaId, Throwable, LocalReplicaManager.Command> replayFailed) {
+      ReplicaHost host) {
     this.context = context;
     this.setup = setup;
-    this.history = new WalDeltaReader(setup.settings().history());
-    this.ended = ended;
-    this.replayFailed = replayFailed;
-  }
-
-  /**
-   * Starts the replica's actor on its engine.
-   *
-   * @param onFailure called on any thread when the engine fails or finds damage
-   */
-  void start(ReplicaLifecycleState hosted, ShardEngine engine, Consumer<StorageFailure> onFailure) {
-    var id = hosted.id();
-    var folder = hosted.desired().folder();
-    var replica =
+    this.dependencies =
         setup
             .registry()
-            .serve(
-                id,
-                engine,
-                history,
-                setup.opens(),
-                new WalApplyWorker.Setup(folder, setup.applies(), onFailure));
+            .dependencies(host, setup.reads(), setup.settings().history(), setup.opens());
+  }
+
+  /** Starts the replica's actor on its engine. */
+  void start(ReplicaLifecycleState hosted, ShardEngine engine) {
+    var id = hosted.id();
+    var folder = hosted.desired().folder();
+    var host = context.getSelf();
+    Consumer<StorageFailure> onFailure = why -> host.tell(new Event.Failed(id, why));
+    var applying = new WalApplyWorker.Setup(folder, setup.applies(), onFailure);
+    var replica = setup.registry().serve(id, engine, applying, dependencies);
     engine.onDamage(onFailure);
     if (hosted.desired().alone()) {
-      replica.markCaughtUp();
+      replica.freshness().markCaughtUp();
     }
     replica
         .active()
@@ -79,24 +64,23 @@ final class ReplicaActorRegistry {
               hosted.fail(new StorageException(why, failure));
               return null;
             });
-    var host = context.getSelf();
     var actor =
         context.spawn(
             ShardReplica.create(
                 replica,
                 setup.settings(),
                 hosted.mayRestartEmpty(),
-                why -> host.tell(replayFailed.apply(id, why))),
+                why -> host.tell(new Event.ReplayFailed(id, why))),
             "replica-" + id.collection() + "-" + id.shard() + "-" + hosted.failures(),
             DispatcherSelector.fromConfig(DISPATCHER));
     running.put(id, new Running(replica, actor));
-    context.watchWith(actor, ended.apply(id));
+    context.watchWith(actor, new Event.Ended(id));
     become(hosted, hosted.desired().state());
   }
 
   /** Puts a replica into service without an actor. */
   void startClosed(ReplicaLifecycleState hosted, ReplicaSummary summary) {
-    setup.registry().serveClosed(hosted.desired(), summary, history, setup.opens());
+    setup.registry().serveClosed(hosted.desired(), summary, dependencies);
   }
 
   /**
@@ -112,22 +96,23 @@ final class ReplicaActorRegistry {
   void markCaughtUp(ReplicaId id) {
     var known = running.get(id);
     if (known != null) {
-      known.replica().markCaughtUp();
+      known.replica().freshness().markCaughtUp();
     }
   }
 
-  void configure(ReplicaId id, CollectionConfig config) {
-    var known = running.get(id);
-    if (known != null) {
-      known.replica().configure(config);
+  /** Applies changed collection settings to the replica's engine. */
+  void configure(ReplicaLifecycleState hosted) {
+    var known = running.get(hosted.id());
+    if (hosted.applyConfig() && known != null) {
+      known.replica().engine().configure(hosted.desired().config());
     }
   }
 
   /** Makes the replica compare its schema with the catalog's. */
   void reconcile(ReplicaId id) {
     var known = running.get(id);
-    if (known != null && known.replica().isOutdated()) {
-      known.replica().drain();
+    if (known != null) {
+      known.replica().reconcile();
     }
   }
 
@@ -140,8 +125,18 @@ final class ReplicaActorRegistry {
     }
   }
 
-  /** Flushes and stops the actor. */
-  void stop(ReplicaId id) {
+  /** Rejects further requests and stops the actor, after a flush if the replica is still wanted. */
+  void close(ReplicaLifecycleState hosted) {
+    hosted.enter(Stage.STOPPING);
+    setup.registry().close(hosted.id(), CLOSING);
+    if (hosted.isWanted()) {
+      stop(hosted.id());
+    } else {
+      abandon(hosted.id());
+    }
+  }
+
+  private void stop(ReplicaId id) {
     tell(id, new ShardReplica.Command.Stop(new CompletableFuture<>()));
   }
 

@@ -97,7 +97,8 @@ final class ReplicaCommandHandler {
             settings.time(),
             () -> shell.tell(new Command.Drain()),
             resolution -> shell.tell(new Command.Resolved(resolution)));
-    this.clock = new WriteTimestampAssigner(settings.self(), settings.time(), replica::nextClock);
+    this.clock =
+        new WriteTimestampAssigner(settings.self(), settings.time(), replica.clock()::nextId);
     this.schema = new SchemaReconciler(replica, settings.space());
     this.flushes =
         new FlushScheduler(

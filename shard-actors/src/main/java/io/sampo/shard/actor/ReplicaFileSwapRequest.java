@@ -45,7 +45,6 @@ record ReplicaFileSwapRequest(Path frozen, BooleanSupplier wanted, CompletableFu
 
   /** Fails the request because the replica is closing. */
   void cancel() {
-    done.completeExceptionally(
-        new RejectedException(new Rejection.ShardUnavailable("the shard is closing")));
+    done.completeExceptionally(new RejectedException(ReplicaActorRegistry.CLOSING));
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.shard.actor;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.schema.CollectionConfig;
@@ -31,8 +32,7 @@ final class ReplicaLifecycleState {
     REMOVING
   }
 
-  private static final Duration MIN_BACKOFF = Duration.ofMillis(500);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+  private static final Backoff BACKOFF = Backoff.ofMillis(500, 30_000);
 
   private LocalReplicaAssignment desired;
   private Stage stage = Stage.OPENING;
@@ -175,10 +175,8 @@ final class ReplicaLifecycleState {
   /** Records a failure and returns the exponential backoff before the next attempt. */
   Duration nextBackoff() {
     stage = Stage.WAITING;
-    long pauseMillis =
-        Math.min(MAX_BACKOFF.toMillis(), MIN_BACKOFF.toMillis() << Math.min(failures, 10));
     failures++;
-    return Duration.ofMillis(pauseMillis);
+    return BACKOFF.after(failures);
   }
 
   /**

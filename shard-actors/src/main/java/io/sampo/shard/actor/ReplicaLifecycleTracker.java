@@ -3,7 +3,6 @@ package io.sampo.shard.actor;
 import io.sampo.shard.actor.ReplicaLifecycleState.Stage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,7 +91,6 @@ final class ReplicaLifecycleTracker {
     var replica = replicas.get(id);
     return replica != null
         ? replica.settled()
-        : CompletableFuture.failedFuture(
-            new RejectedException(new Rejection.ShardUnavailable("the shard was removed")));
+        : CompletableFuture.failedFuture(new RejectedException(ReplicaRemover.REMOVED));
   }
 }

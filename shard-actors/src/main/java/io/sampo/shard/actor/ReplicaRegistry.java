@@ -1,15 +1,13 @@
 package io.sampo.shard.actor;
 
 import io.sampo.runtime.Scheduler;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.RetainedWalReader;
 import io.sampo.shard.port.SchemaSource;
 import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.segment.ShardHeapOverhead;
-import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,10 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaRegistry {
   private final Map<ReplicaId, LocalReplica> replicas = new ConcurrentHashMap<>();
   private final Map<ReplicaId, DamagedReplicaPlaceholder> leftOut = new ConcurrentHashMap<>();
-  private final List<Consumer<ReplicaId>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<ReplicaId>> openListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<ReplicaId>> closeListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<ReplicaId>> logListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ReplicaId>> missedWriteListeners = new CopyOnWriteArrayList<>();
 
   /** The shard incarnation of each replica's files, once it is known. */
@@ -45,51 +42,68 @@ public final class ReplicaRegistry {
   private final LongAdder activity = new LongAdder();
 
   private final WriteBackpressure backlog;
-  private final LocalReplica.Dependencies dependencies;
-  private final List<Consumer<ReplicaId>> closeListeners = new CopyOnWriteArrayList<>();
+  private final Scheduler scheduler;
+  private final SchemaSource schemas;
 
   /** The replicas that have an engine. */
   private final Set<ReplicaId> resident = ConcurrentHashMap.newKeySet();
 
   private final Reservation overhead;
   private final LongAdder closings = new LongAdder();
-  private volatile ReplicaHost host = ReplicaHost.NONE;
-  private volatile Consumer<ReplicaId> loggedListener = _ -> {};
-  private volatile Predicate<ReplicaId> readable = _ -> true;
-  private volatile BiFunction<ReplicaId, LocalShardReader, LocalShardReader> clientViews =
-      (_, view) -> view;
-  private volatile Function<ReplicaId, Optional<ExpiryCutoff>> expiry = _ -> Optional.empty();
-
-  public ReplicaRegistry() {
-    this(SystemScheduler.INSTANCE);
-  }
-
-  public ReplicaRegistry(Scheduler scheduler) {
-    this(scheduler, MemoryBudget.unlimited(), SchemaSource.NONE);
-  }
 
   /** Creates a registry whose replicas and unapplied writes count against the memory budget. */
   public ReplicaRegistry(Scheduler scheduler, MemoryBudget memory, SchemaSource schemas) {
-
+    this.scheduler = scheduler;
+    this.schemas = schemas;
     this.backlog = new WriteBackpressure(memory, scheduler);
     this.overhead = memory.open(MemoryBudget.Use.INDEX);
-    this.dependencies =
-        new LocalReplica.Dependencies(
-            this::opened,
-            this::reportMissedWrite,
-            this::logged,
-            activity::increment,
-            this::isReadable,
-            this::expiryOf,
-            schemas,
-            scheduler,
-            backlog,
-            () -> host,
-            this::clientView);
+  }
+
+  /** Returns the services of the replicas that a host adds to this registry. */
+  LocalReplica.Dependencies dependencies(
+      ReplicaHost host, ReadPolicy policy, RetainedWalReader history, Executor executor) {
+    return new LocalReplica.Dependencies(
+        new Events(),
+        host,
+        policy,
+        schemas,
+        backlog,
+        new WalDeltaReader(history),
+        executor,
+        scheduler);
+  }
+
+  private final class Events implements ReplicaListener {
+    @Override
+    public void opened(ReplicaId id) {
+      announceOpened(id);
+    }
+
+    @Override
+    public void logged(ReplicaId id) {
+      tell(logListeners, id);
+    }
+
+    @Override
+    public void missedWrite(ReplicaId id) {
+      tell(missedWriteListeners, id);
+    }
+
+    @Override
+    public void used() {
+      activity.increment();
+    }
+  }
+
+  /** Allocates nothing, because it runs after each write. No listener is ever removed. */
+  private static void tell(List<Consumer<ReplicaId>> listeners, ReplicaId id) {
+    for (int i = 0; i < listeners.size(); i++) {
+      listeners.get(i).accept(id);
+    }
   }
 
   public SchemaSource schemas() {
-    return dependencies.schemas();
+    return schemas;
   }
 
   public WriteBackpressure backlog() {
@@ -170,7 +184,7 @@ public final class ReplicaRegistry {
 
   /** Adds a listener that is called on a replica's thread after its WAL is replayed. */
   public void onOpened(Consumer<ReplicaId> listener) {
-    listeners.add(listener);
+    openListeners.add(listener);
   }
 
   /**
@@ -182,44 +196,9 @@ public final class ReplicaRegistry {
     missedWriteListeners.add(listener);
   }
 
-  /** Sets a condition that a replica must meet to serve a read. By default all replicas do. */
-  public void readableIf(Predicate<ReplicaId> condition) {
-    readable = condition;
-  }
-
-  /** Sets the listener that is called on a replica's thread after each write to its WAL. */
+  /** Adds a listener that is called on a replica's thread after each write to its WAL. */
   public void onLogged(Consumer<ReplicaId> listener) {
-    loggedListener = listener;
-  }
-
-  /** Sets the source of each replica's current expiry cutoff. By default no point expires. */
-  public void expireBy(Function<ReplicaId, Optional<ExpiryCutoff>> cutoffs) {
-    expiry = cutoffs;
-  }
-
-  /** Sets a wrapper for the views that serve clients' reads. */
-  public void wrapClientViews(BiFunction<ReplicaId, LocalShardReader, LocalShardReader> wrapper) {
-    clientViews = wrapper;
-  }
-
-  private LocalShardReader clientView(ReplicaId id, LocalShardReader view) {
-    return clientViews.apply(id, view);
-  }
-
-  private Optional<ExpiryCutoff> expiryOf(ReplicaId id) {
-    return expiry.apply(id);
-  }
-
-  boolean isReadable(ReplicaId id) {
-    return readable.test(id);
-  }
-
-  private void logged(ReplicaId id) {
-    loggedListener.accept(id);
-  }
-
-  private void reportMissedWrite(ReplicaId id) {
-    missedWriteListeners.forEach(listener -> listener.accept(id));
+    logListeners.add(listener);
   }
 
   void setAside(ReplicaId id, DamagedReplicaPlaceholder damaged) {
@@ -229,7 +208,7 @@ public final class ReplicaRegistry {
     if (open != null) {
       open.close(new Rejection.ShardUnavailable(damaged.why()));
     }
-    notifyOpened(id);
+    tell(openListeners, id);
   }
 
   private @Nullable LocalReplica unregister(ReplicaId id) {
@@ -246,36 +225,27 @@ public final class ReplicaRegistry {
   }
 
   /** Announces that the replica has replayed its WAL, and clears its mark as damaged. */
-  void opened(ReplicaId id) {
+  private void announceOpened(ReplicaId id) {
     leftOut.remove(id);
-    notifyOpened(id);
-  }
-
-  private void notifyOpened(ReplicaId id) {
-    listeners.forEach(listener -> listener.accept(id));
+    tell(openListeners, id);
   }
 
   LocalReplica serve(
       ReplicaId id,
       ShardEngine engine,
-      WalDeltaReader history,
-      Executor reads,
-      WalApplyWorker.Setup applying) {
+      WalApplyWorker.Setup applying,
+      LocalReplica.Dependencies dependencies) {
     resident.add(id);
     return replicas.compute(
         id,
         (_, known) -> {
           if (known == null) {
             overhead.force(ShardHeapOverhead.REPLICA_BYTES);
-            return new LocalReplica(id, engine, history, reads, applying, dependencies);
+            return LocalReplica.opened(id, engine, applying, dependencies);
           }
-          known.files().install(engine, applying);
+          known.resident().install(engine, applying);
           return known;
         });
-  }
-
-  void setHost(ReplicaHost host) {
-    this.host = host;
   }
 
   @Nullable LocalReplica local(ReplicaId id) {
@@ -286,15 +256,14 @@ public final class ReplicaRegistry {
   void serveClosed(
       LocalReplicaAssignment assignment,
       ReplicaSummary summary,
-      WalDeltaReader history,
-      Executor reads) {
+      LocalReplica.Dependencies dependencies) {
     var id = assignment.id();
-    var replica = LocalReplica.closed(id, summary, history, reads, dependencies);
+    var replica = LocalReplica.closed(id, summary, dependencies);
     replica.follow(assignment);
     overhead.force(ShardHeapOverhead.REPLICA_BYTES);
     replicas.put(id, replica);
-    opened(id);
-    closeListeners.forEach(listener -> listener.accept(id));
+    announceOpened(id);
+    tell(closeListeners, id);
   }
 
   /** Announces that an idle replica has released its engine. */
@@ -302,7 +271,7 @@ public final class ReplicaRegistry {
     replica.unloaded();
     resident.remove(replica.id());
     closings.increment();
-    closeListeners.forEach(listener -> listener.accept(replica.id()));
+    tell(closeListeners, replica.id());
   }
 
   /** Passes the engine to {@code close} after all queued operations are applied. */

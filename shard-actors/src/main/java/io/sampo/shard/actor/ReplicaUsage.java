@@ -21,7 +21,7 @@ record ReplicaUsage(ReplicaLifecycleTracker hosted, ReplicaRegistry registry)
   @Override
   public long unusedNanos(ReplicaId id) {
     var local = registry.local(id);
-    return local == null ? 0 : local.files().unusedNanos();
+    return local == null ? 0 : local.resident().unusedNanos();
   }
 
   @Override
@@ -31,19 +31,19 @@ record ReplicaUsage(ReplicaLifecycleTracker hosted, ReplicaRegistry registry)
     return replica != null
         && local != null
         && isSteady(replica, local)
-        && local.residency().mayClose()
+        && local.resident().gate().residency().mayClose()
         && local.engine().isIdle();
   }
 
   @Override
   public boolean isPinned(ReplicaId id) {
     var local = registry.local(id);
-    return local != null && local.files().describe(ShardEngine::isPinned, _ -> false);
+    return local != null && local.resident().describe(ShardEngine::isPinned, _ -> false);
   }
 
   @Override
   public long bytes(ReplicaId id) {
     var local = registry.local(id);
-    return local == null ? 0 : local.summary().bytes();
+    return local == null ? 0 : local.stats().summary().bytes();
   }
 }

@@ -6,7 +6,6 @@ import io.sampo.shard.model.Residency;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,22 +14,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The part of the {@link LocalReplicaManager} that closes idle replicas, and queues closed ones for
- * opening. Only the manager's thread may use it, except for the methods of {@link ReplicaHost}.
+ * opening. Only the manager's thread may use it.
  *
  * <p>A replica closes in three steps. It is flushed and summarized while it still serves. If no
  * request has come meanwhile, its gate closes. Then its actor stops, and its engine is unloaded.
  */
-final class ResidencyController implements ReplicaHost {
+record ResidencyController(
+    LocalReplicaManager.Setup setup,
+    ReplicaLifecycleTracker hosted,
+    ReplicaActorRegistry running,
+    ResidencyScheduler scheduler,
+    ReplicaOpener opener,
+    ReplicaRemover remover,
+    Mailbox mailbox) {
   /** The summaries that one task reads at startup. */
   private static final int SUMMARIES_PER_TASK = 512;
 
   /** The messages that the controller sends itself through the manager's mailbox. */
   sealed interface Message {
-    /** Must be sent once per {@link ResidencyController#period}. */
+    /** Must be sent once per {@link ResidencyScheduler#period}. */
     record Tick() implements Message {}
   }
 
@@ -50,55 +57,28 @@ final class ResidencyController implements ReplicaHost {
       ReplicaId id, Path into, CompletableFuture<Optional<ShardSnapshotFiles>> files)
       implements Message {}
 
-  /** The manager. */
-  interface Owner {
-    /** Puts the message into the manager's mailbox. Thread-safe. */
-    void tell(Message message);
+  /** Puts messages for the controller into the manager's mailbox. Thread-safe. */
+  record Mailbox(ActorRef<LocalReplicaManager.Command> manager) implements ReplicaHost {
+    void tell(Message message) {
+      manager.tell(new LocalReplicaManager.Event.OfResidency(message));
+    }
 
-    void open(ReplicaLifecycleState replica);
+    @Override
+    public void open(ReplicaId id) {
+      tell(new Demanded(id, true));
+    }
 
-    /** Takes a closed replica of an earlier incarnation out of service. */
-    void supersede(ReplicaLifecycleState replica);
-  }
+    @Override
+    public void started(ReplicaId id) {
+      tell(new Started(id));
+    }
 
-  private final LocalReplicaManager.Setup setup;
-  private final ReplicaLifecycleTracker hosted;
-  private final ReplicaActorRegistry running;
-  private final Owner owner;
-  private final ResidencyScheduler scheduler;
-
-  ResidencyController(
-      LocalReplicaManager.Setup setup,
-      ReplicaLifecycleTracker hosted,
-      ReplicaActorRegistry running,
-      Owner owner) {
-    this.setup = setup;
-    this.hosted = hosted;
-    this.running = running;
-    this.owner = owner;
-    this.scheduler =
-        new ResidencyScheduler(setup.residency(), new ReplicaUsage(hosted, setup.registry()));
-  }
-
-  Duration period() {
-    return scheduler.period();
-  }
-
-  @Override
-  public void open(ReplicaId id) {
-    owner.tell(new Demanded(id, true));
-  }
-
-  @Override
-  public void started(ReplicaId id) {
-    owner.tell(new Started(id));
-  }
-
-  @Override
-  public CompletionStage<Optional<ShardSnapshotFiles>> freezeClosed(ReplicaId id, Path into) {
-    var files = new CompletableFuture<Optional<ShardSnapshotFiles>>();
-    owner.tell(new Freeze(id, into, files));
-    return files;
+    @Override
+    public CompletionStage<Optional<ShardSnapshotFiles>> freezeClosed(ReplicaId id, Path into) {
+      var files = new CompletableFuture<Optional<ShardSnapshotFiles>>();
+      tell(new Freeze(id, into, files));
+      return files;
+    }
   }
 
   void handle(Message message) {
@@ -119,7 +99,7 @@ final class ResidencyController implements ReplicaHost {
       var local = local(id);
       local
           .prepareToClose(Objects.requireNonNull(hosted.get(id)).appliedConfig())
-          .whenComplete((closable, _) -> owner.tell(new Prepared(local, closable)));
+          .whenComplete((closable, _) -> mailbox.tell(new Prepared(local, closable)));
     }
     for (var next = scheduler.admit(); next.isPresent(); next = scheduler.admit()) {
       var replica = Objects.requireNonNull(hosted.get(next.get()));
@@ -127,7 +107,7 @@ final class ResidencyController implements ReplicaHost {
         scheduler.remove(replica.id());
         replica.enter(Stage.CLOSED);
       } else {
-        owner.open(replica);
+        opener.open(replica);
       }
     }
   }
@@ -138,9 +118,9 @@ final class ResidencyController implements ReplicaHost {
   private boolean isAbandoned(ReplicaLifecycleState replica) {
     var local = setup.registry().local(replica.id());
     return local != null
-        && !local.isOutdated()
+        && !local.stats().isOutdated()
         && !setup.registry().isSuperseded(replica.id())
-        && local.files().gate().withdraw();
+        && local.resident().gate().withdraw();
   }
 
   /** Starts the replicas that this peer had when it stopped. Those that were closed stay closed. */
@@ -155,7 +135,7 @@ final class ResidencyController implements ReplicaHost {
                       () -> new SummaryStore(setup).read(assignments), setup.opens())
                   .whenComplete(
                       (found, _) ->
-                          owner.tell(
+                          mailbox.tell(
                               new SummariesRead(
                                   batch, Objects.requireNonNullElse(found, Map.of()))));
             });
@@ -166,23 +146,13 @@ final class ResidencyController implements ReplicaHost {
       return; // it has been removed meanwhile
     }
     if (stored == null) {
-      enqueue(replica, false);
+      opener.enqueue(replica, false);
       return;
     }
     setup.registry().setIncarnation(replica.id(), stored.incarnation());
     running.startClosed(replica, stored.summary());
     keepClosed(replica);
     replica.settle();
-  }
-
-  void enqueue(ReplicaLifecycleState replica, boolean isUrgent) {
-    replica.enter(Stage.QUEUED);
-    scheduler.enqueue(replica.id(), isUrgent);
-  }
-
-  /** Counts a replica that opens again at once, on new files. */
-  void reopens(ReplicaId id) {
-    scheduler.opens(id);
   }
 
   /** Notes that a replica holds no files, and need not be opened. */
@@ -193,7 +163,7 @@ final class ResidencyController implements ReplicaHost {
   private void onDemanded(ReplicaId id, boolean isUrgent) {
     var replica = hosted.get(id);
     if (replica != null && (replica.stage() == Stage.CLOSED || replica.stage() == Stage.QUEUED)) {
-      enqueue(replica, isUrgent);
+      opener.enqueue(replica, isUrgent);
     }
   }
 
@@ -217,7 +187,7 @@ final class ResidencyController implements ReplicaHost {
    */
   Consumer<ShardEngine> unloader(ReplicaLifecycleState replica) {
     var desired = replica.desired();
-    var summary = Objects.requireNonNull(local(replica.id()).files().gate().summary());
+    var summary = Objects.requireNonNull(local(replica.id()).resident().gate().summary());
     return engine -> {
       engine.unload();
       new SummaryStore(setup).write(desired, summary);
@@ -235,7 +205,7 @@ final class ResidencyController implements ReplicaHost {
     replica.enter(Stage.CLOSED);
     setup
         .engines()
-        .keepClosed(replica.desired().folder(), () -> owner.tell(new Demanded(id, false)));
+        .keepClosed(replica.desired().folder(), () -> mailbox.tell(new Demanded(id, false)));
     update(replica);
   }
 
@@ -250,10 +220,10 @@ final class ResidencyController implements ReplicaHost {
       return;
     }
     if (setup.registry().isSuperseded(replica.id())) {
-      owner.supersede(replica);
-    } else if (local.residency().phase() == Residency.Phase.OPENING) {
-      enqueue(replica, local.residency().leases() > 0);
-    } else if (local.isOutdated()) {
+      remover.cannotOpen(replica, ReplicaOpenFailure.superseded());
+    } else if (local.resident().gate().residency().phase() == Residency.Phase.OPENING) {
+      opener.enqueue(replica, local.resident().gate().residency().leases() > 0);
+    } else if (local.stats().isOutdated()) {
       replica.enter(Stage.QUEUED);
       scheduler.enqueueOutdated(replica.id());
     }
@@ -261,7 +231,9 @@ final class ResidencyController implements ReplicaHost {
 
   private void onFreeze(Freeze freeze) {
     var replica = hosted.get(freeze.id());
-    if (replica == null || replica.stage() != Stage.CLOSED || local(freeze.id()).isOutdated()) {
+    if (replica == null
+        || replica.stage() != Stage.CLOSED
+        || local(freeze.id()).stats().isOutdated()) {
       freeze.files().complete(Optional.empty());
       return;
     }

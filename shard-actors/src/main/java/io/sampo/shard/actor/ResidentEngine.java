@@ -65,6 +65,10 @@ final class ResidentEngine {
     return gate;
   }
 
+  boolean isResident() {
+    return gate.residency().isOpen();
+  }
+
   ShardEngine engine() {
     return Objects.requireNonNull(engine);
   }
@@ -178,7 +182,7 @@ final class ResidentEngine {
       result =
           ready.state() == Future.State.SUCCESS
               ? work.get()
-              : await(ready, deadline).thenCompose(_ -> work.get());
+              : whenReady(ready, deadline).thenCompose(_ -> work.get());
       result.whenComplete((_, _) -> gate.release());
       return result;
     } finally {
@@ -193,7 +197,7 @@ final class ResidentEngine {
     var ready = gate.acquire();
     try {
       if (ready.state() != Future.State.SUCCESS) {
-        await(ready, deadline).join();
+        whenReady(ready, deadline).join();
       }
       return work.get();
     } catch (CompletionException e) {
@@ -203,7 +207,7 @@ final class ResidentEngine {
     }
   }
 
-  private CompletableFuture<Void> await(
+  private CompletableFuture<Void> whenReady(
       CompletableFuture<Void> ready, @Nullable Deadline deadline) {
     var limit =
         deadline == null ? TIMEOUT : Duration.ofNanos(Math.max(0, deadline.remainingNanos()));

@@ -80,7 +80,7 @@ final class UpdateBatcher {
     var id = update.terms().id();
     if (started.bytes() > UpdateQueue.MAX_GROUP_BYTES && id != null) {
       var first =
-          replica.receipts(id.request()).stream()
+          replica.writes().receipts(id.request()).stream()
               .filter(known -> known.id().matches(id))
               .findFirst();
       if (first.isPresent()) {

@@ -6,9 +6,6 @@ import java.util.UUID;
 
 /** Provides the schemas of the catalog. Cheap and thread-safe. */
 public interface SchemaSource {
-  /** Leaves all replicas as they are. */
-  SchemaSource NONE = _ -> Optional.empty();
-
   /** Returns the schema that a collection's replicas must have, or empty if it is deleted. */
   Optional<ShardSchema> of(UUID collection);
 

@@ -126,6 +126,7 @@ public final class AntiEntropy {
 
   private void check(ReplicaId id, ReplicaHandle replica, List<PeerId> others) {
     replica
+        .log()
         .position()
         .thenAccept(now -> compare(id, now, others))
         .exceptionally(

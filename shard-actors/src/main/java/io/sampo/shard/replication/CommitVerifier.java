@@ -1,6 +1,6 @@
 package io.sampo.shard.replication;
 
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaLog;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
@@ -112,7 +112,7 @@ public record CommitVerifier(
     }
     return replicas
         .find(id)
-        .map(this::version)
+        .map(replica -> version(replica.log()))
         .orElseGet(
             () ->
                 CompletableFuture.failedFuture(
@@ -121,7 +121,7 @@ public record CommitVerifier(
   }
 
   /** Returns the version of a local replica, once it has applied all operations in it. */
-  public CompletionStage<ReplicaClient.ReplicaVersion> version(ReplicaHandle replica) {
+  public CompletionStage<ReplicaClient.ReplicaVersion> version(ReplicaLog replica) {
     return replica
         .position()
         .thenCombine(

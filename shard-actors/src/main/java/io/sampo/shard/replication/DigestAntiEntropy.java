@@ -118,9 +118,10 @@ public final class DigestAntiEntropy {
     schedules.keySet().retainAll(all.keySet());
     all.forEach(
         (id, replica) -> {
-          if (!schedules.containsKey(id) && replica.isUnchangedSinceClosing()) {
+          if (!schedules.containsKey(id) && replica.log().isUnchangedSinceClosing()) {
             schedule(id)
-                .assumeEqual(replica.versionVector(), nanos()); // or a read would open the others
+                .assumeEqual(
+                    replica.log().versionVector(), nanos()); // or a read would open the others
           }
         });
     joined.keySet().removeIf(pair -> !others(pair.replica()).contains(pair.other()));
@@ -173,6 +174,7 @@ public final class DigestAntiEntropy {
       return DONE;
     }
     return replica
+        .log()
         .position()
         .thenComposeAsync(
             now ->
@@ -247,6 +249,7 @@ public final class DigestAntiEntropy {
       long begin = nanos();
       var own =
           replica
+              .reads()
               .data()
               .readSync(
                   new ShardReadRequest.ComputeDigest(), Deadline.in("Digest", DIGEST_TIMEOUT));
@@ -293,7 +296,7 @@ public final class DigestAntiEntropy {
           .client()
           .version(peer, id, PAGE_TIMEOUT)
           .thenCombine(
-              replica.settled().thenCompose(_ -> replica.position()),
+              replica.log().settled().thenCompose(_ -> replica.log().position()),
               (theirs, own) -> new VersionVectorPair(own.versionVector(), theirs.versionVector()));
     }
 
@@ -312,6 +315,7 @@ public final class DigestAntiEntropy {
       return CompletableFuture.supplyAsync(
           () ->
               replica
+                  .reads()
                   .data()
                   .readSync(
                       new ShardReadRequest.ReadPointStates(after, PAGE),
@@ -342,6 +346,7 @@ public final class DigestAntiEntropy {
       return touched.isEmpty()
           ? DONE
           : replica
+              .writes()
               .submit(
                   new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(touched)),
                   true,

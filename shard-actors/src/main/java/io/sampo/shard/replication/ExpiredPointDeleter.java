@@ -3,6 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaReads;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
@@ -104,7 +105,7 @@ public final class ExpiredPointDeleter {
         dependencies
             .replicas()
             .find(id)
-            .map(ReplicaHandle::earliestDatetimeMicros)
+            .map(found -> found.stats().earliestDatetimeMicros())
             .orElse(OptionalLong.empty());
     closed.remove(id);
     if (earliest.isPresent()) {
@@ -159,7 +160,7 @@ public final class ExpiredPointDeleter {
       return;
     }
     var cutoff = ExpiryCutoff.of(expiry, dependencies.clock().instant().minus(GRACE));
-    if (!hasExpired(local, cutoff) || !peers.isUpToDate() || !fetchFromOthers(id)) {
+    if (!hasExpired(local.reads(), cutoff) || !peers.isUpToDate() || !fetchFromOthers(id)) {
       return;
     }
     long deleted = BATCH_POINTS;
@@ -197,7 +198,7 @@ public final class ExpiredPointDeleter {
         && (peers.known().size() == 1 || peers.alive().size() > 1);
   }
 
-  private boolean hasExpired(ReplicaHandle local, ExpiryCutoff cutoff) {
+  private boolean hasExpired(ReplicaReads local, ExpiryCutoff cutoff) {
     return await(
         CompletableFuture.supplyAsync(
             () -> !local.data().tombstonesOfExpired(cutoff, 1, deadline()).isEmpty(),

@@ -1,6 +1,6 @@
 package io.sampo.shard.replication;
 
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaWrites;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaWriteRequest;
@@ -23,7 +23,7 @@ final class ReceiptRevoker {
    * Revokes the receipts that the in-sync local replica is about to get from one that is out of
    * sync. The revocation is a replicated operation, so the source gets it in its recovery.
    */
-  static CompletionStage<?> revokeUnknown(ReplicaHandle local, List<Receipt> receipts) {
+  static CompletionStage<?> revokeUnknown(ReplicaWrites local, List<Receipt> receipts) {
     var revocations =
         Receipts.NONE.with(receipts).toList().stream()
             .filter(

@@ -1,7 +1,7 @@
 package io.sampo.shard.replication;
 
 import io.sampo.runtime.Futures;
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaLog;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -38,7 +38,7 @@ record ReplicaExchange(
    *
    * @return true if none failed; fails if such a replica cannot be marked Dead
    */
-  CompletionStage<Boolean> run(ReplicaId id, ReplicaHandle local, List<PeerId> peers) {
+  CompletionStage<Boolean> run(ReplicaId id, ReplicaLog local, List<PeerId> peers) {
     var set = sets.of(id);
     long index = sets.index();
     var versions = new ConcurrentHashMap<PeerId, VersionVector>();

@@ -178,6 +178,7 @@ public final class ReplicaPointCopier {
         return reject("transfer " + transfer + " is over");
       }
       return local
+          .writes()
           .submit(new ReplicaWriteRequest.Local(operation), true, fence.terms())
           .here()
           .applied();
@@ -246,6 +247,7 @@ public final class ReplicaPointCopier {
       var ids = points.stream().map(ReplicatedPoint::id).collect(Collectors.toUnmodifiableSet());
       var here =
           local
+              .reads()
               .data()
               .readSync(
                   new ShardReadRequest.ReadPointStates(
@@ -269,13 +271,14 @@ public final class ReplicaPointCopier {
           .receipts(source, id, PAGE_TIMEOUT)
           .thenCompose(
               receipts ->
-                  ReceiptRevoker.revokeUnknown(local, complete ? receipts : List.of())
+                  ReceiptRevoker.revokeUnknown(local.writes(), complete ? receipts : List.of())
                       .thenApply(_ -> receipts))
           .thenCompose(
               receipts ->
                   receipts.isEmpty()
                       ? CompletableFuture.completedFuture(0L)
                       : local
+                          .writes()
                           .submit(
                               new ReplicaWriteRequest.Local(ReplicaWriteRequest.NO_OP),
                               false,
@@ -286,7 +289,8 @@ public final class ReplicaPointCopier {
 
     private CompletionStage<Boolean> end(Progress now) {
       return copyReceipts(now)
-          .thenCompose(_ -> local.adopt(now.holding().versionVector(), now.holding().latestHlt()))
+          .thenCompose(
+              _ -> local.writes().adopt(now.holding().versionVector(), now.holding().latestHlt()))
           .thenApply(
               _ -> {
                 progress.remove(new SourceAndReplica(source, id));

@@ -61,7 +61,7 @@ public final class ShardLeadership {
    * A leadership that has been reconciled. It ends with its epoch, and whenever the replica may
    * have missed or lost an operation.
    */
-  private record Term(long epoch, ReplicaHandle replica, int replicaEpoch, boolean linearizable) {}
+  private record Term(long epoch, ReplicaHandle replica, int demotions, boolean linearizable) {}
 
   ShardLeadership(
       ReplicaSetTracker sets,
@@ -147,10 +147,7 @@ public final class ShardLeadership {
         .resultNow()
         .equals(
             new Term(
-                set.leader().epoch(),
-                local,
-                local.leadershipEpoch(),
-                set.settings().isLinearizable()));
+                set.leader().epoch(), local, local.demotions(), set.settings().isLinearizable()));
   }
 
   private CompletionStage<Term> claim(
@@ -163,7 +160,7 @@ public final class ShardLeadership {
     if (!peers.hasQuorum()) {
       return CompletableFuture.failedFuture(new RejectedException(noQuorum(id)));
     }
-    int replicaEpoch = local.leadershipEpoch();
+    int demotions = local.demotions();
     boolean wasInSync = sets.of(id).isInSync(leader.peer());
     long expected = leads ? Math.max(leader.epoch(), seenEpoch) : seenEpoch;
     return deactivation
@@ -181,24 +178,24 @@ public final class ShardLeadership {
                   wasInSync
                       ? exchange.collectDeposed(id, leader.peer())
                       : CompletableFuture.completedFuture(null);
-              return collected.thenCompose(_ -> reconcile(id, local, replicaEpoch, rounds));
+              return collected.thenCompose(_ -> reconcile(id, local, demotions, rounds));
             });
   }
 
   private CompletionStage<Term> reconcile(
-      ReplicaId id, ReplicaHandle local, int replicaEpoch, int rounds) {
+      ReplicaId id, ReplicaHandle local, int demotions, int rounds) {
     var set = sets.of(id);
     if (!set.leader().isOn(set.self()) || !set.isInSync(set.self())) {
       return deposed(id);
     }
     boolean linearizable = set.settings().isLinearizable();
-    var term = new Term(set.leader().epoch(), local, replicaEpoch, linearizable);
+    var term = new Term(set.leader().epoch(), local, demotions, linearizable);
     var others =
         set.receivers().stream()
             .filter(peer -> !peer.equals(set.self()) && (linearizable || set.isInSync(peer)))
             .toList();
     return exchange
-        .run(id, local, others)
+        .run(id, local.log(), others)
         .thenCompose(
             complete -> {
               if (!complete || !sets.of(id).states().equals(set.states())) {

@@ -2,8 +2,10 @@ package io.sampo.shard.replication;
 
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.actor.ReplicaFreshness;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ReplicaStatus;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ReplicaReadinessRule.CatchUpResponse;
@@ -126,7 +128,7 @@ public final class StaleReplicaReadGuard {
               var now = otherInSync(id);
               var before = sources.put(id, now);
               if (before != null && !before.containsAll(now)) {
-                replica.markStale();
+                replica.freshness().markStale();
                 confirm(id);
               }
             });
@@ -145,7 +147,7 @@ public final class StaleReplicaReadGuard {
    */
   private void onMissedWrite(ReplicaId id) {
     if (sets.hasOthers(id)) {
-      replicas.find(id).ifPresent(ReplicaHandle::markStale);
+      replicas.find(id).map(ReplicaHandle::freshness).ifPresent(ReplicaFreshness::markStale);
       confirm(id);
     }
   }
@@ -160,7 +162,7 @@ public final class StaleReplicaReadGuard {
         .forEach(
             (id, replica) -> {
               if (sets.hasOthers(id)) {
-                replica.markStale();
+                replica.freshness().markStale();
                 // Backdate the check to shorten the wait for unreachable peers. The full wait is
                 // needed only at startup, when it is not yet known which peers are alive.
                 confirm(
@@ -199,7 +201,11 @@ public final class StaleReplicaReadGuard {
     }
     if (sets.isBeingReplaced(id)) {
       // Postpone the catch-up: a running full copy already delivers the missing operations.
-      replicas.find(id).filter(ReplicaHandle::isCaughtUp).ifPresent(ReplicaHandle::markStale);
+      replicas
+          .find(id)
+          .filter(ReplicaStatus::isCaughtUp)
+          .map(ReplicaHandle::freshness)
+          .ifPresent(ReplicaFreshness::markStale);
       sets.awaitCopy(id, LATER_PAUSE).whenCompleteAsync((_, _) -> attempt(id), executor);
       return;
     }
@@ -208,7 +214,7 @@ public final class StaleReplicaReadGuard {
 
   private CompletionStage<?> askAll(ReplicaId id) {
     var set = sets.of(id);
-    int epoch = replicas.find(id).map(ReplicaHandle::leadershipEpoch).orElse(0);
+    int demotions = replicas.find(id).map(ReplicaStatus::demotions).orElse(0);
     var asked =
         set.states().entrySet().stream()
             .filter(entry -> !entry.getKey().equals(set.self()))
@@ -216,7 +222,7 @@ public final class StaleReplicaReadGuard {
             .toList();
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
         .whenCompleteAsync(
-            (_, _) -> conclude(id, epoch, asked.stream().map(CompletableFuture::join).toList()),
+            (_, _) -> conclude(id, demotions, asked.stream().map(CompletableFuture::join).toList()),
             executor);
   }
 
@@ -299,7 +305,7 @@ public final class StaleReplicaReadGuard {
    * Acts on the peers' catch-up responses: lets the replica serve reads, retries the catch-up, or
    * marks the replica Dead.
    */
-  private void conclude(ReplicaId id, int epoch, List<CatchUpResponse> said) {
+  private void conclude(ReplicaId id, int demotions, List<CatchUpResponse> said) {
     var local = replicas.find(id);
     var since = staleSince.get(id);
     if (local.isEmpty() || since == null) {
@@ -313,7 +319,7 @@ public final class StaleReplicaReadGuard {
     var verdict =
         ReplicaReadinessRule.decide(
             behind.contains(id) ? ReplicaReadinessRule.whileBehind(said, peers.isUpToDate()) : said,
-            local.get().leadershipEpoch() != epoch,
+            local.get().demotions() != demotions,
             connectivity(),
             peers.isUpToDate(),
             Duration.ofNanos(nanoTime.getAsLong() - since));
@@ -328,7 +334,7 @@ public final class StaleReplicaReadGuard {
     }
     if (verdict != Verdict.SERVE) {
       if (local.get().isCaughtUp()) {
-        local.get().markStale();
+        local.get().freshness().markStale();
       }
       var pause = verdict == Verdict.ASK_AGAIN_LATER ? LATER_PAUSE : PAUSE;
       scheduler.later(pause, executor, () -> attempt(id));
@@ -336,7 +342,7 @@ public final class StaleReplicaReadGuard {
     }
     staleSince.remove(id);
     behind.remove(id);
-    if (!local.get().markCaughtUp(epoch)) {
+    if (!local.get().freshness().markCaughtUp(demotions)) {
       confirm(id);
       return;
     }
@@ -350,7 +356,7 @@ public final class StaleReplicaReadGuard {
    * no Raft updates, and so cannot learn that the replica was marked Dead.
    */
   private void recheck(ReplicaId id) {
-    if (replicas.find(id).filter(ReplicaHandle::isCaughtUp).isPresent()
+    if (replicas.find(id).filter(ReplicaStatus::isCaughtUp).isPresent()
         && staleSince.putIfAbsent(
                 id, nanoTime.getAsLong() - ReplicaReadinessRule.STARTUP_TIMEOUT.toNanos())
             == null) {

@@ -107,6 +107,7 @@ public final class WalCatchUp {
     }
     return local
         .get()
+        .log()
         .position()
         .thenCompose(
             now -> client.missing(source, id, now.versionVector(), BATCH_BYTES, BATCH_TIMEOUT))
@@ -114,7 +115,10 @@ public final class WalCatchUp {
             offer ->
                 offer.missing() instanceof WalDelta.Operations(var operations, _)
                         && !operations.isEmpty()
-                    ? local.get().whileOpen(() -> take(source, id, local.get(), offer, taken))
+                    ? local
+                        .get()
+                        .files()
+                        .whileOpen(() -> take(source, id, local.get(), offer, taken))
                     : take(source, id, local.get(), offer, taken));
   }
 
@@ -136,12 +140,13 @@ public final class WalCatchUp {
           CompletableFuture.completedFuture(new Result.WalTruncated(offer.yours()));
       case WalDelta.Operations(var operations, var more) -> {
         // The replica logs in the order of submission.
-        var _ = ReceiptRevoker.revokeUnknown(local, deposed(source, id, operations));
+        var _ = ReceiptRevoker.revokeUnknown(local.writes(), deposed(source, id, operations));
         List<CompletableFuture<Long>> logged =
             operations.stream()
                 .map(
                     operation ->
                         local
+                            .writes()
                             .submit(
                                 new ReplicaWriteRequest.Copied(
                                     operation.stamp(), operation.update()),
@@ -228,7 +233,7 @@ public final class WalCatchUp {
         || !(result instanceof Result.CaughtUp(_, var yours))) {
       return CompletableFuture.completedFuture(result);
     }
-    var own = local.versionVector();
+    var own = local.log().versionVector();
     return client
         .version(source, id, BATCH_TIMEOUT)
         .thenApply(
@@ -249,13 +254,15 @@ public final class WalCatchUp {
     var foreign =
         local.state() == ReplicaState.RECOVERY ? sets.foreignFilter(id).orElse(null) : null;
     if (foreign == null) {
-      return local.settled().thenApply(_ -> caughtUp);
+      return local.log().settled().thenApply(_ -> caughtUp);
     }
     return local
+        .log()
         .settled()
         .thenCompose(
             _ ->
                 local
+                    .reads()
                     .data()
                     .stored()
                     .read(

@@ -3,6 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaStatus;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
@@ -89,16 +90,16 @@ final class WriteCoordinator {
       WriteTerms terms,
       boolean exclusive) {
     var set = sets.of(id);
-    int epoch = local.leadershipEpoch();
+    int demotions = local.demotions();
     var write = set.settings().isLinearizable() ? inFlight.begin(id) : null;
-    var submission = local.submit(draft, options.await(), terms);
+    var submission = local.writes().submit(draft, options.await(), terms);
     var here = profile(set.self(), submission.here(), options);
     return submission
         .copies()
         .thenCompose(copies -> afterOthers(write, copies, gather(set, here, copies, options)))
         .thenCompose(
             outcomes ->
-                new Completion(id, local, epoch, set, outcomes, options)
+                new Completion(id, local, demotions, set, outcomes, options)
                     .conclude(
                         exclusive,
                         exclusive || movesPoints(draft),
@@ -262,22 +263,22 @@ final class WriteCoordinator {
   /** The final phase of a write, after all replicas have reported their outcome. */
   private final class Completion {
     private final ReplicaId id;
-    private final ReplicaHandle local;
-    private final int epoch;
+    private final ReplicaStatus local;
+    private final int demotions;
     private final ReplicaSet set;
     private final List<WriteOutcome> outcomes;
     private final WriteOptions options;
 
     Completion(
         ReplicaId id,
-        ReplicaHandle local,
-        int epoch,
+        ReplicaStatus local,
+        int demotions,
         ReplicaSet set,
         List<WriteOutcome> outcomes,
         WriteOptions options) {
       this.id = id;
       this.local = local;
-      this.epoch = epoch;
+      this.demotions = demotions;
       this.set = set;
       this.outcomes = outcomes;
       this.options = options;
@@ -292,7 +293,7 @@ final class WriteCoordinator {
      * @param barrier whether the write stores nothing, and so needs no minimum of copies
      */
     CompletionStage<UpdateResult> conclude(boolean exclusive, boolean needsAll, boolean barrier) {
-      if (local.leadershipEpoch() != epoch) {
+      if (local.demotions() != demotions) {
         return outdated();
       }
       var verdict = ReplicaRoutingAndConsistencyRules.judge(set, outcomes);
@@ -331,7 +332,7 @@ final class WriteCoordinator {
      * succeeds only if every in-sync replica has it.
      */
     private CompletionStage<UpdateResult> committed(ReplicatedWriteResult verdict) {
-      if (local.leadershipEpoch() != epoch) {
+      if (local.demotions() != demotions) {
         return outdated();
       }
       var lacking = ReplicaRoutingAndConsistencyRules.missingWrite(sets.of(id), outcomes);

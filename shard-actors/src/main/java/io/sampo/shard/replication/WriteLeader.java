@@ -2,6 +2,7 @@ package io.sampo.shard.replication;
 
 import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaWrites;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
@@ -71,12 +72,12 @@ public final class WriteLeader {
     }
     var writeId = write.terms().id();
     if (writeId == null || !writeId.request().hasKey()) {
-      return local.whileOpen(() -> lead(id, local, write, options));
+      return local.files().whileOpen(() -> lead(id, local, write, options));
     }
     // A client may repeat its key while the first attempt is still on its way to other replicas.
     return repetitions.take(
         new Repetition(id, writeId.request()),
-        () -> local.whileOpen(() -> lead(id, local, write, options)));
+        () -> local.files().whileOpen(() -> lead(id, local, write, options)));
   }
 
   private CompletionStage<UpdateResult> lead(
@@ -94,7 +95,7 @@ public final class WriteLeader {
                     write.order() == LeaderWrite.Order.EXCLUSIVE));
   }
 
-  private static boolean isRepeatedKey(ReplicaHandle local, WriteId id) {
+  private static boolean isRepeatedKey(ReplicaWrites local, WriteId id) {
     return id.request().hasKey() && !local.receipts(id.request()).isEmpty();
   }
 
@@ -103,7 +104,7 @@ public final class WriteLeader {
       ReplicaId id, ReplicaHandle local, LeaderWrite write) {
     var writeId = write.terms().id();
     var previous = write.previous();
-    if (writeId == null || (previous == null && !isRepeatedKey(local, writeId))) {
+    if (writeId == null || (previous == null && !isRepeatedKey(local.writes(), writeId))) {
       return CompletableFuture.completedFuture(null);
     }
     var set = sets.of(id);
@@ -111,19 +112,19 @@ public final class WriteLeader {
         ReplicaRoutingAndConsistencyRules.targets(set).stream().filter(set::isInSync).toList();
     return exchange
         .collectRemoved(id, previous == null ? set.leader().peer() : previous)
-        .thenCompose(_ -> exchange.run(id, local, others))
+        .thenCompose(_ -> exchange.run(id, local.log(), others))
         // A leader that has just been marked Dead may have reached the others meanwhile.
         .thenCompose(
             complete ->
                 complete
                     ? CompletableFuture.completedFuture(true)
                     : exchange.run(
-                        id, local, others.stream().filter(sets.of(id)::isInSync).toList()))
+                        id, local.log(), others.stream().filter(sets.of(id)::isInSync).toList()))
         // Without a majority, a replica that fails stays disabled, and the write's rules decide.
         .exceptionally(_ -> false)
         .thenCompose(
             _ ->
-                local.receipts(writeId.request()).isEmpty()
+                local.writes().receipts(writeId.request()).isEmpty()
                     ? CompletableFuture.completedFuture(null)
                     : exchange.offer(
                         id,

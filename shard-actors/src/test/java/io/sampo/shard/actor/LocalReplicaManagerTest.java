@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
@@ -18,6 +19,7 @@ import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
@@ -82,11 +84,14 @@ class LocalReplicaManagerTest {
   private final ConcurrentLinkedQueue<Long> truncations = new ConcurrentLinkedQueue<>();
   private final List<OperationLogged> sent = new CopyOnWriteArrayList<>();
   private final List<Path> removed = new CopyOnWriteArrayList<>();
-  private final ReplicaRegistry registry = new ReplicaRegistry();
+  private final ReplicaRegistry registry =
+      new ReplicaRegistry(
+          SystemScheduler.INSTANCE, MemoryBudget.unlimited(), _ -> Optional.empty());
   private final CompletableFuture<CompletableFuture<Long>> meanwhile = new CompletableFuture<>();
   private volatile long available = Long.MAX_VALUE;
   private final CompletableFuture<Void> opening = new CompletableFuture<>();
   private volatile CompletableFuture<Void> mayOpen = CompletableFuture.completedFuture(null);
+  private volatile boolean readable = true;
   private volatile boolean broken;
   private volatile @Nullable StorageFailure openFails;
   private volatile boolean replayFails;
@@ -190,6 +195,7 @@ class LocalReplicaManagerTest {
                     factory,
                     registry,
                     settings,
+                    new ReadPolicy(_ -> readable, _ -> Optional.empty(), (_, view) -> view),
                     recoveryMode,
                     pool,
                     pool,
@@ -245,7 +251,7 @@ class LocalReplicaManagerTest {
     await(await(meanwhile));
 
     assertThat(engines.getLast().numbers()).contains(1000L, 2L).doesNotContain(1L);
-    var now = await(handle().replica().toCompletableFuture());
+    var now = await(handle().log().fsmState().toCompletableFuture());
     assertThat(now.versionVector().covers(OTHER.versionVector())).isTrue();
     assertThat(now.versionVector().of(new VersionVector.Clock(new PeerId(1), 1)).has(1)).isFalse();
     assertThat(now.coverage().merged()).isEqualTo(OTHER.versionVector());
@@ -265,24 +271,24 @@ class LocalReplicaManagerTest {
   @Test
   void theLastOperationIsTheLatestThatWasLogged() {
     want(true);
-    long before = handle().lastOperation();
+    long before = handle().log().lastOperation();
     assertThat(before).as("it became Active").isPositive();
     long first = await(submit(upsert(1)).here().logged().toCompletableFuture());
     assertThat(first).isEqualTo(before + 1);
-    assertThat(handle().lastOperation()).isEqualTo(first);
+    assertThat(handle().log().lastOperation()).isEqualTo(first);
 
     PersistenceTestKit.create(kit.system()).failNextPersisted();
     assertThatThrownBy(() -> await(submit(upsert(2)).here().logged().toCompletableFuture()))
         .hasRootCauseInstanceOf(RejectedException.class);
-    assertThat(handle().lastOperation()).isEqualTo(first);
+    assertThat(handle().log().lastOperation()).isEqualTo(first);
 
-    var known = await(handle().replica().toCompletableFuture()).versionVector();
-    await(handle().adopt(known, 1).toCompletableFuture());
-    assertThat(handle().lastOperation()).isEqualTo(first + 1);
+    var known = await(handle().log().fsmState().toCompletableFuture()).versionVector();
+    await(handle().writes().adopt(known, 1).toCompletableFuture());
+    assertThat(handle().log().lastOperation()).isEqualTo(first + 1);
 
     wantIn(ReplicaState.DEAD);
     eventually(() -> handle().state() == ReplicaState.DEAD);
-    assertThat(handle().lastOperation()).isEqualTo(first + 2);
+    assertThat(handle().log().lastOperation()).isEqualTo(first + 2);
   }
 
   @Test
@@ -295,7 +301,7 @@ class LocalReplicaManagerTest {
 
     startHost();
     want(true);
-    assertThat(handle().lastOperation()).isEqualTo(logged);
+    assertThat(handle().log().lastOperation()).isEqualTo(logged);
   }
 
   @Test
@@ -336,7 +342,11 @@ class LocalReplicaManagerTest {
   void anUpdateThatMustNotBeginAnyMoreIsRejectedAndNotLogged() {
     want(true);
     var late =
-        registry.find(ID).orElseThrow().submit(upsert(1), true, WriteTerms.when(() -> false));
+        registry
+            .find(ID)
+            .orElseThrow()
+            .writes()
+            .submit(upsert(1), true, WriteTerms.when(() -> false));
     assertThatThrownBy(() -> await(late.here().logged().toCompletableFuture()))
         .hasRootCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("too late");
@@ -510,9 +520,9 @@ class LocalReplicaManagerTest {
 
     for (long id = 0; id < 20; id++) {
       var logged = submit(upsert(id)).here().logged().toCompletableFuture();
-      var meanwhileAsked = replica.replica();
+      var meanwhileAsked = replica.log().fsmState();
       await(logged);
-      await(replica.replica().toCompletableFuture());
+      await(replica.log().fsmState().toCompletableFuture());
       assertThat(meanwhileAsked).isDone();
     }
   }
@@ -576,7 +586,7 @@ class LocalReplicaManagerTest {
     want(true);
     wantIn(ReplicaState.DEAD);
     eventually(() -> registry.find(ID).orElseThrow().state() == ReplicaState.DEAD);
-    assertThat(registry.find(ID).orElseThrow().view()).isEmpty();
+    assertThat(registry.find(ID).orElseThrow().reads().view()).isEmpty();
     assertThatThrownBy(() -> await(submit(upsert(1)).here().logged().toCompletableFuture()))
         .hasRootCauseInstanceOf(RejectedException.class);
   }
@@ -607,7 +617,7 @@ class LocalReplicaManagerTest {
     await(again.here().applied().toCompletableFuture());
     assertThat(await(again.copies().toCompletableFuture())).isEmpty();
     assertThat(sent).hasSize(1);
-    var replica = await(handle().replica().toCompletableFuture());
+    var replica = await(handle().log().fsmState().toCompletableFuture());
     assertThat(replica.versionVector().has(stamp)).isTrue();
     assertThat(replica.versionVector().has(new Stamp(new PeerId(2), 5, 1, 9))).isTrue();
   }
@@ -633,28 +643,28 @@ class LocalReplicaManagerTest {
   @Test
   void doesNotServeWhileOtherReplicasMayBeAhead() {
     await(wantIn(ReplicaState.ACTIVE, false));
-    assertThat(handle().view()).isEmpty();
+    assertThat(handle().reads().view()).isEmpty();
     assertThat(handle().leads()).isFalse();
-    handle().markCaughtUp();
-    assertThat(handle().view()).isPresent();
+    handle().freshness().markCaughtUp();
+    assertThat(handle().reads().view()).isPresent();
     assertThat(handle().leads()).isTrue();
-    handle().markStale();
-    assertThat(handle().view()).isEmpty();
+    handle().freshness().markStale();
+    assertThat(handle().reads().view()).isEmpty();
   }
 
   @Test
   void aNewReplicaHasArrivedWhenAllAgreedOnItAndItIsConfirmed() {
     await(wantIn(ReplicaState.INITIALIZING, false));
-    var arrival = handle().arrival().toCompletableFuture();
+    var arrival = handle().reads().arrival().toCompletableFuture();
     assertThat(arrival).isNotDone();
     wantIn(ReplicaState.ACTIVE, false);
     eventually(() -> handle().state() == ReplicaState.ACTIVE);
     assertThat(arrival).isNotDone();
-    handle().markCaughtUp();
+    handle().freshness().markCaughtUp();
     assertThat(arrival).isDone();
 
-    handle().markStale();
-    assertThat(handle().arrival().toCompletableFuture()).isDone();
+    handle().freshness().markStale();
+    assertThat(handle().reads().arrival().toCompletableFuture()).isDone();
   }
 
   @Test
@@ -663,8 +673,9 @@ class LocalReplicaManagerTest {
     startHost();
     await(wantIn(ReplicaState.ACTIVE));
     assertThat(engines).isEmpty();
-    assertThat(handle().view()).isEmpty();
-    assertThatThrownBy(() -> handle().data().readSync(ALL_IDS, Deadline.in("test", PATIENCE)))
+    assertThat(handle().reads().view()).isEmpty();
+    assertThatThrownBy(
+            () -> handle().reads().data().readSync(ALL_IDS, Deadline.in("test", PATIENCE)))
         .hasMessageContaining("Failed to scroll,  low on memory");
     assertThatThrownBy(() -> await(submit(upsert(1)).here().logged().toCompletableFuture()))
         .hasMessageContaining("Failed to Update Points,  low on memory");
@@ -704,7 +715,7 @@ class LocalReplicaManagerTest {
     assertThat(handle().damage().orElseThrow()).contains("shard 0 is set aside", "rows");
 
     openFails = null;
-    eventually(() -> handle().view().isPresent());
+    eventually(() -> handle().reads().view().isPresent());
     assertThat(handle().damage()).isEmpty();
     assertThat(removed).isEmpty();
   }
@@ -719,7 +730,7 @@ class LocalReplicaManagerTest {
       incarnation = round;
       registry.requireIncarnations(Map.of(ID, incarnation));
 
-      assertThat(handle().missing(VersionVector.NONE, 1000).toCompletableFuture())
+      assertThat(handle().log().missing(VersionVector.NONE, 1000).toCompletableFuture())
           .isCompletedExceptionally();
       assertThat(registry.all()).isEmpty();
       wantIn(ReplicaState.DEAD);
@@ -729,7 +740,7 @@ class LocalReplicaManagerTest {
       wantIn(ReplicaState.RECOVERY);
       eventually(() -> registry.find(ID).filter(ReplicaHandle::isOpen).isPresent());
       assertThat(removed).hasSize(round);
-      assertThat(handle().versionVector()).isEqualTo(VersionVector.NONE);
+      assertThat(handle().log().versionVector()).isEqualTo(VersionVector.NONE);
     }
   }
 
@@ -757,7 +768,7 @@ class LocalReplicaManagerTest {
     assertThat(handle().damage().orElseThrow()).contains("segment");
 
     replayFails = false;
-    eventually(() -> handle().view().isPresent());
+    eventually(() -> handle().reads().view().isPresent());
     assertThat(engines.getLast().numbers()).containsExactly(1L);
   }
 
@@ -795,6 +806,30 @@ class LocalReplicaManagerTest {
 
     assertThat(assigned).succeedsWithin(PATIENCE);
     assertThat(reassigned).succeedsWithin(PATIENCE);
+  }
+
+  @Test
+  void servesNoReadWhileThePolicyForbidsIt() {
+    readable = false;
+    want(true);
+    assertThat(handle().reads().view()).isEmpty();
+
+    readable = true;
+    assertThat(handle().reads().view()).isPresent();
+  }
+
+  @Test
+  void tellsEachListenerOfALoggedWrite() {
+    want(true);
+    var first = new CompletableFuture<ReplicaId>();
+    var second = new CompletableFuture<ReplicaId>();
+    registry.onLogged(first::complete);
+    registry.onLogged(second::complete);
+
+    await(submit(upsert(1)).here().logged().toCompletableFuture());
+
+    assertThat(first).isCompletedWithValue(ID);
+    assertThat(second).isCompletedWithValue(ID);
   }
 
   private ReplicaHandle handle() {
@@ -848,7 +883,7 @@ class LocalReplicaManagerTest {
   }
 
   private ReplicatedWriteFutures submit(ReplicaWriteRequest draft) {
-    return registry.find(ID).orElseThrow().submit(draft, true);
+    return registry.find(ID).orElseThrow().writes().submit(draft, true);
   }
 
   private static ReplicaWriteRequest upsert(long id) {

@@ -8,7 +8,6 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RetainedWalReader;
-import io.sampo.shard.port.SchemaSource;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
@@ -23,6 +22,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
+import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** A replica without its actor. Its worker runs only when the test requests it. */
@@ -45,24 +46,19 @@ final class ReplicaFixture {
   final List<ReplicaId> lacking = new ArrayList<>();
   private final ArrayDeque<Runnable> work = new ArrayDeque<>();
   final LocalReplica replica =
-      new LocalReplica(
+      LocalReplica.opened(
           ID,
           engine,
-          new WalDeltaReader(new NoHistory()),
-          Runnable::run,
           new WalApplyWorker.Setup(Path.of("shard"), work::add, _ -> {}),
           new LocalReplica.Dependencies(
-              _ -> {},
-              lacking::add,
-              _ -> {},
-              () -> {},
-              _ -> true,
+              new MissedWrites(),
+              new NoHost(),
+              new ReadPolicy(_ -> true, _ -> Optional.empty(), (_, view) -> view),
               _ -> Optional.empty(),
-              SchemaSource.NONE,
-              SystemScheduler.INSTANCE,
               new WriteBackpressure(MemoryBudget.unlimited(), SystemScheduler.INSTANCE),
-              () -> ReplicaHost.NONE,
-              (_, view) -> view));
+              new WalDeltaReader(new NoHistory()),
+              Runnable::run,
+              SystemScheduler.INSTANCE));
 
   /** Runs all queued worker tasks. */
   void work() {
@@ -128,6 +124,36 @@ final class ReplicaFixture {
     @Override
     public boolean read(String persistenceId, long from, long to, Predicate<ReplicaEvent> sink) {
       throw new AssertionError("there is none");
+    }
+  }
+
+  private final class MissedWrites implements ReplicaListener {
+    @Override
+    public void opened(ReplicaId id) {}
+
+    @Override
+    public void logged(ReplicaId id) {}
+
+    @Override
+    public void missedWrite(ReplicaId id) {
+      lacking.add(id);
+    }
+
+    @Override
+    public void used() {}
+  }
+
+  /** The host of replicas that never close. */
+  private static final class NoHost implements ReplicaHost {
+    @Override
+    public void open(ReplicaId id) {}
+
+    @Override
+    public void started(ReplicaId id) {}
+
+    @Override
+    public CompletionStage<Optional<ShardSnapshotFiles>> freezeClosed(ReplicaId id, Path into) {
+      return CompletableFuture.completedFuture(Optional.empty());
     }
   }
 }

@@ -291,12 +291,12 @@ class UpdateBatcherTest {
   void onlyUnappliedUpdatesArePending() {
     var worker = fixture.replica.worker();
     var update = ReplicaFixture.update(upsert(1));
-    var whenApplied = update.applied().thenApply(_ -> fixture.replica.pendingUpdates());
+    var whenApplied = update.applied().thenApply(_ -> fixture.replica.stats().pendingUpdates());
     worker.runAfterPending(() -> {});
-    assertThat(fixture.replica.pendingUpdates()).isZero();
+    assertThat(fixture.replica.stats().pendingUpdates()).isZero();
 
     worker.apply(new OperationLogged(1, new Stamp(new PeerId(1), 1, 1, 1), operation(1)), update);
-    assertThat(fixture.replica.pendingUpdates()).isOne();
+    assertThat(fixture.replica.stats().pendingUpdates()).isOne();
     fixture.work();
 
     assertThat(whenApplied).isCompletedWithValue(0);

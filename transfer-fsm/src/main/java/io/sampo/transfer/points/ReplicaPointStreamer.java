@@ -137,7 +137,8 @@ public final class ReplicaPointStreamer {
   /** Reads from a local replica. Fails unless the replica is open and active. */
   public <A> CompletionStage<A> read(ReplicaId source, ShardReadRequest.SingleThreaded<A> request) {
     return CompletableFuture.supplyAsync(
-        () -> open(source).data().readSync(request, Deadline.in("Transfer", READ_TIMEOUT)), reads);
+        () -> open(source).reads().data().readSync(request, Deadline.in("Transfer", READ_TIMEOUT)),
+        reads);
   }
 
   /** Leaves time to the peer's reads after a page of work that began at {@code startNanos}. */
@@ -158,7 +159,7 @@ public final class ReplicaPointStreamer {
 
   /** Completes when the replica has applied its whole WAL, so that reads see every logged write. */
   public CompletionStage<Void> settled(ReplicaId source) {
-    return open(source).settled();
+    return open(source).log().settled();
   }
 
   private ReplicaHandle open(ReplicaId source) {
@@ -195,10 +196,12 @@ public final class ReplicaPointStreamer {
         return before.isCopied() ? follow(before) : copy(before, before.after());
       }
       return source
-          .replica()
+          .log()
+          .fsmState()
           .thenCompose(
               now ->
                   source
+                      .log()
                       .settled()
                       .thenCompose(
                           _ ->
@@ -270,6 +273,7 @@ public final class ReplicaPointStreamer {
         return CompletableFuture.completedFuture(false);
       }
       return source
+          .log()
           .loggedAfter(now.logged(), WAL_BATCH_BYTES)
           .thenCompose(
               logged ->
@@ -290,7 +294,7 @@ public final class ReplicaPointStreamer {
               .distinct()
               .gather(Gatherers.windowFixed(PAGE))
               .toList();
-      var given = source.settled();
+      var given = source.log().settled();
       for (var ids : touched) {
         given = given.thenCompose(_ -> sendByIds(ids));
       }

@@ -456,7 +456,7 @@ public final class BackupService implements BackupsApi {
       case BackupRequest.Vacuum(var collection, var shard) ->
           node.replicas()
               .find(new ReplicaId(collection, shard))
-              .map(replica -> replica.vacuum().thenApply(_ -> true))
+              .map(replica -> replica.files().vacuum().thenApply(_ -> true))
               .orElseGet(() -> CompletableFuture.completedStage(false));
       case BackupRequest.Discard(var operation) ->
           shortTask(done(() -> staging.discard(operation)));

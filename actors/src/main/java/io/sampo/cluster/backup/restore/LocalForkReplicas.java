@@ -3,7 +3,7 @@ package io.sampo.cluster.backup.restore;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaLog;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
@@ -125,7 +125,7 @@ public final class LocalForkReplicas {
             .orElseThrow(() -> unavailable(source));
     var pinned = files.files().frozen().resolve(files.ids().get().toString());
     try {
-      replica.freeze(pinned).toCompletableFuture().join();
+      replica.files().freeze(pinned).toCompletableFuture().join();
       files.install(id, pinned, false, () -> current(task).isPresent());
     } finally {
       LocalDisk.INSTANCE.delete(pinned);
@@ -142,7 +142,7 @@ public final class LocalForkReplicas {
     var replica = node.replicas().find(id).orElseThrow(() -> unavailable(id));
     var terms = WriteTerms.when(() -> current(task).isPresent());
     var wanted = ask(peer, others.version(peer, id, TIMEOUT)).versionVector();
-    for (var own = versionOf(replica); !own.covers(wanted); own = versionOf(replica)) {
+    for (var own = versionOf(replica.log()); !own.covers(wanted); own = versionOf(replica.log())) {
       var delta = ask(peer, others.missing(peer, source, own, BATCH_BYTES, TIMEOUT)).missing();
       var logged =
           (delta instanceof WalDelta.Operations(var operations, _)
@@ -153,6 +153,7 @@ public final class LocalForkReplicas {
                   .map(
                       operation ->
                           replica
+                              .writes()
                               .submit(
                                   new ReplicaWriteRequest.Copied(
                                       operation.stamp(), operation.update()),
@@ -169,7 +170,7 @@ public final class LocalForkReplicas {
       }
       logged.forEach(CompletableFuture::join);
     }
-    replica.settled().toCompletableFuture().join();
+    replica.log().settled().toCompletableFuture().join();
   }
 
   private static <T> T ask(PeerId peer, CompletionStage<T> response) {
@@ -182,8 +183,8 @@ public final class LocalForkReplicas {
     }
   }
 
-  private static VersionVector versionOf(ReplicaHandle replica) {
-    return replica.replica().toCompletableFuture().join().versionVector();
+  private static VersionVector versionOf(ReplicaLog log) {
+    return log.fsmState().toCompletableFuture().join().versionVector();
   }
 
   private RejectedException unavailable(ReplicaId id) {

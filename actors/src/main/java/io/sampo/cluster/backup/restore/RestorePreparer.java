@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaStatus;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
@@ -116,7 +116,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
         shard,
         "its new replica does not open",
         OPEN_TIMEOUT,
-        _ -> isLocal(id, ReplicaHandle::isOpen));
+        _ -> isLocal(id, ReplicaStatus::isOpen));
     node.commit(
         new CatalogCommand.SetReplicaStates(
             entry.uuid(), List.of(shard), node.self(), ReplicaState.PARTIAL, ReplicaState.ACTIVE));
@@ -124,7 +124,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
         shard,
         "its new replica does not serve",
         OPEN_TIMEOUT,
-        _ -> isLocal(id, ReplicaHandle::leads));
+        _ -> isLocal(id, ReplicaStatus::leads));
   }
 
   private void alignIndexes(
@@ -148,7 +148,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
         });
   }
 
-  private boolean isLocal(ReplicaId id, Predicate<ReplicaHandle> condition) {
+  private boolean isLocal(ReplicaId id, Predicate<ReplicaStatus> condition) {
     return node.replicas().find(id).filter(condition).isPresent();
   }
 

@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.snapshot;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
+import io.sampo.shard.actor.ReplicaFiles;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -103,11 +104,14 @@ public record ReplicaFilePinner(
         .join();
   }
 
-  private Optional<ReplicaHandle> here(CollectionEntry entry, ShardId shard) {
-    return replicas.find(entry.replica(shard)).filter(found -> found.state().isActive());
+  private Optional<ReplicaFiles> here(CollectionEntry entry, ShardId shard) {
+    return replicas
+        .find(entry.replica(shard))
+        .filter(found -> found.state().isActive())
+        .map(ReplicaHandle::files);
   }
 
-  private CompletionStage<PinnedReplicaFiles> hold(ReplicaHandle here) {
+  private CompletionStage<PinnedReplicaFiles> hold(ReplicaFiles here) {
     return here.freeze(frozen.resolve(ids.get().toString()))
         .thenApply(PinnedReplicaFiles.Local::new);
   }
@@ -123,7 +127,7 @@ public record ReplicaFilePinner(
       return replicas
           .find(replica)
           .filter(ReplicaFileSnapshotStore::isCurrent)
-          .map(this::hold)
+          .map(found -> hold(found.files()))
           .orElseGet(() -> CompletableFuture.failedFuture(failure))
           .exceptionallyCompose(why -> hold(replica, peers, why));
     }

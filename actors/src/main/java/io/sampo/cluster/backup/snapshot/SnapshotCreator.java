@@ -248,6 +248,7 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
         all.add(
             replica
                 .getValue()
+                .files()
                 .freeze(folder.resolve(name))
                 .thenApply(files -> new Frozen(entry, replica.getKey(), name, files))
                 .toCompletableFuture());

@@ -7,8 +7,8 @@ import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ReplicaStatus;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
@@ -88,12 +88,13 @@ public record CollectionClusterInfoProvider(
     for (var shard : entry.shardIds()) {
       replicas
           .find(entry.replica(shard))
-          .filter(ReplicaHandle::isOpen)
+          .filter(ReplicaStatus::isOpen)
           .ifPresent(
               replica ->
                   digests.put(
                       shard.value(),
                       replica
+                          .reads()
                           .data()
                           .readSync(
                               new ShardReadRequest.ComputeDigest(),
@@ -113,7 +114,7 @@ public record CollectionClusterInfoProvider(
     return replicas
         .find(entry.replica(shard))
         .filter(replica -> replica.damage().isEmpty())
-        .map(replica -> replica.info().points())
+        .map(replica -> replica.stats().info().points())
         .orElse(0L);
   }
 }

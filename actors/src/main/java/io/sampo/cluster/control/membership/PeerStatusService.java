@@ -270,14 +270,15 @@ public final class PeerStatusService {
           mine.add(load(shard, state.get(), replica.get()));
         } else {
           var vectors = entry.config().params().vectors().byName().keySet();
-          var history = VersionVectorSummary.of(entry.uuid(), shard, replica.get().versionVector());
+          var history =
+              VersionVectorSummary.of(entry.uuid(), shard, replica.get().log().versionVector());
           mine.add(
               report(
                   shard,
                   state.get(),
                   vectors,
-                  replica.get().info(),
-                  replica.get().stats(),
+                  replica.get().stats().info(),
+                  replica.get().stats().engine(),
                   history));
         }
       }
@@ -288,7 +289,7 @@ public final class PeerStatusService {
 
   /** Builds the part of a replica's status that does not open it. */
   private static ReplicaReport load(ShardId shard, ReplicaState state, ReplicaHandle replica) {
-    var info = replica.info();
+    var info = replica.stats().info();
     return new ReplicaReport(
         shard.value(),
         state.name(),
@@ -299,7 +300,7 @@ public final class PeerStatusService {
         info.points(),
         0,
         Map.of(),
-        replica.searchedBytes(),
+        replica.stats().searchedBytes(),
         null);
   }
 

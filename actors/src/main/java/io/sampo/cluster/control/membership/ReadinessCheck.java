@@ -163,7 +163,7 @@ public final class ReadinessCheck {
   private static boolean isSettled(ReplicaHandle replica, ReplicaState state) {
     return replica.damage().isPresent()
         || (state.servesReads()
-            ? replica.view().isPresent()
+            ? replica.reads().view().isPresent()
             : replica.isOpen() && replica.isCaughtUp());
   }
 }

@@ -94,7 +94,8 @@ public record CollectionInfoCollector(
             replicas
                 .find(entry.replica(shard))
                 .filter(replica -> replica.damage().isEmpty())
-                .ifPresent(replica -> reports.put(shard.value(), replica.stats().optimizer()));
+                .ifPresent(
+                    replica -> reports.put(shard.value(), replica.stats().engine().optimizer()));
           }
           return new CollectionOptimizerReport(entry.name(), reports);
         },
@@ -128,7 +129,7 @@ public record CollectionInfoCollector(
         peer ->
             peer.equals(self)
                 ? CompletableFuture.supplyAsync(
-                    () -> ReplicaStatusAndCounts.of(local.orElseThrow()), executor)
+                    () -> ReplicaStatusAndCounts.of(local.orElseThrow().stats()), executor)
                 : others.stats(peer, id));
   }
 

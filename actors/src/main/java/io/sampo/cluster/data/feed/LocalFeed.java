@@ -104,8 +104,8 @@ public final class LocalFeed implements FeedPeer {
         .filter(ReplicaHandle::isOpen)
         .map(
             replica -> {
-              var checkpoints = replica.checkpoints();
-              var versions = replica.versionVector();
+              var checkpoints = replica.log().checkpoints();
+              var versions = replica.log().versionVector();
               return new Head(
                   id.shard(), replica.leads(), versions, search.floor(id, checkpoints, versions));
             });
@@ -140,7 +140,10 @@ public final class LocalFeed implements FeedPeer {
   private boolean isAhead(ReplicaId id, Waiter waiter) {
     var head = waiter.heads.get(id.shard());
     return head != null
-        && replicas.find(id).filter(replica -> !head.covers(replica.versionVector())).isPresent();
+        && replicas
+            .find(id)
+            .filter(replica -> !head.covers(replica.log().versionVector()))
+            .isPresent();
   }
 
   private void logged(ReplicaId id) {
@@ -169,7 +172,10 @@ public final class LocalFeed implements FeedPeer {
   public CompletionStage<List<OperationLogged>> history(ReplicaId id, HistorySearch.Query query) {
     var deadline = Deadline.in("Changes", READ_TIMEOUT);
     var checkpoints =
-        replicas.find(id).map(ReplicaHandle::checkpoints).orElse(VersionToWalOffsetIndex.NONE);
+        replicas
+            .find(id)
+            .map(found -> found.log().checkpoints())
+            .orElse(VersionToWalOffsetIndex.NONE);
     return CompletableFuture.supplyAsync(
         () -> search.find(id, checkpoints, query, deadline), executor);
   }
@@ -179,7 +185,7 @@ public final class LocalFeed implements FeedPeer {
     return read(id, query, request(query.selection()), memory)
         .thenCompose(
             points -> {
-              var versions = serving(id, query).versionVector();
+              var versions = serving(id, query).log().versionVector();
               return awaitCommitted(id).thenApply(_ -> new Points(points, versions));
             });
   }
@@ -199,9 +205,9 @@ public final class LocalFeed implements FeedPeer {
       ReplicaId id, PointQuery query, ShardReadRequest<A> request, Reservation memory) {
     var deadline = Deadline.in("Changes", READ_TIMEOUT).reserving(memory);
     return CompletableFuture.completedFuture(id)
-        .thenCompose(_ -> serving(id, query).settled())
+        .thenCompose(_ -> serving(id, query).log().settled())
         .thenComposeAsync(
-            _ -> serving(id, query).data().stored().read(request, deadline), executor);
+            _ -> serving(id, query).reads().data().stored().read(request, deadline), executor);
   }
 
   private static ShardReadRequest<List<PointRecord>> request(Selection selection) {
@@ -231,7 +237,9 @@ public final class LocalFeed implements FeedPeer {
         .find(id)
         .filter(
             replica ->
-                isOwner && replica.leads() && replica.versionVector().covers(query.required()))
+                isOwner
+                    && replica.leads()
+                    && replica.log().versionVector().covers(query.required()))
         .orElseThrow(() -> unavailable("the replicas of shard " + id.shard() + " are changing"));
   }
 

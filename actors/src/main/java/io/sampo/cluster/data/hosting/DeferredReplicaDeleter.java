@@ -5,8 +5,8 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
-import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ReplicaStatus;
 import io.sampo.shard.core.HlcPhysicalClock;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaPosition;
@@ -144,7 +144,7 @@ public final class DeferredReplicaDeleter {
       end(id, over);
       return;
     }
-    var here = replicas.find(id).filter(ReplicaHandle::isOpen);
+    var here = replicas.find(id).filter(ReplicaStatus::isOpen);
     if (attempt == MAX_ATTEMPTS) {
       LOG.warn(
           "Removing the local replica of shard {} of collection {}, although no other peer confirmed that it has all of its writes",
@@ -159,6 +159,7 @@ public final class DeferredReplicaDeleter {
       return;
     }
     here.get()
+        .log()
         .position()
         .whenComplete(
             (now, failure) -> {

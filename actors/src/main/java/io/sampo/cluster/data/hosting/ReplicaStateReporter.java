@@ -6,8 +6,8 @@ import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.shard.actor.LocalReplicaManager;
-import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ReplicaStatus;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -69,7 +69,7 @@ public final class ReplicaStateReporter {
 
   /** Notes a replica that was set aside, because it may have to become Dead. */
   private synchronized void recheck(ReplicaId id) {
-    if (replicas.find(id).flatMap(ReplicaHandle::damage).isPresent()) {
+    if (replicas.find(id).flatMap(ReplicaStatus::damage).isPresent()) {
       pending.add(id);
     }
   }
@@ -133,7 +133,7 @@ public final class ReplicaStateReporter {
 
   private boolean isBroken(CollectionEntry entry, ShardId shard) {
     return opensShards
-        && replicas.find(entry.replica(shard)).flatMap(ReplicaHandle::damage).isPresent();
+        && replicas.find(entry.replica(shard)).flatMap(ReplicaStatus::damage).isPresent();
   }
 
   /**

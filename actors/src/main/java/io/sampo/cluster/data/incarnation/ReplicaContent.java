@@ -34,8 +34,9 @@ public record ReplicaContent(
     return damage.isPresent()
         ? CompletableFuture.completedStage(new ReplicaContent(damage.get(), 0, null, List.of()))
         : replica
+            .log()
             .position()
-            .thenApplyAsync(state -> of(replica.info().points(), state, now), executor);
+            .thenApplyAsync(state -> of(replica.stats().info().points(), state, now), executor);
   }
 
   private static ReplicaContent of(long points, ReplicaPosition state, Instant now) {

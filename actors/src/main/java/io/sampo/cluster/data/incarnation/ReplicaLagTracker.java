@@ -143,6 +143,7 @@ public final class ReplicaLagTracker {
             (id, replica) ->
                 pending.add(
                     replica
+                        .log()
                         .position()
                         .thenAccept(
                             state ->

@@ -6,7 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.settings.NodeConfig;
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaReads;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.NoOpHardwareUsageCounter;
@@ -73,7 +73,7 @@ public final class RecallSampler {
    */
   public record Dependencies(
       Supplier<CatalogState> catalog,
-      Function<ReplicaId, Optional<ReplicaHandle>> replicas,
+      Function<ReplicaId, Optional<ReplicaReads>> replicas,
       MemoryBudget memory,
       Executor executor,
       LongSupplier nanoTime,
@@ -188,8 +188,8 @@ public final class RecallSampler {
           .replicas()
           .apply(replica)
           .ifPresent(
-              handle ->
-                  handle.ifResident(
+              reads ->
+                  reads.ifResident(
                       view ->
                           view.recallProbe(sample.search().using())
                               .ifPresent(probe -> sample.measure(probe, deadline))));

@@ -15,12 +15,14 @@ record InitializingReplicaReader(ReplicaHandle replica) implements ShardReader {
   @Override
   public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
     return replica
+        .reads()
         .arrival()
         .toCompletableFuture()
         .completeOnTimeout(null, deadline.allowed().toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(
             _ ->
                 replica
+                    .reads()
                     .view()
                     .orElseThrow(() -> ReplicaNotServingException.of(replica))
                     .read(request, deadline));

@@ -91,8 +91,10 @@ record LocalWrite(
         if (writeId == null || !mayOverlapOtherParts(points, writeId)) {
           yield lead.apply(
               hasFilter
-                  ? ReplicaWriteRequestFactory.deferred(part, findsMissing, local::hideExpired)
-                  : ReplicaWriteRequestFactory.of(points.part(), findsMissing, local::hideExpired),
+                  ? ReplicaWriteRequestFactory.deferred(
+                      part, findsMissing, local.reads()::hideExpired)
+                  : ReplicaWriteRequestFactory.of(
+                      points.part(), findsMissing, local.reads()::hideExpired),
               identified);
         }
         // The receipts are read in the replica's order, since another attempt may be queued.
@@ -101,12 +103,13 @@ record LocalWrite(
             ReplicaWriteRequestFactory.deferred(
                 () -> {
                   var rest =
-                      RemainingUpdate.of(part.get(), writeId, local.receipts(writeId.request()));
+                      RemainingUpdate.of(
+                          part.get(), writeId, local.writes().receipts(writeId.request()));
                   left.complete(rest);
                   return rest.part();
                 },
                 findsMissing,
-                local::hideExpired);
+                local.reads()::hideExpired);
         yield lead.apply(draft, identified)
             .thenApply(
                 result -> left.resultNow().complete(result, options.await() || linearizable));

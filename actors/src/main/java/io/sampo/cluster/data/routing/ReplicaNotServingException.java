@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.routing;
 
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaStatus;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 
@@ -13,7 +13,7 @@ public final class ReplicaNotServingException extends RejectedException {
   }
 
   /** Returns the failure for a replica that cannot serve reads. */
-  public static ReplicaNotServingException of(ReplicaHandle replica) {
+  public static ReplicaNotServingException of(ReplicaStatus replica) {
     var state = replica.state();
     return new ReplicaNotServingException(
         new Rejection.ShardUnavailable(

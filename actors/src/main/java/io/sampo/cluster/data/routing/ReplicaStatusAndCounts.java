@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.routing;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaStats;
 import io.sampo.storage.model.CollectionInfo.Status;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,7 +29,7 @@ public record ReplicaStatusAndCounts(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long vectorBytes,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long payloadBytes) {
 
-  public static ReplicaStatusAndCounts of(ReplicaHandle replica) {
+  public static ReplicaStatusAndCounts of(ReplicaStats replica) {
     var info = replica.info();
     var indexed = new TreeMap<String, Long>();
     info.indexedPoints().forEach((field, count) -> indexed.merge(field.text(), count, Long::sum));

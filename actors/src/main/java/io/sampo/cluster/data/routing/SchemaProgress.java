@@ -27,10 +27,10 @@ public final class SchemaProgress {
       var replica =
           entry.stateAt(self, shard).flatMap(_ -> replicas.find(entry.replica(shard))).orElse(null);
       if (replica != null) {
-        if (replica.isOutdated()) {
+        if (replica.stats().isOutdated()) {
           return OUTDATED;
         }
-        last = Math.max(last, replica.lastOperation());
+        last = Math.max(last, replica.log().lastOperation());
       }
     }
     return last;

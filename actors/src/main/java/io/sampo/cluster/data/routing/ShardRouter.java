@@ -91,7 +91,7 @@ public final class ShardRouter {
     var spread = dependencies.sets().spread(id);
     var set = dependencies.sets().of(id);
     var own = dependencies.here().apply(id).filter(_ -> mayServe(set));
-    var local = own.flatMap(ReplicaHandle::view);
+    var local = own.flatMap(found -> found.reads().view());
     if (consistency == null && affinity == null && spread.more() == 0 && local.isPresent()) {
       return local.get();
     }
@@ -115,7 +115,7 @@ public final class ShardRouter {
     if (views.isEmpty()) {
       var damaged = dependencies.here().apply(id).filter(replica -> replica.damage().isPresent());
       if (damaged.isPresent()) {
-        return damaged.get().data();
+        return damaged.get().reads().data();
       }
     }
     long coming = set.states().values().stream().filter(ReplicaState.INITIALIZING::equals).count();
@@ -191,7 +191,7 @@ public final class ShardRouter {
         .here()
         .apply(id)
         .filter(replica -> replica.isOpen() || replica.damage().isPresent())
-        .map(replica -> replica.hideExpired(replica.data()))
+        .map(replica -> replica.reads().hideExpired(replica.reads().data()))
         .orElseThrow(
             () ->
                 new RejectedException(
@@ -256,7 +256,7 @@ public final class ShardRouter {
     return dependencies
         .here()
         .apply(id)
-        .flatMap(ReplicaHandle::view)
+        .flatMap(found -> found.reads().view())
         .orElseThrow(
             () ->
                 new RejectedException(
@@ -294,7 +294,7 @@ public final class ShardRouter {
         dependencies
             .here()
             .apply(id)
-            .map(own -> own.data().visibility())
+            .map(own -> own.reads().data().visibility())
             .orElse(WriteVisibilityWatermark.ALL));
   }
 

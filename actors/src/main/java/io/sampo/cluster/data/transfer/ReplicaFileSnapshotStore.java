@@ -108,7 +108,7 @@ public final class ReplicaFileSnapshotStore {
                 transfer < FIRST_NON_TRANSFER_ID
                     ? replica.state().mayBeSource()
                     : isCurrent(replica))
-        .map(replica -> replica.freeze(place(transfer)))
+        .map(replica -> replica.files().freeze(place(transfer)))
         .orElseThrow(
             () ->
                 new RejectedException(
@@ -123,7 +123,7 @@ public final class ReplicaFileSnapshotStore {
   public static boolean isCurrent(ReplicaHandle replica) {
     var state = replica.state();
     return state.isActive()
-        && (state.servesReads() ? replica.view().isPresent() : replica.isCaughtUp());
+        && (state.servesReads() ? replica.reads().view().isPresent() : replica.isCaughtUp());
   }
 
   private byte[] register(long transfer, ShardSnapshotFiles files) {

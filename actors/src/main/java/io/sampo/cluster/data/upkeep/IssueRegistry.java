@@ -169,7 +169,7 @@ public final class IssueRegistry {
       replica
           .flatMap(ReplicaHandle::damage)
           .ifPresent(why -> found.add(new UnopenableShard(entry.name(), shard.value(), why, now)));
-      replica.map(ReplicaHandle::failedIndexes).ifPresent(indexes::putAll);
+      replica.map(local -> local.stats().failedIndexes()).ifPresent(indexes::putAll);
     }
     indexes.forEach((field, why) -> found.add(new FailedIndex(entry.name(), field, why, now)));
     return found;

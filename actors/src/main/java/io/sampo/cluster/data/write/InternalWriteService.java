@@ -61,7 +61,8 @@ public final class InternalWriteService implements ReshardingPointMigrator.Shard
   @Override
   public CompletionStage<Void> copyReceipts(ReplicaId source, List<ReplicaId> targets) {
     return local(source)
-        .replica()
+        .log()
+        .fsmState()
         .thenCompose(
             state -> {
               var receipts = state.receipts().toList();

@@ -106,7 +106,8 @@ public record RepetitionFinder(
                     ? replicas
                         .find(shard)
                         .orElseThrow()
-                        .replica()
+                        .log()
+                        .fsmState()
                         .thenApply(state -> state.receipts().of(id))
                     : others.receipts(peer, shard, id))
         .thenApply(

@@ -83,6 +83,6 @@ public final class MemoryReporter {
         ShardComponentMemoryUsage.sum(
             replicas.all().entrySet().stream()
                 .filter(replica -> replica.getKey().collection().equals(collection))
-                .flatMap(replica -> replica.getValue().memoryUsage().stream())));
+                .flatMap(replica -> replica.getValue().stats().memoryUsage().stream())));
   }
 }

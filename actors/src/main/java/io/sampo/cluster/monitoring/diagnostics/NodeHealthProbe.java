@@ -9,8 +9,8 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
 import io.sampo.cluster.data.recall.RecallSampler;
-import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ReplicaStatus;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -82,7 +82,7 @@ public final class NodeHealthProbe {
   private long damagedReplicas() {
     return dependencies.catalog().state().collections().values().stream()
         .flatMap(entry -> entry.shardIds().stream().map(entry::replica))
-        .filter(id -> dependencies.replicas().find(id).flatMap(ReplicaHandle::damage).isPresent())
+        .filter(id -> dependencies.replicas().find(id).flatMap(ReplicaStatus::damage).isPresent())
         .count();
   }
 

@@ -88,7 +88,7 @@ final class LocalReplicaStatsCollector {
     return replica.isOpen()
         ? Optional.of(
             new PeerStatsReport.Replica(
-                replica.summary(),
+                replica.stats().summary(),
                 staying.flatMap(filter -> count(replica, filter, deadline)).orElse(null),
                 !replica.isResident()))
         : Optional.empty();
@@ -97,7 +97,11 @@ final class LocalReplicaStatsCollector {
   private static Optional<Long> count(ReplicaHandle replica, Filter filter, Deadline deadline) {
     try {
       return Optional.of(
-          replica.data().stored().readSync(new ShardReadRequest.Count(filter, true), deadline));
+          replica
+              .reads()
+              .data()
+              .stored()
+              .readSync(new ShardReadRequest.Count(filter, true), deadline));
     } catch (RejectedException _) {
       // The time is up, or the replica has closed.
       return Optional.empty();

@@ -122,10 +122,10 @@ public final class CollectionTelemetryCollector implements CollectionTelemetryPr
 
   private static Local local(CollectionEntry entry, ShardId id, ReplicaHandle replica) {
     return new Local(
-        replica.info(),
-        replica.stats(),
-        replica.pendingUpdates(),
-        replica.lastOperation(),
-        VersionVectorSummary.of(entry.uuid(), id, replica.versionVector()));
+        replica.stats().info(),
+        replica.stats().engine(),
+        replica.stats().pendingUpdates(),
+        replica.log().lastOperation(),
+        VersionVectorSummary.of(entry.uuid(), id, replica.log().versionVector()));
   }
 }

@@ -133,7 +133,7 @@ public final class TransferProgressTracker {
       return CompletableFuture.completedStage(
           here.find(replica)
               .filter(found -> found.damage().isEmpty())
-              .map(found -> found.info().points()));
+              .map(found -> found.stats().info().points()));
     }
     return others
         .stats(peer, replica)

@@ -18,6 +18,7 @@ import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.actor.RegistryFixture;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.storage.model.PeerId;
 import java.time.Instant;
@@ -41,7 +42,7 @@ final class StatusTestPeer implements AutoCloseable {
   private final TestPeer network = TestPeer.start();
   private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
-  private final ReplicaRegistry replicas = new ReplicaRegistry();
+  private final ReplicaRegistry replicas = RegistryFixture.empty();
   private final MemberId self;
   private final FakeGroup group;
   private final PeerStatusService status;

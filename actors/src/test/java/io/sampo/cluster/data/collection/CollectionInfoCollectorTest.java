@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.RegistryFixture;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.CollectionInfo;
@@ -67,7 +67,7 @@ class CollectionInfoCollectorTest {
   private static CompletableFuture<CollectionInfo> infoWithoutOpenReplica(ReplicaState state) {
     var self = new PeerId(1);
     var entry = CatalogFixtures.entry(CatalogFixtures.with(List.of(Map.of(1L, state)), List.of()));
-    var replicas = new ReplicaRegistry();
+    var replicas = RegistryFixture.empty();
     var others = stub(RemoteShardClient.class);
     var peers = ClusterMembershipView.alone(self);
     return new CollectionInfoCollector(self, replicas, others, peers, Runnable::run)

@@ -16,7 +16,7 @@ import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.RegistryFixture;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -42,7 +42,7 @@ class DeferredReplicaDeleterTest {
 
   private final DeferredReplicaDeleter farewells =
       new DeferredReplicaDeleter(
-          new ReplicaRegistry(),
+          RegistryFixture.empty(),
           ReplicaClient.none(),
           ClusterMembershipView.alone(SELF),
           SELF,

@@ -11,7 +11,7 @@ import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.actor.LocalReplicaManager;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.RegistryFixture;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
@@ -42,7 +42,7 @@ class ReplicaAssignmentPublisherTest {
       catalog = new Catalog(state);
       var departing =
           new DeferredReplicaDeleter(
-              new ReplicaRegistry(),
+              RegistryFixture.empty(),
               ReplicaClient.none(),
               ClusterMembershipView.alone(SELF),
               SELF,

@@ -1,6 +1,10 @@
 package io.sampo.cluster.data.routing;
 
+import io.sampo.shard.actor.ReplicaFiles;
 import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaLog;
+import io.sampo.shard.actor.ReplicaReads;
+import io.sampo.shard.actor.ReplicaWrites;
 import io.sampo.shard.actor.ReplicatedWriteFutures;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteEffect;
@@ -41,9 +45,16 @@ final class StubLocalReplica {
         (ReplicaHandle)
             Proxy.newProxyInstance(
                 ReplicaHandle.class.getClassLoader(),
-                new Class<?>[] {ReplicaHandle.class},
-                (_, method, arguments) ->
+                new Class<?>[] {
+                  ReplicaHandle.class,
+                  ReplicaReads.class,
+                  ReplicaWrites.class,
+                  ReplicaFiles.class,
+                  ReplicaLog.class
+                },
+                (self, method, arguments) ->
                     switch (method.getName()) {
+                      case "reads", "writes", "files", "log" -> self;
                       case "view" ->
                           Optional.of(data)
                               .filter(_ -> caughtUp && arrival.isDone() && --emptyViews < 0);
@@ -51,7 +62,7 @@ final class StubLocalReplica {
                       case "state" -> ReplicaState.ACTIVE;
                       case "damage" -> Optional.empty();
                       case "leads" -> leads;
-                      case "leadershipEpoch" -> 1;
+                      case "demotions" -> 1;
                       case "submit" -> submit();
                       case "whileOpen" -> ((Supplier<?>) arguments[0]).get();
                       default -> throw new UnsupportedOperationException(method.getName());

@@ -3,7 +3,7 @@ package io.sampo.cluster.data.routing;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.RegistryFixture;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicaSetTracker;
@@ -29,7 +29,7 @@ public final class StubReplication {
                 CompletableFuture.failedFuture(new TimeoutException("no coordinator")),
             (_, _, _, _) -> CompletableFuture.failedFuture(new TimeoutException("no coordinator")),
             peers,
-            new ReplicaRegistry(SystemScheduler.INSTANCE),
+            RegistryFixture.empty(),
             ReplicaClient.none(),
             System::nanoTime,
             () -> {},

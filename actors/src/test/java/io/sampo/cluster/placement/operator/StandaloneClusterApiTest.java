@@ -11,7 +11,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.RegistryFixture;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.CollectionConfig;
@@ -39,7 +39,7 @@ class StandaloneClusterApiTest {
   private final StandaloneClusterApi cluster =
       new StandaloneClusterApi(
           new CollectionClusterInfoProvider(
-              catalog(), new ReplicaRegistry(), SELF, Runnable::run, Runnable::run),
+              catalog(), RegistryFixture.empty(), SELF, Runnable::run, Runnable::run),
           loaded.minimalCompletionStage(),
           () -> applies);
 
@@ -86,7 +86,7 @@ class StandaloneClusterApiTest {
     var broken =
         new StandaloneClusterApi(
             new CollectionClusterInfoProvider(
-                catalog(), new ReplicaRegistry(), SELF, Runnable::run, Runnable::run),
+                catalog(), RegistryFixture.empty(), SELF, Runnable::run, Runnable::run),
             CompletableFuture.failedStage(new IllegalStateException("damaged")),
             () -> applies);
     assertThat(broken.ready(Duration.ofMinutes(1)).toCompletableFuture().join()).isFalse();

@@ -110,6 +110,7 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
         var unreserved = deadline.reserving(Reservation.UNLIMITED);
         yield r.respondNow(
             replica
+                .reads()
                 .data()
                 .readSync(new ShardReadRequest.ReadPointStates(r.after(), r.limit()), unreserved));
       }
@@ -120,9 +121,10 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
                   new ShardReadRequest.ReadPointStates(r.after(), r.limit(), r.among()),
                   deadline));
       case ReadRequest.GetDigest r ->
-          r.respondNow(replica.data().readSync(new ShardReadRequest.ComputeDigest(), deadline));
-      case ReadRequest.GetStats r -> r.respondNow(ReplicaStatusAndCounts.of(replica));
-      case ReadRequest.GetVisibility r -> r.respondNow(replica.data().visibility());
+          r.respondNow(
+              replica.reads().data().readSync(new ShardReadRequest.ComputeDigest(), deadline));
+      case ReadRequest.GetStats r -> r.respondNow(ReplicaStatusAndCounts.of(replica.stats()));
+      case ReadRequest.GetVisibility r -> r.respondNow(replica.reads().data().visibility());
       case ReadRequest.Metered r -> {
         var usage = new InMemoryHardwareUsageCounter();
         yield r.respond(
@@ -152,7 +154,7 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   /** Runs a client's read, which only an in-sync replica may serve. */
   private <A> CompletionStage<A> read(
       ReplicaHandle replica, ShardReadRequest<A> read, Deadline deadline) {
-    var arrival = replica.arrival().toCompletableFuture();
+    var arrival = replica.reads().arrival().toCompletableFuture();
     if (arrival.isDone()) {
       return readNow(replica, read, deadline);
     }
@@ -168,8 +170,9 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
       ReplicaHandle replica, ShardReadRequest<A> read, Deadline deadline) {
     var view =
         replica
+            .reads()
             .view()
-            .or(() -> replica.damage().map(_ -> replica.data()))
+            .or(() -> replica.damage().map(_ -> replica.reads().data()))
             .orElseThrow(() -> ReplicaNotServingException.of(replica));
     return read instanceof ShardReadRequest.SingleThreaded<A> direct
             && (replica.isResident() || replica.damage().isPresent())

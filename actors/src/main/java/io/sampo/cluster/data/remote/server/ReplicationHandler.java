@@ -58,7 +58,8 @@ record ReplicationHandler(
         yield r.respond(
             replicas
                 .get(id)
-                .replica()
+                .log()
+                .fsmState()
                 .thenApply(
                     state -> of == null ? state.receipts().toList() : state.receipts().of(of)));
       }
@@ -111,7 +112,7 @@ record ReplicationHandler(
   }
 
   private CompletionStage<ReplicaClient.ReplicaVersion> versions(ReplicaId id) {
-    return replication.verifier().version(replicas.get(id));
+    return replication.verifier().version(replicas.get(id).log());
   }
 
   private static StepResult pullResult(WalCatchUp.Result result) {
@@ -136,6 +137,7 @@ record ReplicationHandler(
     var state = replication.sets().treated(id, sender).orElse(ReplicaState.DEAD);
     replication.deactivation().hurry(id, sender);
     return replica
+        .log()
         .missing(VersionVectorCodec.read(request.known()), request.mostBytes())
         .thenApply(
             missing ->

@@ -9,8 +9,8 @@ import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ReplicaWrites;
 import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaWriteRequest;
@@ -99,7 +99,7 @@ public final class ReplicationServer {
             .find(batch.replica())
             .filter(found -> found.isOpen() || found.damage().isPresent());
     if (replica.isPresent()) {
-      return CompletableFuture.completedFuture(submit(replica.get(), batch));
+      return CompletableFuture.completedFuture(submit(replica.get().writes(), batch));
     }
     if (pollsLeft == 0) {
       // The replica did not open in time, so reject each operation. The leader tolerates this if
@@ -120,7 +120,7 @@ public final class ReplicationServer {
   }
 
   /** Submits a replicated batch to the local replica, regardless of that replica's state. */
-  private List<WriteCompletionFutures> submit(ReplicaHandle replica, ReplicationCodec.Batch batch) {
+  private List<WriteCompletionFutures> submit(ReplicaWrites replica, ReplicationCodec.Batch batch) {
     boolean inOrder = sets.of(batch.replica()).settings().isLinearizable();
     return batch.operations().stream()
         .map(
@@ -136,7 +136,7 @@ public final class ReplicationServer {
    * replica fetches that from the leader first.
    */
   private WriteCompletionFutures submitInOrder(
-      ReplicaHandle replica, ReplicationCodec.Batch batch, OperationLogged taken) {
+      ReplicaWrites replica, ReplicationCodec.Batch batch, OperationLogged taken) {
     var first = submit(replica, batch, taken, true);
     var last =
         first
@@ -164,7 +164,7 @@ public final class ReplicationServer {
    * is logged, so that none follows the response to a new leader's fence.
    */
   private WriteCompletionFutures submit(
-      ReplicaHandle replica, ReplicationCodec.Batch batch, OperationLogged taken, boolean inOrder) {
+      ReplicaWrites replica, ReplicationCodec.Batch batch, OperationLogged taken, boolean inOrder) {
     var fenced = new AtomicBoolean();
     var terms =
         WriteTerms.when(

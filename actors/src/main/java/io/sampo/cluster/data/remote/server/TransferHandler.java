@@ -48,6 +48,12 @@ record TransferHandler(LocalReplicaLookup replicas, ShardServer.TransferServices
     var merge = new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(points));
     var terms =
         WriteTerms.when(() -> replicas.registry().schemas().lastDrop(id.collection()) <= lastDrop);
-    return replicas.get(id).submit(merge, true, terms).here().applied().thenApply(_ -> null);
+    return replicas
+        .get(id)
+        .writes()
+        .submit(merge, true, terms)
+        .here()
+        .applied()
+        .thenApply(_ -> null);
   }
 }

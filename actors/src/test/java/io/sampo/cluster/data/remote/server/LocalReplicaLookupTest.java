@@ -3,7 +3,7 @@ package io.sampo.cluster.data.remote.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.RegistryFixture;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
@@ -42,7 +42,7 @@ class LocalReplicaLookupTest {
 
   @Test
   void failsForANewReplicaThatNeverOpens() {
-    var lookup = new LocalReplicaLookup(new ReplicaRegistry(), scheduler, scheduler);
+    var lookup = new LocalReplicaLookup(RegistryFixture.empty(), scheduler, scheduler);
 
     var opened = lookup.requireOpened(new ReplicaId(new UUID(1, 1), new ShardId(2)));
 

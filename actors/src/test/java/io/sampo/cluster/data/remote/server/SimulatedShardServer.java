@@ -109,6 +109,7 @@ public final class SimulatedShardServer {
             replicas
                 .find(id)
                 .orElseThrow()
+                .reads()
                 .data()
                 .readSync(
                     new ShardReadRequest.ComputeDigest(),

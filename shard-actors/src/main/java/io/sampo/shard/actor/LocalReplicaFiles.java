@@ -1,0 +1,53 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Starts work on a local replica's files, on the caller's thread. */
+record LocalReplicaFiles(
+    ReplicaId id,
+    LocalReplicaStatus status,
+    ResidentEngine engine,
+    ReplicaMailbox mailbox,
+    ReplicaLog log,
+    ReplicaHost host,
+    Executor executor)
+    implements ReplicaFiles {
+
+  @Override
+  public <T> CompletionStage<T> whileOpen(Supplier<CompletionStage<T>> work) {
+    return engine.whileOpen(null, work);
+  }
+
+  @Override
+  public CompletionStage<ShardSnapshotFiles> freeze(Path folder) {
+    if (engine.isResident() || status.isClosed()) {
+      return freezeOpen(folder);
+    }
+    return host.freezeClosed(id, folder)
+        .thenCompose(
+            linked ->
+                linked
+                    .<CompletionStage<ShardSnapshotFiles>>map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> freezeOpen(folder)));
+  }
+
+  private CompletionStage<ShardSnapshotFiles> freezeOpen(Path folder) {
+    return whileOpen(
+        () ->
+            mailbox
+                .<CompletionStage<ShardSnapshotFiles>>ask(
+                    frozen -> new ShardReplica.Command.Freeze(folder, frozen))
+                .thenCompose(frozen -> frozen));
+  }
+
+  @Override
+  public CompletionStage<Void> vacuum() {
+    return whileOpen(() -> log.settled().thenComposeAsync(_ -> engine.engine().vacuum(), executor));
+  }
+}
