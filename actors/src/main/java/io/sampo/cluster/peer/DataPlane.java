@@ -94,7 +94,7 @@ final class DataPlane {
     executors = node.executors();
     plane = node.plane();
     catalog = node.catalog();
-    schemas = new CatalogSchemas(catalog);
+    schemas = new CatalogSchemas(catalog, this::mayCompareVectors, SystemScheduler.INSTANCE);
     registry = new ReplicaRegistry(SystemScheduler.INSTANCE, settings.memory(), schemas);
     settings.metrics().watch(registry);
     folders = new ShardFolders(settings.storagePath());
@@ -260,10 +260,9 @@ final class DataPlane {
             settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
             registry,
             executors.joins());
-    schemas.compareAllWhen(
-        this::mayCompareVectors,
-        SystemScheduler.INSTANCE,
-        () -> host.tell(new LocalReplicaManager.Command.Reconcile()));
+    schemas
+        .startComparingAll()
+        .thenRun(() -> host.tell(new LocalReplicaManager.Command.Reconcile()));
     replication.start();
     registry.onClosed(replication.sets()::evict); // after the listeners that fill this cache
     expiredPoints.start(executors.gathers());

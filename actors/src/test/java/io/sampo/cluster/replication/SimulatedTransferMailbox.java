@@ -13,11 +13,13 @@ import java.util.function.Consumer;
 final class SimulatedTransferMailbox implements TransferActor.Mailbox {
   private final TransferActor actor;
   private final VirtualProcess process;
+  private final Consumer<TransferStage> stages;
   private boolean stopped;
 
   SimulatedTransferMailbox(TransferActor actor, VirtualProcess process) {
     this.actor = actor;
     this.process = process;
+    this.stages = _ -> {};
     actor.start(this);
   }
 
@@ -29,7 +31,7 @@ final class SimulatedTransferMailbox implements TransferActor.Mailbox {
       Consumer<TransferStage> stages) {
     this.actor = ReplicaTransferActor.of(transfer, target, port);
     this.process = process;
-    actor.beforeStep(stages);
+    this.stages = stages;
     actor.start(this);
   }
 
@@ -49,6 +51,11 @@ final class SimulatedTransferMailbox implements TransferActor.Mailbox {
   @Override
   public void tellLater(Duration delay, TransferActor.Command command) {
     process.later(delay, () -> deliver(command));
+  }
+
+  @Override
+  public void beforeStep(TransferStage stage) {
+    stages.accept(stage);
   }
 
   private void deliver(TransferActor.Command command) {

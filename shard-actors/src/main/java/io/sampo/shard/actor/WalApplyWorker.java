@@ -10,7 +10,10 @@ import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,10 +45,10 @@ final class WalApplyWorker {
   private final Executor executor;
   private final Consumer<StorageFailure> onFailure;
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
+  private final Set<Runnable> awaitingRoom = new HashSet<>();
   private final AtomicInteger unapplied = new AtomicInteger();
   private long backlogBytes;
   private boolean running;
-  private @Nullable Runnable onSpace;
   private volatile @Nullable StorageFailure failed;
 
   private record Task(long bytes, Runnable work) {}
@@ -102,7 +105,7 @@ final class WalApplyWorker {
     if (backlogBytes < MAX_BACKLOG_BYTES) {
       return true;
     }
-    onSpace = retry;
+    awaitingRoom.add(retry);
     return false;
   }
 
@@ -187,7 +190,7 @@ final class WalApplyWorker {
     long doneBytes = 0;
     while (doneBytes < YIELD_AFTER_BYTES) {
       Task task;
-      Runnable wake = null;
+      List<Runnable> woken = null;
       synchronized (this) {
         var next = tasks.peekFirst();
         if (next == null) {
@@ -208,14 +211,14 @@ final class WalApplyWorker {
         synchronized (this) {
           tasks.removeFirst();
           backlogBytes -= task.bytes();
-          if (onSpace != null && backlogBytes < MAX_BACKLOG_BYTES / 2) {
-            wake = onSpace;
-            onSpace = null;
+          if (!awaitingRoom.isEmpty() && backlogBytes < MAX_BACKLOG_BYTES / 2) {
+            woken = List.copyOf(awaitingRoom);
+            awaitingRoom.clear();
           }
         }
       }
-      if (wake != null) {
-        wake.run();
+      if (woken != null) {
+        woken.forEach(Runnable::run);
       }
       doneBytes += task.bytes();
     }

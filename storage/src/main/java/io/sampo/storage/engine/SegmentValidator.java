@@ -5,6 +5,7 @@ import static io.sampo.storage.segment.ManifestValidator.require;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.ReadOnlyDisk;
 import io.sampo.storage.io.SealedFileVerifier;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Manifest;
@@ -85,7 +86,11 @@ record SegmentValidator(ReadOnlyDisk disk, Path shard, Manifest manifest, Segmen
   Segment open() {
     var place =
         new SegmentFiles.SegmentIo(
-            disk, folder(), EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES, new ShardIoUsageMeter());
+            disk,
+            folder(),
+            EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
+            new ShardIoUsageMeter(),
+            Reservation.UNLIMITED);
     var sealed =
         new SegmentEntry(entry.number(), true, entry.sorted(), entry.vectors(), entry.files());
     var layout =

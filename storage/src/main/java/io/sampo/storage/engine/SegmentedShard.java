@@ -29,6 +29,7 @@ import io.sampo.storage.shard.ShardStats;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import io.sampo.storage.shard.VectorRepair;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,10 +70,14 @@ public final class SegmentedShard implements ShardEngine {
   /** The background tasks that are preloading mapped files. */
   private final AtomicInteger placing = new AtomicInteger();
 
+  private final Consumer<StorageException> readFailures = this::reportIfDamaged;
+
+  /** Guarded by {@link #writing}. */
+  private final List<Consumer<StorageFailure>> damageListeners = new ArrayList<>();
+
   private volatile ShardSearcher current;
   private volatile ShardSchema schema;
   private volatile @Nullable StorageException failed;
-  private Consumer<StorageFailure> damageListener = _ -> {};
 
   private SegmentedShard(
       ShardWriter writer,
@@ -84,11 +89,10 @@ public final class SegmentedShard implements ShardEngine {
     this.flush = flush;
     integrity = new ShardIntegrityChecker(settings.disk(), writer.folder());
     damagedIndexes = new DamagedIndexFiles(settings.disk(), writer.folder());
-    writer.onReadFailure(this::reportIfDamaged);
     this.settings = settings;
     applier = new OperationApplier(writer);
     maintenance = new BackgroundIndexFileMaintainer(settings.memory(), settings.clock());
-    current = writer.snapshot(operation);
+    current = writer.snapshot(operation, readFailures);
     schema = writer.shardSchema();
     optimizer =
         new ShardOptimizer(writing, writer, settings, thresholds(config), new OptimizerOwner());
@@ -122,7 +126,7 @@ public final class SegmentedShard implements ShardEngine {
 
     @Override
     public void segmentsChanged() {
-      current = writer.snapshot(current.operation());
+      current = writer.snapshot(current.operation(), readFailures);
 
       var durable = flush.durable();
       if (!writer.retired().isEmpty() && current.operation() == durable.operation()) {
@@ -247,7 +251,7 @@ public final class SegmentedShard implements ShardEngine {
         return Optional.empty(); // already applied; an actor restart replays the WAL
       }
       var rejection = applier.apply(new LoggedOperation(operation, stamp, update));
-      current = writer.snapshot(operation);
+      current = writer.snapshot(operation, readFailures);
       if (SchemaOperations.changesSchema(update)) {
         schema = writer.shardSchema();
       }
@@ -272,7 +276,7 @@ public final class SegmentedShard implements ShardEngine {
       }
       if (writer.purgeTombstones(hltBelow, current.operation())) {
         writer.writeDeletions();
-        current = writer.snapshot(current.operation());
+        current = writer.snapshot(current.operation(), readFailures);
         optimizer.wake();
       }
     } catch (StorageException e) {
@@ -307,7 +311,7 @@ public final class SegmentedShard implements ShardEngine {
   public void onDamage(Consumer<StorageFailure> listener) {
     writing.lock();
     try {
-      damageListener = listener;
+      damageListeners.add(listener);
       var before = failed;
       if (before != null && before.failure() instanceof StorageFailure.Corrupt damage) {
         listener.accept(damage);
@@ -360,7 +364,7 @@ public final class SegmentedShard implements ShardEngine {
       if (failure.failure() instanceof StorageFailure.Corrupt damage && isServing()) {
         failed = failure;
         integrity.mark(damage);
-        damageListener.accept(damage);
+        damageListeners.forEach(listener -> listener.accept(damage));
       }
     } finally {
       writing.unlock();
@@ -481,7 +485,7 @@ public final class SegmentedShard implements ShardEngine {
     try {
       if (isServing()) {
         group.roll();
-        current = writer.snapshot(current.operation());
+        current = writer.snapshot(current.operation(), readFailures);
         optimizer.wake();
       }
     } catch (StorageException e) {
@@ -546,7 +550,7 @@ public final class SegmentedShard implements ShardEngine {
     try {
       if (failed == null) {
         writer.points().deferral().reveal(writer.points().segments());
-        current = writer.snapshot(current.operation());
+        current = writer.snapshot(current.operation(), readFailures);
       }
     } finally {
       writing.unlock();
@@ -560,7 +564,7 @@ public final class SegmentedShard implements ShardEngine {
       var fields = writer.schema().fields();
       var memory = SegmentPageCachePolicy.of(writer.indexing(), fields);
       writer.indexing(new VectorIndexPolicy(config));
-      current = writer.snapshot(current.operation());
+      current = writer.snapshot(current.operation(), readFailures);
       optimizer.configure(thresholds(config));
       if (!memory.equals(SegmentPageCachePolicy.of(writer.indexing(), fields))) {
         placeFiles(false);

@@ -3,6 +3,7 @@ package io.sampo.storage.engine;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ReadOnlyDisk;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Manifest;
@@ -108,7 +109,8 @@ final class ShardUpgrader implements AutoCloseable {
                 disk,
                 SegmentFiles.folder(folder, number),
                 EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
-                new ShardIoUsageMeter());
+                new ShardIoUsageMeter(),
+                Reservation.UNLIMITED);
         var copy = new SparseRewriter(source.segment(), damaged, target).run(entry);
         repaired = repaired.replacing(entry.number(), uncounted(number, entry, copy));
       } else if (!isCountedRight(source)) {

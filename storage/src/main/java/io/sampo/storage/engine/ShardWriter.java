@@ -51,7 +51,6 @@ final class ShardWriter {
   private VectorSchema schema;
   private volatile VectorIndexPolicy indexing;
   private int nextSegment;
-  private Consumer<StorageException> readFailures = _ -> {};
 
   /**
    * The value to add to a WAL position to get the shard's operation number. It is nonzero after a
@@ -124,7 +123,7 @@ final class ShardWriter {
   }
 
   private void reopen(WritableSegmentSet group, Manifest.SegmentEntry entry, Layout layout) {
-    var segment = Segment.open(place(entry.number()), entry, layout).reserving(memory);
+    var segment = Segment.open(place(entry.number()), entry, layout);
     segment.markChecked(); // when it was written, or by the ShardUpgrader
     group.restore(List.of(segment));
   }
@@ -136,8 +135,7 @@ final class ShardWriter {
 
   private Segment newSegment(Layout layout) {
     var number = nextSegment++;
-    return Segment.create(number, place(number), layout, SegmentPayloadIndexes.empty(memory))
-        .reserving(memory);
+    return Segment.create(number, place(number), layout, SegmentPayloadIndexes.empty(memory));
   }
 
   /**
@@ -153,7 +151,11 @@ final class ShardWriter {
 
   private SegmentIo place(int number) {
     return new SegmentIo(
-        settings.disk(), SegmentFiles.folder(folder, number), settings.vectorChunkBytes(), usage);
+        settings.disk(),
+        SegmentFiles.folder(folder, number),
+        settings.vectorChunkBytes(),
+        usage,
+        memory);
   }
 
   /** Returns a number above those of all segments so far. */
@@ -163,14 +165,6 @@ final class ShardWriter {
 
   Path folder() {
     return folder;
-  }
-
-  /**
-   * Sets the listener for storage errors that occur while points are exported. It applies to
-   * searchers created after this call.
-   */
-  void onReadFailure(Consumer<StorageException> listener) {
-    readFailures = listener;
   }
 
   VectorSchema schema() {
@@ -401,8 +395,12 @@ final class ShardWriter {
     gone.forEach(Segment::releaseMemory);
   }
 
-  /** Returns a read view of everything written up to {@code operation}. */
-  ShardSearcher snapshot(long operation) {
+  /**
+   * Returns a read view of everything written up to {@code operation}.
+   *
+   * @param readFailures receives the storage errors of its reads
+   */
+  ShardSearcher snapshot(long operation, Consumer<StorageException> readFailures) {
     var all = views(points, operation);
     long deferred = points.deferral().count();
     return new ShardSearcher(

@@ -28,11 +28,10 @@ final class VectorRepairer {
 
   private final Path folder;
   private final Map<Kind, List<PointId>> pending = new LinkedHashMap<>();
+  private final List<Consumer<VectorRepair>> listeners = new ArrayList<>();
 
   /** The repairs of opening the shard, which happen before there is a listener. */
   private List<VectorRepair> ofFiles = List.of();
-
-  private Consumer<VectorRepair> listener = _ -> {};
 
   private record Kind(String vector, Outcome outcome) {}
 
@@ -71,25 +70,25 @@ final class VectorRepairer {
     return value;
   }
 
-  /** Logs the repairs that opening has made to the files, and keeps them for the listener. */
+  /** Logs the repairs that opening has made to the files, and keeps them for the first listener. */
   void reportOpening(List<VectorRepair> repairs) {
     repairs.forEach(this::log);
     ofFiles = repairs;
   }
 
-  /** Logs the repairs of an operation, and passes them to the listener. */
+  /** Logs the repairs of an operation, and passes them to the listeners. */
   void report() {
     pending.forEach(
         (kind, ids) -> {
           var repair = new VectorRepair(kind.vector, kind.outcome, ids);
           log(repair);
-          listener.accept(repair);
+          listeners.forEach(listener -> listener.accept(repair));
         });
     pending.clear();
   }
 
   void listen(Consumer<VectorRepair> repairs) {
-    listener = repairs;
+    listeners.add(repairs);
     ofFiles.forEach(repairs);
     ofFiles = List.of();
   }

@@ -44,11 +44,13 @@ final class FileMappings {
     final Arena owner = Arena.ofShared();
     final Arena readers = Arena.ofShared();
     final @Nullable Key key;
-    Runnable release = () -> {};
-    int size;
+    final WeakReference<Group> reference = new WeakReference<>(this);
+    final Cleaner.Cleanable release;
+    int size = 1;
 
-    Group(@Nullable Key key) {
+    Group(FileMappings mappings, Path shard, @Nullable Key key) {
       this.key = key;
+      release = CLEANER.register(this, mappings.releaser(shard, reference, owner));
     }
   }
 
@@ -64,7 +66,7 @@ final class FileMappings {
             isGrowing || lengthBytes <= MAX_SHARED_BYTES ? new Key(folder, isGrowing) : null);
     return channel
         .map(FileChannel.MapMode.READ_ONLY, offsetBytes, lengthBytes, group.owner)
-        .reinterpret(group.readers, _ -> group.release.run());
+        .reinterpret(group.readers, _ -> group.release.clean());
   }
 
   private synchronized Group join(Path shard, @Nullable Key key) {
@@ -76,21 +78,20 @@ final class FileMappings {
         return group;
       }
     }
-    var group = new Group(key);
-    var reference = new WeakReference<>(group);
-    var owner = group.owner;
-    group.size = 1;
-    group.release = CLEANER.register(group, () -> release(shard, reference, owner))::clean;
-    known.add(reference);
+    var group = new Group(this, shard, key);
+    known.add(group.reference);
     return group;
   }
 
-  private void release(Path shard, WeakReference<Group> group, Arena owner) {
-    synchronized (this) {
-      groups.computeIfPresent(
-          shard, (_, known) -> known.remove(group) && known.isEmpty() ? null : known);
-    }
-    owner.close();
+  /** Returns the action that unmaps a group. It must not keep the group reachable. */
+  private Runnable releaser(Path shard, WeakReference<Group> group, Arena owner) {
+    return () -> {
+      synchronized (this) {
+        groups.computeIfPresent(
+            shard, (_, known) -> known.remove(group) && known.isEmpty() ? null : known);
+      }
+      owner.close();
+    };
   }
 
   /** Ends all mappings of a shard's files. */

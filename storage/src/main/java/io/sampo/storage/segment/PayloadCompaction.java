@@ -57,7 +57,7 @@ public final class PayloadCompaction {
             source.layout().slots(),
             new SegmentFiles(extents),
             source.vectorCounts());
-    return Segment.open(empty.place(), entry, source.layout()).reserving(empty.memory());
+    return Segment.open(empty.place(), entry, source.layout());
   }
 
   private static void copyRows(

@@ -57,7 +57,7 @@ public final class Segment {
   private final UnindexedRowVisibilityTracker seen = new UnindexedRowVisibilityTracker();
   private final DeletedBytesCounter deadBytes = new DeletedBytesCounter();
   private volatile boolean sealed;
-  private volatile Reservation memory = Reservation.UNLIMITED;
+  private final Reservation memory;
   private final AtomicLong footprintBytes = new AtomicLong();
   private final AtomicLong idTableBytes = new AtomicLong();
   private volatile boolean isReleased;
@@ -78,6 +78,7 @@ public final class Segment {
       boolean sealed) {
     this.number = number;
     this.place = place;
+    this.memory = place.memory();
     this.layout = layout;
     this.rows = rows;
     this.payloads = payloads;
@@ -95,17 +96,20 @@ public final class Segment {
       int number, SegmentIo place, Layout layout, SegmentPayloadIndexes indexes) {
     var disk = place.disk();
     disk.createFolder(place.folder());
-    return new Segment(
-        number,
-        place,
-        layout,
-        RowMetadataFile.create(disk, place.file(SegmentFiles.ROWS), layout.slots().size()),
-        PayloadFile.create(disk, place.file(SegmentFiles.PAYLOADS)),
-        layout.slots().stream().map(field -> VectorFieldStorage.create(place, field)).toList(),
-        DeletedRows.create(disk, place.file(SegmentFiles.DELETED)),
-        indexes,
-        false,
-        false);
+    var created =
+        new Segment(
+            number,
+            place,
+            layout,
+            RowMetadataFile.create(disk, place.file(SegmentFiles.ROWS), layout.slots().size()),
+            PayloadFile.create(disk, place.file(SegmentFiles.PAYLOADS)),
+            layout.slots().stream().map(field -> VectorFieldStorage.create(place, field)).toList(),
+            DeletedRows.create(disk, place.file(SegmentFiles.DELETED)),
+            indexes,
+            false,
+            false);
+    created.reserveFootprint();
+    return created;
   }
 
   /**
@@ -153,6 +157,7 @@ public final class Segment {
       opened.close();
       throw e;
     }
+    opened.reserveFootprint();
     return opened;
   }
 
@@ -244,14 +249,9 @@ public final class Segment {
     return ((PointIdToRowTable) ids()).put(row);
   }
 
-  /** Sets the memory reservation that accounts for this segment's heap. Call before first use. */
-  public Segment reserving(Reservation reservation) {
-    memory = reservation;
-    footprintBytes.set(ShardHeapOverhead.ofSegment(layout.slots()));
-    reservation.force(footprintBytes.get());
+  private void reserveFootprint() {
+    reserve(ShardHeapOverhead.ofSegment(layout.slots()));
     reserveIdTable();
-    sparseVectors().forEach(sparse -> sparse.reserveFrom(reservation));
-    return this;
   }
 
   Stream<SparseFieldStorage> sparseVectors() {

@@ -5,6 +5,7 @@ import io.sampo.storage.index.sparse.WeightEncoding;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.vector.VariableLengthRows;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -198,8 +199,9 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
             place.vectorChunkBytes());
   }
 
-  /** The I/O context of a segment: its disk, directory, mapping size and usage meter. */
-  public record SegmentIo(Disk disk, Path folder, long vectorChunkBytes, ShardIoUsageMeter usage) {
+  /** The resources of a segment: its disk, directory, mapping size, usage meter and heap. */
+  public record SegmentIo(
+      Disk disk, Path folder, long vectorChunkBytes, ShardIoUsageMeter usage, Reservation memory) {
     Path file(String name) {
       return folder.resolve(name);
     }

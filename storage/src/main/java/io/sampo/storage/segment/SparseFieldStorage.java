@@ -34,7 +34,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   private final VariableLengthRows store;
   private final SparseVectorRows rows;
   private final DeletedRowPostingCounter ended;
-  private volatile Reservation memory = Reservation.UNLIMITED;
+  private final Reservation memory;
   private final AtomicLong reservedBytes = new AtomicLong();
 
   /**
@@ -51,25 +51,22 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   /** The replacement of the in-memory index. It has the same weights, and no manifest lists it. */
   private volatile @Nullable PostingsFile spilled;
 
-  private SparseFieldStorage(VectorField field, VariableLengthRows store) {
+  private SparseFieldStorage(VectorField field, VariableLengthRows store, Reservation memory) {
     super(field);
+    this.memory = memory;
     this.store = store;
     rows = new SparseVectorRows(store);
     ended = new DeletedRowPostingCounter(rows);
   }
 
   static SparseFieldStorage create(SegmentIo place, VectorField field) {
-    return new SparseFieldStorage(field, SegmentFiles.newVariableRows(place, field));
+    return new SparseFieldStorage(
+        field, SegmentFiles.newVariableRows(place, field), place.memory());
   }
 
   static SparseFieldStorage open(
       SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
-    return new SparseFieldStorage(field, files.variableRows(place, field, growing));
-  }
-
-  /** Sets the reservation for the in-memory index. Call before the first search. */
-  void reserveFrom(Reservation reservation) {
-    memory = reservation;
+    return new SparseFieldStorage(field, files.variableRows(place, field, growing), place.memory());
   }
 
   /** Returns the counts of postings that belong to deleted rows. */

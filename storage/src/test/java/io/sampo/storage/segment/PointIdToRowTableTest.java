@@ -6,6 +6,7 @@ import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import java.nio.file.Path;
@@ -53,7 +54,9 @@ class PointIdToRowTableTest {
   }
 
   private PointIdFile store(RowMetadataFile rows, String name) {
-    var place = new SegmentIo(LocalDisk.INSTANCE, folder, 1, new ShardIoUsageMeter());
+    var place =
+        new SegmentIo(
+            LocalDisk.INSTANCE, folder, 1, new ShardIoUsageMeter(), Reservation.UNLIMITED);
     var order = new RowsSortedByPointId(rows, false).upTo(rows.rows());
     var file =
         new IndexFileWriter(place, () -> false)

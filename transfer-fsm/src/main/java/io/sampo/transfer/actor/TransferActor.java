@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -58,6 +57,9 @@ public abstract sealed class TransferActor
 
     /** Enqueues a message after {@code delay}. */
     void tellLater(Duration delay, Command command);
+
+    /** Called before each step. Simulations use it to inject faults. */
+    default void beforeStep(TransferStage stage) {}
   }
 
   private record PekkoMailbox(ActorRef<Command> self, TimerScheduler<Command> timers)
@@ -78,7 +80,6 @@ public abstract sealed class TransferActor
   private final String description;
   private final Map<TransferStage, Supplier<CompletionStage<StepResult>>> steps =
       new EnumMap<>(TransferStage.class);
-  private Consumer<TransferStage> stepListener = _ -> {};
 
   TransferActor(TransferMethod method, String description) {
     this.method = method;
@@ -110,11 +111,6 @@ public abstract sealed class TransferActor
   /** Returns the stages of this transfer, in order. */
   public final List<TransferStage> stages() {
     return List.copyOf(steps.keySet());
-  }
-
-  /** Sets a listener that is called before each step. Simulations use it to inject faults. */
-  public final void beforeStep(Consumer<TransferStage> listener) {
-    stepListener = listener;
   }
 
   /** Returns the Pekko behavior that runs this transfer and stops when it ends. */
@@ -149,7 +145,7 @@ public abstract sealed class TransferActor
   }
 
   private void run(TransferState state, Mailbox mailbox) {
-    stepListener.accept(state.stage());
+    mailbox.beforeStep(state.stage());
     CompletableFuture.completedFuture(Objects.requireNonNull(steps.get(state.stage())))
         .thenCompose(Supplier::get)
         .whenComplete(

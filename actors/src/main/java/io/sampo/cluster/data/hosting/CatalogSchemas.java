@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
@@ -30,6 +32,8 @@ public final class CatalogSchemas implements SchemaSource {
       CollectionParams params, Map<String, FieldSchema> indexes, ShardSchema schema) {}
 
   private final Catalog catalog;
+  private final BooleanSupplier isUpgraded;
+  private final Scheduler scheduler;
   private final Map<UUID, Cached> cache = new ConcurrentHashMap<>();
 
   /** Whether vectors without versions are compared too. */
@@ -37,27 +41,37 @@ public final class CatalogSchemas implements SchemaSource {
 
   private volatile boolean closed;
 
-  public CatalogSchemas(Catalog catalog) {
+  /**
+   * Creates the source, which compares only vectors that have versions.
+   *
+   * @param isUpgraded true if no peer runs 0.3.0, and this peer's catalog is current
+   */
+  public CatalogSchemas(Catalog catalog, BooleanSupplier isUpgraded, Scheduler scheduler) {
     this.catalog = catalog;
+    this.isUpgraded = isUpgraded;
+    this.scheduler = scheduler;
   }
 
   /**
-   * Starts comparing the vectors that have no versions yet, as soon as that is safe. While a peer
-   * runs 0.3.0, a new vector can reach a shard before it reaches the catalog.
-   *
-   * @param isSafe true if no peer runs 0.3.0, and this peer's catalog is current
-   * @param then runs at that time
+   * Completes when the vectors that have no versions yet are compared too. While a peer runs 0.3.0,
+   * a new vector can reach a shard before it reaches the catalog.
    */
-  public void compareAllWhen(BooleanSupplier isSafe, Scheduler scheduler, Runnable then) {
-    if (isSafe.getAsBoolean()) {
+  public CompletionStage<Void> startComparingAll() {
+    var started = new CompletableFuture<Void>();
+    poll(started);
+    return started;
+  }
+
+  private void poll(CompletableFuture<Void> started) {
+    if (isUpgraded.getAsBoolean()) {
       comparesAll = true;
-      then.run();
+      started.complete(null);
     } else if (!closed) {
-      scheduler.pause(POLL_INTERVAL).thenRun(() -> compareAllWhen(isSafe, scheduler, then));
+      scheduler.pause(POLL_INTERVAL).thenRun(() -> poll(started));
     }
   }
 
-  /** Stops waiting in {@link #compareAllWhen}. */
+  /** Stops waiting in {@link #startComparingAll}. */
   public void close() {
     closed = true;
   }
