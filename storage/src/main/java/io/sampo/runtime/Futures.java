@@ -1,6 +1,9 @@
 package io.sampo.runtime;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
@@ -41,5 +44,15 @@ public final class Futures {
       }
       throw new IllegalStateException(e);
     }
+  }
+
+  /** Blocks until the stage completes. Throws as {@link CompletableFuture#join} does. */
+  public static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+
+  /** Joins the stage, or fails with a {@code TimeoutException} as the cause. The stage goes on. */
+  public static <T> T join(CompletionStage<T> stage, Duration limit, Scheduler scheduler) {
+    return scheduler.within(limit, stage.toCompletableFuture().copy()).join();
   }
 }

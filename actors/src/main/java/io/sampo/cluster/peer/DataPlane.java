@@ -101,7 +101,13 @@ final class DataPlane {
     CollectionFolderMigration.run(folders, catalog.state());
     copies =
         new CollectionInfoFileWriter(
-            disk, folders, self, settings.configJson(), catalog::state, executors.chores());
+            disk,
+            folders,
+            self,
+            settings.configJson(),
+            catalog::state,
+            executors.chores(),
+            SystemScheduler.INSTANCE);
     client = plane.client(self, executors.gathers());
     var committed = new CatalogReplicaMetadataView(catalog);
     var sets = new ReplicaSetTracker(committed, self, FENCING);
@@ -259,6 +265,7 @@ final class DataPlane {
             settings.get(StorageKeys.IS_LISTENER),
             settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
             registry,
+            SystemScheduler.INSTANCE,
             executors.joins());
     schemas
         .startComparingAll()

@@ -40,6 +40,7 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.standby.Site;
 import io.sampo.cluster.standby.StandbyService;
 import io.sampo.cluster.standby.remote.Remote;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.actor.ResidencySettings;
@@ -236,7 +237,13 @@ public final class LocalNode {
     var file = context.settings().storagePath().resolve("raft_state.json");
     var plane = context.plane();
     new RaftStateFileWriter(
-            DISK, file, context.self(), plane.group(), plane.metadata(), executors().chores())
+            DISK,
+            file,
+            context.self(),
+            plane.group(),
+            plane.metadata(),
+            SystemScheduler.INSTANCE,
+            executors().chores())
         .follow();
   }
 

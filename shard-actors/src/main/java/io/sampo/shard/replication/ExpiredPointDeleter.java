@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -199,10 +198,12 @@ public final class ExpiredPointDeleter {
   }
 
   private boolean hasExpired(ReplicaReads local, ExpiryCutoff cutoff) {
-    return await(
+    return Futures.join(
         CompletableFuture.supplyAsync(
             () -> !local.data().tombstonesOfExpired(cutoff, 1, deadline()).isEmpty(),
-            dependencies.scans()));
+            dependencies.scans()),
+        STEP_TIMEOUT,
+        dependencies.scheduler());
   }
 
   private boolean fetchFromOthers(ReplicaId id) {
@@ -211,7 +212,11 @@ public final class ExpiredPointDeleter {
         .filter(peer -> !peer.equals(set.self()) && set.isInSync(peer))
         .allMatch(
             peer ->
-                await(replication.catchUp().from(peer, id)) instanceof WalCatchUp.Result.CaughtUp);
+                Futures.join(
+                        replication.catchUp().from(peer, id),
+                        STEP_TIMEOUT,
+                        dependencies.scheduler())
+                    instanceof WalCatchUp.Result.CaughtUp);
   }
 
   private long deleteBatch(ReplicaId id, ReplicaHandle local, Expiry expiry, ExpiryCutoff cutoff) {
@@ -230,12 +235,12 @@ public final class ExpiredPointDeleter {
             LeaderWrite.Order.EXCLUSIVE,
             sets.of(id).leader().epoch(),
             null);
-    var result = await(replication.writeLeader().write(id, local, write, WriteOptions.WAIT));
+    var result =
+        Futures.join(
+            replication.writeLeader().write(id, local, write, WriteOptions.WAIT),
+            STEP_TIMEOUT,
+            dependencies.scheduler());
     return Objects.requireNonNullElse(result.changed(), 0L);
-  }
-
-  private <T> T await(CompletionStage<T> step) {
-    return dependencies.scheduler().within(STEP_TIMEOUT, step.toCompletableFuture().copy()).join();
   }
 
   private static Deadline deadline() {

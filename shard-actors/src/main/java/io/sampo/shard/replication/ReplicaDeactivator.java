@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -23,7 +24,7 @@ public final class ReplicaDeactivator {
   private static final String NO_MAJORITY = "no majority of the peers is there";
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration PERIOD = Duration.ofSeconds(1);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
+  private static final Backoff BACKOFF = Backoff.ofMillis(1_000, 10_000);
 
   /** Interval for checking that a quorum is still reachable. */
   private static final Duration QUORUM_CHECK_INTERVAL = Duration.ofMillis(100);
@@ -217,8 +218,7 @@ public final class ReplicaDeactivator {
   }
 
   private Attempts pause(Attempts before) {
-    long pauseMillis = Math.min(MAX_BACKOFF.toMillis(), 1000L << Math.min(before.count() - 1, 10));
     return new Attempts(
-        before.count(), nanoTime.getAsLong() + Duration.ofMillis(pauseMillis).toNanos(), false);
+        before.count(), nanoTime.getAsLong() + BACKOFF.after(before.count()).toNanos(), false);
   }
 }

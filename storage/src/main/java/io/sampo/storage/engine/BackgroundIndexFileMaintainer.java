@@ -50,13 +50,13 @@ final class BackgroundIndexFileMaintainer {
   /**
    * The retry backoff of each segment whose index files could not be written, by segment number.
    */
-  private final Map<Integer, Backoff> backoffs = new HashMap<>();
+  private final Map<Integer, Retry> backoffs = new HashMap<>();
 
   private long runs;
   private long lastOperation = -1;
   private Instant idleFrom = Instant.MAX;
 
-  private record Backoff(int delayRuns, long untilRun) {}
+  private record Retry(int delayRuns, long untilRun) {}
 
   BackgroundIndexFileMaintainer(MemoryBudget budget, InstantSource clock) {
     this.budget = budget;
@@ -131,7 +131,7 @@ final class BackgroundIndexFileMaintainer {
     var backoff = backoffs.get(segment.number());
     if ((backoff == null || runs >= backoff.untilRun) && !complete(segment, budget)) {
       int delay = backoff == null ? 1 : Math.min(2 * backoff.delayRuns, MAX_BACKOFF_RUNS);
-      backoffs.put(segment.number(), new Backoff(delay, runs + delay));
+      backoffs.put(segment.number(), new Retry(delay, runs + delay));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.transfer.files;
 
+import io.sampo.runtime.Futures;
 import io.sampo.storage.engine.ImageSource;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -58,7 +59,7 @@ record PeerImageSource(
       if (oldest == null) {
         return;
       }
-      var content = oldest.content().toCompletableFuture().join();
+      var content = Futures.join(oldest.content());
       if (!content.hasRemaining()) {
         throw new RejectedException(
             new Rejection.ShardUnavailable("peer " + peer + " has released the frozen files"));

@@ -204,7 +204,7 @@ public final class ReplicaFileCopier {
 
     private Progress begin() {
       discard(id);
-      var manifest = join(client.freeze(source, id, transfer, FREEZE_TIMEOUT));
+      var manifest = Futures.join(client.freeze(source, id, transfer, FREEZE_TIMEOUT));
       var shard = ShardImage.open(incoming(), manifest);
       shard.fetchFrom(folder());
       var begun = new Downloading(transfer, shard);
@@ -301,9 +301,5 @@ public final class ReplicaFileCopier {
       LocalDisk.INSTANCE.delete(incoming());
       return true;
     }
-  }
-
-  private static <T> T join(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().join();
   }
 }

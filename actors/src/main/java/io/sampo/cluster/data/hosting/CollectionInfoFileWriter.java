@@ -7,7 +7,6 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.runtime.Scheduler;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.Disk;
@@ -80,16 +79,6 @@ public final class CollectionInfoFileWriter {
    * @param executor runs the file writes
    */
   public CollectionInfoFileWriter(
-      Disk disk,
-      ShardFolders folders,
-      PeerId self,
-      Function<CollectionConfig, byte[]> configJson,
-      Supplier<CatalogState> latest,
-      Executor executor) {
-    this(disk, folders, self, configJson, latest, executor, SystemScheduler.INSTANCE);
-  }
-
-  CollectionInfoFileWriter(
       Disk disk,
       ShardFolders folders,
       PeerId self,

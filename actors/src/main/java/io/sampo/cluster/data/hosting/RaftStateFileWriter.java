@@ -5,6 +5,7 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.runtime.JsonMappers;
+import io.sampo.runtime.Scheduler;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
@@ -16,10 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +36,7 @@ public final class RaftStateFileWriter {
   private final PeerId self;
   private final RaftGroup group;
   private final ClusterStateHolder metadata;
+  private final Scheduler scheduler;
   private final Executor executor;
   private final AtomicBoolean waiting = new AtomicBoolean();
 
@@ -46,12 +46,14 @@ public final class RaftStateFileWriter {
       PeerId self,
       RaftGroup group,
       ClusterStateHolder metadata,
+      Scheduler scheduler,
       Executor executor) {
     this.disk = disk;
     this.file = file;
     this.self = self;
     this.group = group;
     this.metadata = metadata;
+    this.scheduler = scheduler;
     this.executor = executor;
   }
 
@@ -65,8 +67,7 @@ public final class RaftStateFileWriter {
   private void refresh() {
     if (waiting.compareAndSet(false, true)) {
       try {
-        CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor)
-            .execute(this::write);
+        scheduler.later(PAUSE, executor, this::write);
       } catch (RejectedExecutionException _) {
         LOG.debug("Not updating raft_state.json because the node is stopping");
       }

@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ReplicaStatus;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +41,7 @@ public final class ReplicaStateReporter {
   private final boolean listener;
   private final boolean opensShards;
   private final ReplicaRegistry replicas;
+  private final Scheduler scheduler;
   private final Executor executor;
   private final PendingShards pending = new PendingShards(CollectionChange::shards);
 
@@ -55,6 +56,7 @@ public final class ReplicaStateReporter {
       boolean listener,
       boolean opensShards,
       ReplicaRegistry replicas,
+      Scheduler scheduler,
       Executor executor) {
     this.catalog = catalog;
     this.gateway = gateway;
@@ -63,6 +65,7 @@ public final class ReplicaStateReporter {
     this.listener = listener;
     this.opensShards = opensShards;
     this.replicas = replicas;
+    this.scheduler = scheduler;
     this.executor = executor;
     replicas.onOpened(this::recheck);
   }
@@ -115,8 +118,7 @@ public final class ReplicaStateReporter {
                     "Cannot report replica states of collection {} yet: {}",
                     change.collection(),
                     failure.toString());
-                CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor)
-                    .execute(this::reportAll);
+                scheduler.later(PAUSE, executor, this::reportAll);
               }
             });
   }
