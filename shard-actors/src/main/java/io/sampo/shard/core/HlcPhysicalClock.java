@@ -1,5 +1,6 @@
 package io.sampo.shard.core;
 
+import io.sampo.storage.model.Stamp;
 import java.time.Duration;
 
 /**
@@ -35,8 +36,7 @@ public final class HlcPhysicalClock {
    */
   static final Duration SETTLING = Duration.ofMinutes(10);
 
-  private static final int COUNTER_BITS = 16;
-  private static final long MAX_MILLIS = (Long.MAX_VALUE >> COUNTER_BITS) - ERA_MILLIS;
+  private static final long MAX_MILLIS = (Long.MAX_VALUE >> Stamp.COUNTER_BITS) - ERA_MILLIS;
 
   private long shiftMillis;
   private long settledShiftMillis;
@@ -47,7 +47,7 @@ public final class HlcPhysicalClock {
    * The offset is 0 unless that timestamp is far in the future.
    */
   public static long shiftMillis(long latestHlt, long nowMillis) {
-    long aheadMillis = (latestHlt >> COUNTER_BITS) - nowMillis - TOLERANCE.toMillis();
+    long aheadMillis = (latestHlt >> Stamp.COUNTER_BITS) - nowMillis - TOLERANCE.toMillis();
     if (aheadMillis <= 0) {
       return 0;
     }

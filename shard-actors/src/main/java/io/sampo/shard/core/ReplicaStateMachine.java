@@ -34,11 +34,6 @@ import java.util.List;
  * </table>
  */
 public final class ReplicaStateMachine {
-  /**
-   * The width of the logical counter in a hybrid logical timestamp. The upper 48 bits hold the time
-   * in milliseconds.
-   */
-  private static final int COUNTER_BITS = 16;
 
   /** The error for an operation that must be logged in order and has overtaken its predecessor. */
   public static final Rejection OUT_OF_ORDER =
@@ -77,7 +72,7 @@ public final class ReplicaStateMachine {
 
   /** Returns the physical part of a hybrid logical timestamp. */
   public static long millis(long hlt) {
-    return hlt >> COUNTER_BITS;
+    return hlt >> Stamp.COUNTER_BITS;
   }
 
   /**
@@ -90,7 +85,7 @@ public final class ReplicaStateMachine {
         clock.peer(),
         clock.number(),
         replica.versionVector().of(clock).last() + 1,
-        Math.max(nowMillis << COUNTER_BITS, replica.latestHlt() + 1));
+        Math.max(nowMillis << Stamp.COUNTER_BITS, replica.latestHlt() + 1));
   }
 
   /** Returns the stamp for an unreplicated operation, such as a merge or a schema repair. */

@@ -3,6 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.TombstonePolicy;
+import io.sampo.storage.model.Stamp;
 import java.time.Duration;
 
 /**
@@ -16,9 +17,6 @@ public record TombstoneRetention(ReplicaSetTracker sets, ClusterMembershipView p
     implements TombstonePolicy {
   /** How long tombstones are kept: many times longer than a write takes to reach all replicas. */
   private static final Duration RETENTION = Duration.ofMinutes(10);
-
-  /** The low bits of a hybrid logical timestamp, which hold the counter. */
-  private static final int COUNTER_BITS = 16;
 
   @Override
   public long purgeBefore(ReplicaId replica, long nowMillis) {
@@ -35,7 +33,7 @@ public record TombstoneRetention(ReplicaSetTracker sets, ClusterMembershipView p
       return Long.MAX_VALUE;
     }
     return states.values().stream().allMatch(ReplicaState.ACTIVE::equals)
-        ? (nowMillis - RETENTION.toMillis()) << COUNTER_BITS
+        ? (nowMillis - RETENTION.toMillis()) << Stamp.COUNTER_BITS
         : Long.MIN_VALUE;
   }
 }

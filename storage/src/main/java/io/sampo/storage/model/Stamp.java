@@ -11,6 +11,9 @@ package io.sampo.storage.model;
  *     wins ties
  */
 public record Stamp(PeerId peer, int clock, long tick, long hlt) {
+  /** The width of the logical counter in {@link #hlt}. */
+  public static final int COUNTER_BITS = 16;
+
   /** A timestamp earlier than that of any write. */
   public static final Stamp BEGINNING = new Stamp(new PeerId(0), 0, 0, Long.MIN_VALUE);
 

@@ -14,6 +14,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Stamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -48,8 +49,6 @@ public final class DeferredReplicaDeleter {
    * deleted points.
    */
   private static final Duration MAX_IDLE_TIME = Duration.ofMinutes(8);
-
-  private static final int COUNTER_BITS = 16;
 
   /**
    * Maximum attempts to sync a removed replica to a peer, about a minute in total. After that, the
@@ -176,7 +175,7 @@ public final class DeferredReplicaDeleter {
   private boolean isTooOldToSync(ReplicaPosition now) {
     var time = peers.bounded(peers.now());
     long shiftMillis = HlcPhysicalClock.shiftMillis(now.latestHlt(), time.toEpochMilli());
-    var last = Instant.ofEpochMilli((now.latestHlt() >> COUNTER_BITS) - shiftMillis);
+    var last = Instant.ofEpochMilli((now.latestHlt() >> Stamp.COUNTER_BITS) - shiftMillis);
     return last.plus(MAX_IDLE_TIME).isBefore(time);
   }
 

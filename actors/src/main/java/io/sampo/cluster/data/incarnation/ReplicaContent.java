@@ -6,6 +6,7 @@ import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Stamp;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplicaContent(
     @Nullable String damage, long points, @Nullable Instant lastWrite, List<Writer> writers) {
-  private static final int COUNTER_BITS = 16;
 
   /** The operations that a replica has from one writer. */
   public record Writer(long peer, int clock, SequenceNumberSet operations) {}
@@ -47,7 +47,7 @@ public record ReplicaContent(
                     new Writer(one.getKey().peer().value(), one.getKey().number(), one.getValue()))
             .toList();
     long millis =
-        (state.latestHlt() >> COUNTER_BITS)
+        (state.latestHlt() >> Stamp.COUNTER_BITS)
             - HlcPhysicalClock.shiftMillis(state.latestHlt(), now.toEpochMilli());
     return new ReplicaContent(
         null, points, state.latestHlt() == 0 ? null : Instant.ofEpochMilli(millis), writers);
