@@ -128,7 +128,7 @@ final class SimCatalog {
       catalog = CatalogStateMachine.evolve(catalog, changes.getLast());
     }
     var head = state().journal();
-    apply(new RaftLogOperation.Append(head.epoch(), WRITER, head.sequence(), changes));
+    apply(new RaftLogOperation.Append(head.fencingToken(), WRITER, head.sequence(), changes));
   }
 
   private void apply(RaftLogOperation operation) {

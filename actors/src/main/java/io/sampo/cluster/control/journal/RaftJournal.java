@@ -48,7 +48,8 @@ public final class RaftJournal extends AsyncWriteJournal {
       accepted.add(Optional.empty());
     }
     var append =
-        new RaftLogOperation.Append(access.epoch(), UUID.fromString(writer), first - 1, changes);
+        new RaftLogOperation.Append(
+            access.fencingToken(), UUID.fromString(writer), first - 1, changes);
     return FutureConverters.asScala(
         access.append(append).thenApply(logged -> responded(logged.response(), accepted)));
   }
@@ -69,10 +70,10 @@ public final class RaftJournal extends AsyncWriteJournal {
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
     var head = access.metadata().state().journal();
-    return head.epoch() == access.epoch()
+    return head.fencingToken() == access.fencingToken()
         ? Futures.successful(head.sequence())
         : Futures.failed(
-            new IllegalStateException("the journal was taken over, epoch " + head.epoch()));
+            new IllegalStateException("the journal was taken over, epoch " + head.fencingToken()));
   }
 
   @Override

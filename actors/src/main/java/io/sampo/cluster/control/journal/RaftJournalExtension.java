@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Pekko extension that gives the journal and snapshot plug-ins the Raft client and the
- * coordinator's fencing epoch.
+ * coordinator's fencing token.
  */
 public final class RaftJournalExtension implements Extension {
   /**
@@ -69,7 +69,7 @@ public final class RaftJournalExtension implements Extension {
   }
 
   /**
-   * Clears the remembered fencing epoch. The coordinator's next attempt to become the journal's
+   * Clears the remembered fencing token. The coordinator's next attempt to become the journal's
    * writer then succeeds regardless of the current writer. Called for a newly elected coordinator,
    * but not for one that restarts after a failure.
    */
@@ -86,14 +86,15 @@ public final class RaftJournalExtension implements Extension {
             logged ->
                 switch (logged.response()) {
                   case RaftApplyResult.Acquired acquired -> {
-                    held = acquired.epoch();
+                    held = acquired.fencingToken();
                     rejections = 0;
                     yield log().awaitApplied(logged.index(), LIMIT).thenApply(_ -> acquired);
                   }
-                  case RaftApplyResult.Fenced(var epoch) -> {
+                  case RaftApplyResult.Fenced(var fencingToken) -> {
                     rejected();
                     yield CompletableFuture.failedFuture(
-                        new IllegalStateException("the journal was taken over, epoch " + epoch));
+                        new IllegalStateException(
+                            "the journal was taken over, epoch " + fencingToken));
                   }
                   case RaftApplyResult.Done _, RaftApplyResult.Conflict _ ->
                       CompletableFuture.failedFuture(
@@ -102,7 +103,7 @@ public final class RaftJournalExtension implements Extension {
   }
 
   /**
-   * Records that this coordinator was rejected as the journal's writer because its epoch is
+   * Records that this coordinator was rejected as the journal's writer because its fencing token is
    * outdated. After enough rejections it may take over by force. This is safe because a coordinator
    * that was really replaced is stopped before then.
    */
@@ -116,12 +117,12 @@ public final class RaftJournalExtension implements Extension {
     return log().submit(append, LIMIT);
   }
 
-  long epoch() {
-    var epoch = held;
-    if (epoch == null) {
+  long fencingToken() {
+    var fencingToken = held;
+    if (fencingToken == null) {
       throw new IllegalStateException("the journal was not acquired");
     }
-    return epoch;
+    return fencingToken;
   }
 
   ClusterStateHolder metadata() {

@@ -33,18 +33,19 @@ public final class ClusterStateTransitions {
   private static Step acquire(ClusterState state, Acquire acquire) {
     var head = state.journal();
     var held = acquire.held();
-    if (held != null && held != head.epoch() && !acquire.by().equals(head.holder())) {
-      return new Step(state, new RaftApplyResult.Fenced(head.epoch()));
+    if (held != null && held != head.fencingToken() && !acquire.by().equals(head.holder())) {
+      return new Step(state, new RaftApplyResult.Fenced(head.fencingToken()));
     }
     var acquired = head.acquired(acquire.by());
     return new Step(
-        state.with(acquired), new RaftApplyResult.Acquired(acquired.epoch(), acquired.sequence()));
+        state.with(acquired),
+        new RaftApplyResult.Acquired(acquired.fencingToken(), acquired.sequence()));
   }
 
   private static Step append(ClusterState state, Append append) {
     var head = state.journal();
-    if (append.epoch() != head.epoch()) {
-      return new Step(state, new RaftApplyResult.Fenced(head.epoch()));
+    if (append.fencingToken() != head.fencingToken()) {
+      return new Step(state, new RaftApplyResult.Fenced(head.fencingToken()));
     }
     if (append.previous() != head.sequence()) {
       boolean repeated =

@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.metadata;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sampo.cluster.control.catalog.CatalogChange;
 import java.util.List;
 import java.util.UUID;
@@ -9,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The position and ownership of the coordinator's journal.
  *
- * @param epoch the fencing token, incremented whenever a coordinator takes ownership of the
- *     journal; appends must carry the current value
+ * @param fencingToken incremented whenever a coordinator takes ownership of the journal; appends
+ *     must carry the current value
  * @param holder the id of the current owner, or null if there has been none
  * @param sequence the sequence number of the last change
  * @param writer the id of the writer of the last append, or null if there has been none
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     of 0.3.0 is enough
  */
 public record CoordinatorJournalState(
-    long epoch,
+    @JsonProperty("epoch") long fencingToken,
     @Nullable UUID holder,
     long sequence,
     @Nullable UUID writer,
@@ -29,7 +30,7 @@ public record CoordinatorJournalState(
       new CoordinatorJournalState(0, null, 0, null, 0, 0);
 
   CoordinatorJournalState acquired(UUID by) {
-    return new CoordinatorJournalState(epoch + 1, by, sequence, writer, previous, protocol);
+    return new CoordinatorJournalState(fencingToken + 1, by, sequence, writer, previous, protocol);
   }
 
   CoordinatorJournalState appended(UUID by, List<CatalogChange> changes) {
@@ -39,6 +40,6 @@ public record CoordinatorJournalState(
             .mapToInt(EventProtocols::neededBy)
             .reduce(protocol, Math::max);
     return new CoordinatorJournalState(
-        epoch, holder, sequence + changes.size(), by, sequence, needed);
+        fencingToken, holder, sequence + changes.size(), by, sequence, needed);
   }
 }

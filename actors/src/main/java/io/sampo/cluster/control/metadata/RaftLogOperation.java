@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.metadata;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sampo.cluster.control.catalog.CatalogChange;
 import java.util.List;
 import java.util.UUID;
@@ -10,20 +11,25 @@ public sealed interface RaftLogOperation {
   /**
    * Makes the caller the only writer of the coordinator's journal, and fences all earlier writers.
    *
-   * @param held the epoch that the caller must still hold, or null to acquire unconditionally
+   * @param held the fencing token that the caller must still hold, or null to acquire
+   *     unconditionally
    * @param by the caller's unique id, so that a retry after a lost response does not fence the
    *     caller itself
    */
   record Acquire(@Nullable Long held, UUID by) implements RaftLogOperation {}
 
   /**
-   * Appends catalog changes to the coordinator's journal. Succeeds only if {@code epoch} is the
-   * current fencing token and {@code previous} is the journal's last sequence number.
+   * Appends catalog changes to the coordinator's journal. Succeeds only if {@code fencingToken} is
+   * current and {@code previous} is the journal's last sequence number.
    *
    * @param writer a random id per coordinator incarnation
    * @param previous the sequence number that the first change follows
    */
-  record Append(long epoch, UUID writer, long previous, List<CatalogChange> changes)
+  record Append(
+      @JsonProperty("epoch") long fencingToken,
+      UUID writer,
+      long previous,
+      List<CatalogChange> changes)
       implements RaftLogOperation {
     public Append {
       changes = List.copyOf(changes);

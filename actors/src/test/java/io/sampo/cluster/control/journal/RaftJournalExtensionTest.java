@@ -27,7 +27,7 @@ class RaftJournalExtensionTest {
   private final RaftJournalExtension access = new RaftJournalExtension();
   private final FakeGroup group = new FakeGroup(leading(member(1)));
   private final List<Acquire> asked = new ArrayList<>();
-  private long epoch;
+  private long fencingToken;
 
   RaftJournalExtensionTest() {
     group.onPropose(
@@ -38,9 +38,9 @@ class RaftJournalExtensionTest {
           return CompletableFuture.completedFuture(
               new Applied(
                   1,
-                  held != null && held != epoch
-                      ? new RaftApplyResult.Fenced(epoch)
-                      : new RaftApplyResult.Acquired(++epoch, 0)));
+                  held != null && held != fencingToken
+                      ? new RaftApplyResult.Fenced(fencingToken)
+                      : new RaftApplyResult.Acquired(++fencingToken, 0)));
         });
     access.connect(
         new RaftProposalClient(
@@ -54,46 +54,46 @@ class RaftJournalExtensionTest {
   }
 
   @Test
-  void aStartAcquiresTheJournalAndARestartKeepsItsEpoch() {
-    assertThatThrownBy(access::epoch).isInstanceOf(IllegalStateException.class);
+  void aStartAcquiresTheJournalAndARestartKeepsItsToken() {
+    assertThatThrownBy(access::fencingToken).isInstanceOf(IllegalStateException.class);
 
-    assertThat(acquire().epoch()).isEqualTo(1);
-    assertThat(acquire().epoch()).isEqualTo(2);
+    assertThat(acquire().fencingToken()).isEqualTo(1);
+    assertThat(acquire().fencingToken()).isEqualTo(2);
 
-    assertThat(access.epoch()).isEqualTo(2);
+    assertThat(access.fencingToken()).isEqualTo(2);
     assertThat(asked).containsExactly(new Acquire(null, SELF), new Acquire(1L, SELF));
   }
 
   @Test
-  void aFreshStartForgetsItsEpoch() {
+  void aFreshStartForgetsItsToken() {
     acquire();
-    epoch = 7;
+    fencingToken = 7;
 
     access.forget();
 
-    assertThat(acquire().epoch()).isEqualTo(8);
+    assertThat(acquire().fencingToken()).isEqualTo(8);
   }
 
   @Test
   void aFencedWriterIsRejectedAndMayReacquireTheJournal() {
     acquire();
-    epoch = 7;
+    fencingToken = 7;
     for (int i = 0; i < 8; i++) {
       assertThatThrownBy(this::acquire).hasMessageContaining("taken over");
     }
-    assertThat(acquire().epoch()).isEqualTo(8);
+    assertThat(acquire().fencingToken()).isEqualTo(8);
   }
 
   @Test
   void rejectionsCountFromTheLastTimeItHadTheJournal() {
     acquire();
     for (int round = 0; round < 3; round++) {
-      long own = epoch;
-      epoch += 5;
+      long own = fencingToken;
+      fencingToken += 5;
       for (int i = 0; i < 7; i++) {
         assertThatThrownBy(this::acquire).hasMessageContaining("taken over");
       }
-      epoch = own;
+      fencingToken = own;
       acquire();
     }
     assertThat(asked).filteredOn(acquire -> acquire.held() == null).hasSize(1);

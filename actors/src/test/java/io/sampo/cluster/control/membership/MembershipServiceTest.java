@@ -149,7 +149,9 @@ class MembershipServiceTest {
           var change =
               CatalogStateMachine.decide(catalog, request.command(), Long.MAX_VALUE)
                   .change(request.id());
-          log(new RaftLogOperation.Append(head.epoch(), CLUSTER, head.sequence(), List.of(change)));
+          log(
+              new RaftLogOperation.Append(
+                  head.fencingToken(), CLUSTER, head.sequence(), List.of(change)));
           return CompletableFuture.completedFuture(
               new Response(change.outcome(), metadata.catalog().state().index()));
         },
@@ -247,7 +249,9 @@ class MembershipServiceTest {
     var change =
         new CatalogCommandDecision(List.of(event), true, Optional.empty())
             .change(new UUID(9, event.index()));
-    log(new RaftLogOperation.Append(head.epoch(), CLUSTER, head.sequence(), List.of(change)));
+    log(
+        new RaftLogOperation.Append(
+            head.fencingToken(), CLUSTER, head.sequence(), List.of(change)));
   }
 
   @Test

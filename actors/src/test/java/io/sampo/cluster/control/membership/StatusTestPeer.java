@@ -103,7 +103,8 @@ final class StatusTestPeer implements AutoCloseable {
         CatalogStateMachine.decide(metadata.catalog().state(), command, Long.MAX_VALUE)
             .change(WRITER);
     var head = metadata.state().journal();
-    apply(new RaftLogOperation.Append(head.epoch(), WRITER, head.sequence(), List.of(change)));
+    apply(
+        new RaftLogOperation.Append(head.fencingToken(), WRITER, head.sequence(), List.of(change)));
     assertThat(metadata.state().journal().sequence()).isGreaterThan(head.sequence());
   }
 

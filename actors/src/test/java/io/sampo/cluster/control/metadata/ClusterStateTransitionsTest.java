@@ -29,7 +29,7 @@ class ClusterStateTransitionsTest {
           new Append(1, id(11), 0, List.of(keySet(1), keySet(2))));
 
   @Test
-  void anAcquireReturnsTheNextEpochAndTheSequenceNumber() {
+  void anAcquireReturnsTheNextTokenAndTheSequenceNumber() {
     var step = ClusterStateTransitions.apply(taken, new Acquire(null, id(2)));
 
     assertThat(step.response()).isEqualTo(new RaftApplyResult.Acquired(2, 2));
@@ -37,7 +37,7 @@ class ClusterStateTransitionsTest {
   }
 
   @Test
-  void aRestartGoesOnWithTheEpochItHolds() {
+  void aRestartGoesOnWithTheTokenItHolds() {
     assertThat(ClusterStateTransitions.apply(taken, new Acquire(1L, id(1))).response())
         .isEqualTo(new RaftApplyResult.Acquired(2, 2));
   }
@@ -61,7 +61,7 @@ class ClusterStateTransitionsTest {
   }
 
   @Test
-  void aStaleEpochWritesNothing() {
+  void aStaleTokenWritesNothing() {
     var replaced = after(taken, new Acquire(null, id(2)));
 
     var step =
@@ -72,7 +72,7 @@ class ClusterStateTransitionsTest {
   }
 
   @Test
-  void anEpochThatIsNotYetGivenWritesNothing() {
+  void aTokenThatIsNotYetGivenWritesNothing() {
     assertThat(
             ClusterStateTransitions.apply(taken, new Append(2, id(11), 2, List.of(keySet(3))))
                 .response())

@@ -55,9 +55,9 @@ class JournalFencingSimTest {
     LongStream.range(DEFAULT_SEEDS, SEEDS).forEach(this::theHistoryIsOneSequenceWhoeverWrites);
   }
 
-  /** Mutation test: the simulation must detect a missing epoch check on appends. */
+  /** Mutation test: the simulation must detect a missing fencing token check on appends. */
   @Test
-  void aSeedFindsAnAppendWhoseEpochIsNotChecked() {
+  void aSeedFindsAnAppendWhoseTokenIsNotChecked() {
     assertThat(
             findsViolation(
                 (state, operation) ->
@@ -65,7 +65,7 @@ class JournalFencingSimTest {
                         state,
                         operation instanceof Append append
                             ? new Append(
-                                state.journal().epoch(),
+                                state.journal().fencingToken(),
                                 append.writer(),
                                 append.previous(),
                                 append.changes())
@@ -83,7 +83,7 @@ class JournalFencingSimTest {
                         state,
                         operation instanceof Append append
                             ? new Append(
-                                append.epoch(),
+                                append.fencingToken(),
                                 append.writer(),
                                 state.journal().sequence(),
                                 append.changes())
@@ -100,7 +100,7 @@ class JournalFencingSimTest {
                     ClusterStateTransitions.apply(
                         state,
                         operation instanceof Acquire(var held, _)
-                            ? new Acquire(held, id(state.journal().epoch()))
+                            ? new Acquire(held, id(state.journal().fencingToken()))
                             : operation)))
         .isTrue();
   }
@@ -269,7 +269,9 @@ class JournalFencingSimTest {
         case Acquire _ -> check(request.from() != latest, "shut out by itself: " + request);
         case Append append -> {
           if (state.journal().sequence() != before.sequence()) {
-            check(append.epoch() == before.epoch(), "written by one who was fenced: " + request);
+            check(
+                append.fencingToken() == before.fencingToken(),
+                "written by one who was fenced: " + request);
             append.changes().forEach(change -> history.add(change.command()));
           }
         }
@@ -292,8 +294,8 @@ class JournalFencingSimTest {
       }
       writer.waiting = null;
       switch (reply.response()) {
-        case RaftApplyResult.Acquired(var epoch, var sequence) -> {
-          writer.held = epoch;
+        case RaftApplyResult.Acquired(var fencingToken, var sequence) -> {
+          writer.held = fencingToken;
           writer.sequence = sequence;
           writer.writer = id(++numbers);
           writer.recovered = true;

@@ -51,7 +51,7 @@ class MetadataStateMachineTest {
 
   private void append(CatalogChange change) {
     var head = metadata.state().journal();
-    var response = apply(new Append(head.epoch(), id(9), head.sequence(), List.of(change)));
+    var response = apply(new Append(head.fencingToken(), id(9), head.sequence(), List.of(change)));
     assertThat(response).isEqualTo(new RaftApplyResult.Done());
   }
 
@@ -306,6 +306,6 @@ class MetadataStateMachineTest {
 
   private Append appending(CatalogCommand command) {
     var head = metadata.state().journal();
-    return new Append(head.epoch(), id(9), head.sequence(), List.of(decided(command)));
+    return new Append(head.fencingToken(), id(9), head.sequence(), List.of(decided(command)));
   }
 }

@@ -116,7 +116,9 @@ class BalancerTest {
       return CompletableFuture.failedStage(new RejectedException(rejection));
     }
     var head = metadata.state().journal();
-    log(new RaftLogOperation.Append(head.epoch(), CLUSTER, head.sequence(), List.of(change)));
+    log(
+        new RaftLogOperation.Append(
+            head.fencingToken(), CLUSTER, head.sequence(), List.of(change)));
     done.add(command);
     return CompletableFuture.completedStage(true);
   }
