@@ -4,6 +4,7 @@ import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
+import io.sampo.cluster.data.feed.HistoryRetention;
 import io.sampo.cluster.data.hosting.CatalogSchemas;
 import io.sampo.cluster.data.hosting.CollectionFolderMigration;
 import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
@@ -35,6 +36,7 @@ import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileSystemSpaceProbe;
 import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.segment.EngineSettings;
@@ -70,6 +72,7 @@ final class DataPlane {
   private final NodeExecutors executors;
   private final MetadataServices plane;
   private final Catalog catalog;
+  private final HistoryRetention retention;
   private final CatalogSchemas schemas;
   private final ReplicaRegistry registry;
   private final ShardFolders folders;
@@ -94,6 +97,8 @@ final class DataPlane {
     executors = node.executors();
     plane = node.plane();
     catalog = node.catalog();
+    retention = new HistoryRetention(catalog::state, settings.clock());
+    JournalExtension.install(system, retention::sinceMillis, settings.metrics().journal());
     schemas = new CatalogSchemas(catalog, this::mayCompareVectors, SystemScheduler.INSTANCE);
     registry = new ReplicaRegistry(SystemScheduler.INSTANCE, settings.memory(), schemas);
     settings.metrics().watch(registry);
@@ -244,6 +249,7 @@ final class DataPlane {
    * @param loaded completed when each of these replicas is serving or has failed to open
    */
   void openShards(CompletableFuture<Void> loaded) {
+    retention.markComplete();
     var departing =
         new DeferredReplicaDeleter(
             registry, client, plane.peers(), self, SystemScheduler.INSTANCE, executors.chores());
@@ -298,6 +304,10 @@ final class DataPlane {
 
   ExpiredPointDeleter expiredPoints() {
     return expiredPoints;
+  }
+
+  HistoryRetention retention() {
+    return retention;
   }
 
   RecallSampler recall() {

@@ -166,7 +166,7 @@ public final class LocalNode {
     inference = factory.inference();
     apis = factory.collectionsAndPoints(upkeep, inference);
     var localFeed = factory.localFeed(system, apis);
-    feed = factory.feed(system, localFeed);
+    feed = factory.feed(localFeed);
     changes =
         new ChangeStream(context.catalog(), feed, apis.admission(), context.executors().gathers());
     servePeers(moving, localFeed);
@@ -200,7 +200,6 @@ public final class LocalNode {
             settings.backgroundThreads(),
             settings.buildThreads());
     settings.metrics().watch(executors, settings.memory());
-    JournalExtension.get(system).listen(settings.metrics().journal());
     var plane = MetadataBootstrap.start(system, settings, self, DISK, executors.joins());
     var node =
         new LocalNode(system, new SharedNodeDependencies(settings, self, executors, plane), warm);

@@ -21,7 +21,6 @@ import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.data.feed.CatalogBarrier;
 import io.sampo.cluster.data.feed.ClusterFeed;
 import io.sampo.cluster.data.feed.FeedPeers;
-import io.sampo.cluster.data.feed.HistoryRetention;
 import io.sampo.cluster.data.feed.LocalFeed;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
@@ -48,7 +47,6 @@ import io.sampo.cluster.monitoring.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.placement.balance.SameZonePeerPredicate;
 import io.sampo.cluster.placement.operator.StandaloneClusterApi;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -147,15 +145,12 @@ final class NodeApiFactory {
         executors.gathers());
   }
 
-  /** Creates the feed, and has the WAL retain what its readers need. */
-  ClusterFeed feed(ActorSystem<?> system, LocalFeed local) {
-    var retention = new HistoryRetention(catalog::state, settings.clock());
-    JournalExtension.get(system).hold(retention::sinceMillis);
+  ClusterFeed feed(LocalFeed local) {
     return new ClusterFeed(
         catalog,
         new CatalogBarrier(catalog, plane.gateway()),
         new FeedPeers(self, plane.peers(), peer -> peer.equals(self) ? local : plane.feedOf(peer)),
-        retention,
+        data.retention(),
         () -> plane.peers().bounded(settings.clock().instant()),
         executors.gathers());
   }

@@ -19,6 +19,8 @@ import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.journal.JournalExtension;
+import io.sampo.storage.journal.JournalListener;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -469,6 +471,7 @@ class LocalReplicaManagerTest {
                         "sampo.journal.max-write-bytes",
                         4096))
                 .withFallback(ConfigFactory.load()));
+    JournalExtension.install(kit.system(), _ -> Long.MAX_VALUE, new Unobserved());
     startHost();
     want(true);
     await(submit(upsert(1)).here().applied().toCompletableFuture());
@@ -907,5 +910,16 @@ class LocalReplicaManagerTest {
               assertThat(condition.getAsBoolean()).isTrue();
               return true;
             });
+  }
+
+  private static final class Unobserved implements JournalListener {
+    @Override
+    public void forced(long nanos) {}
+
+    @Override
+    public void committed(int writes, int events, long bytes) {}
+
+    @Override
+    public void historyRetained(long bytes) {}
   }
 }

@@ -10,8 +10,6 @@ import java.util.function.ToLongFunction;
  *     Long#MAX_VALUE} if none is. It runs on the commit thread, and must not block.
  */
 record HistoryHolds(long maxBytes, ToLongFunction<String> sinceMillis) {
-  static final HistoryHolds NONE = new HistoryHolds(0, _ -> Long.MAX_VALUE);
-
   boolean covers(String persistenceId) {
     return maxBytes > 0 && sinceMillis.applyAsLong(persistenceId) != Long.MAX_VALUE;
   }

@@ -56,11 +56,6 @@ final class Journal implements AutoCloseable {
   }
 
   /** Locks and recovers the WAL in the configured directory. Blocking. */
-  static Journal open(JournalSettings settings, JournalListener listener, LongSupplier nanoTime) {
-    return open(settings, listener, nanoTime, HistoryHolds.NONE);
-  }
-
-  /** Opens a WAL that also retains history for readers of changes. */
   static Journal open(
       JournalSettings settings,
       JournalListener listener,
@@ -85,14 +80,6 @@ final class Journal implements AutoCloseable {
    * @param nanoTime a monotonic clock
    * @throws StorageException if the log is corrupt, in use or unreadable
    */
-  static Journal open(
-      WalSegmentStore files,
-      JournalSettings settings,
-      JournalListener listener,
-      LongSupplier nanoTime) {
-    return open(files, settings, listener, nanoTime, HistoryHolds.NONE);
-  }
-
   static Journal open(
       WalSegmentStore files,
       JournalSettings settings,

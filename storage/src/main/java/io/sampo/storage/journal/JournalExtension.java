@@ -9,11 +9,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.AbstractExtensionId;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
-import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
@@ -23,42 +21,51 @@ import org.apache.pekko.serialization.SerializationExtension;
  * events, including deleted ones.
  */
 public final class JournalExtension implements Extension {
-  public static final Id ID = new Id();
-
   /** The configuration path of the journal plug-in. */
   public static final String PLUGIN = "sampo.journal";
 
-  private final JournalListeners listeners = new JournalListeners();
-  private final CompletableFuture<Journal> started = new CompletableFuture<>();
+  private static final Id ID = new Id();
+
+  /** Pekko passes no arguments to an extension, but creates it on the thread that first asks. */
+  private static final ScopedValue<JournalExtension> INSTALLING = ScopedValue.newInstance();
+
   private final ExtendedActorSystem system;
-  private volatile ToLongFunction<String> holds = HistoryHolds.NONE.sinceMillis();
+  private final ToLongFunction<String> holds;
+  private final JournalListener listener;
+  private final CompletableFuture<Journal> started = new CompletableFuture<>();
 
-  private JournalExtension(ExtendedActorSystem system) {
+  private JournalExtension(
+      ExtendedActorSystem system, ToLongFunction<String> holds, JournalListener listener) {
     this.system = system;
-  }
-
-  /** Returns the extension of this system, without starting the journal. */
-  public static JournalExtension get(ClassicActorSystemProvider system) {
-    return ID.get(system);
-  }
-
-  /** Adds a listener for the WAL's future commits, fsyncs and retained size. */
-  public void listen(JournalListener listener) {
-    listeners.add(listener);
+    this.holds = holds;
+    this.listener = listener;
   }
 
   /**
-   * Retains deleted events for readers of changes, within {@code changes-bytes}.
+   * Adds the extension to an actor system, once. The plug-in does not open the WAL without it.
    *
-   * @param sinceMillis returns the time from which a persistence id's events are needed, or {@link
-   *     Long#MAX_VALUE} if none is. It must not block.
+   * @param holds returns the time in milliseconds from which readers of changes need a persistence
+   *     id's events, or {@link Long#MAX_VALUE} if none does. Those are retained within {@code
+   *     changes-bytes}. It must not block.
    */
-  public void hold(ToLongFunction<String> sinceMillis) {
-    holds = sinceMillis;
+  public static void install(
+      ClassicActorSystemProvider system, ToLongFunction<String> holds, JournalListener listener) {
+    var log = new JournalExtension((ExtendedActorSystem) system.classicSystem(), holds, listener);
+    if (!ScopedValue.where(INSTALLING, log).call(() -> ID.get(system)).equals(log)) {
+      throw new IllegalStateException("the replica log is already installed");
+    }
   }
 
-  long neededSinceMillis(String persistenceId) {
-    return holds.applyAsLong(persistenceId);
+  /** Returns the installed extension, without starting the journal. */
+  public static JournalExtension get(ClassicActorSystemProvider system) {
+    if (!system.classicSystem().hasExtension(ID)) {
+      throw new IllegalStateException("the replica log is not installed");
+    }
+    return ID.get(system);
+  }
+
+  ToLongFunction<String> holds() {
+    return holds;
   }
 
   /** Returns false until the WAL is recovered. A node without replicas does not open it. */
@@ -66,8 +73,8 @@ public final class JournalExtension implements Extension {
     return started.isDone();
   }
 
-  JournalListener listeners() {
-    return listeners;
+  JournalListener listener() {
+    return listener;
   }
 
   /**
@@ -161,23 +168,10 @@ public final class JournalExtension implements Extension {
   }
 
   /** The key under which Pekko creates and looks up the WAL's actor system extension. */
-  public static final class Id extends AbstractExtensionId<JournalExtension>
-      implements ExtensionIdProvider {
-    private Id() {}
-
+  private static final class Id extends AbstractExtensionId<JournalExtension> {
     @Override
     public JournalExtension createExtension(ExtendedActorSystem system) {
-      return new JournalExtension(system);
-    }
-
-    @Override
-    public Id lookup() {
-      return ID;
-    }
-
-    @Override
-    public JournalExtension get(ActorSystem system) {
-      return super.get(system);
+      return INSTALLING.get();
     }
   }
 }

@@ -58,10 +58,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
             settings.replayThreads(),
             Thread.ofPlatform().name("replica-log-replay-", 0).daemon(true).factory());
     this.started =
-        start(
-            settings,
-            new HistoryHolds(config.getBytes("changes-bytes"), log::neededSinceMillis),
-            log);
+        start(settings, new HistoryHolds(config.getBytes("changes-bytes"), log.holds()), log);
   }
 
   private static JournalSettings settings(Config config, JournalExtension log) {
@@ -75,7 +72,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
 
   private static Started start(JournalSettings settings, HistoryHolds holds, JournalExtension log) {
     try {
-      var journal = Journal.open(settings, log.listeners(), System::nanoTime, holds);
+      var journal = Journal.open(settings, log.listener(), System::nanoTime, holds);
       log.succeeded(journal);
       return new Started.Open(journal);
     } catch (StorageException e) {

@@ -56,7 +56,7 @@ final class HistoryCost {
     var stats = new JournalStats();
     long nanosOfDeletions = 0;
     long start = System.nanoTime();
-    try (var journal = Journal.open(settings, stats, System::nanoTime)) {
+    try (var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
       for (long n = 1; n <= events; n += GROUP) {
         for (int replica = 0; replica < REPLICAS; replica++) {
           var writes = new ArrayList<List<WalSerializableEvent>>();
@@ -74,7 +74,7 @@ final class HistoryCost {
     }
     for (int round = 0; round < 3; round++) {
       start = System.nanoTime();
-      try (var journal = Journal.open(settings, stats, System::nanoTime)) {
+      try (var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
         System.out.printf("  history of %d MiB%n", stats.historyBytes() >> 20);
         tell("started", System.nanoTime() - start, stats.events());
         start = System.nanoTime();
@@ -103,7 +103,7 @@ final class HistoryCost {
     }
     LogIndex.destroy(folder.resolve("index"));
     start = System.nanoTime();
-    var journal = Journal.open(settings, stats, System::nanoTime);
+    var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS);
     tell("started without index", System.nanoTime() - start, stats.events());
     journal.close();
   }

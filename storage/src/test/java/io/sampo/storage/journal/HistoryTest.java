@@ -162,7 +162,8 @@ class HistoryTest {
   @Test
   void theOldestSegmentsAreGivenUpWhenThereIsEnoughHistory() throws IOException {
     var stats = new JournalStats();
-    try (var journal = Journal.open(settings(4), stats, System::nanoTime)) {
+    try (var journal =
+        Journal.open(settings(4), stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
       churn(journal, "idle", 1, 20);
       long before = 0;
       for (int round = 0; round < 10; round++) {
@@ -335,7 +336,8 @@ class HistoryTest {
       LogIndex.destroy(folder.resolve("index"));
     }
     var stats = new JournalStats();
-    try (var journal = Journal.open(settings(3), stats, System::nanoTime)) {
+    try (var journal =
+        Journal.open(settings(3), stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
       assertThat(stats.historyBytes()).isGreaterThanOrEqualTo(3L * SEGMENT_BYTES);
       assertThat(numbers(journal, "a")).containsExactly(150L);
       assertThat(assertKept(journal, "a")).isLessThanOrEqualTo(first);
@@ -479,7 +481,8 @@ class HistoryTest {
     var files = new FaultyFiles(folder);
     var settings = settings(1000);
     var stats = new JournalStats();
-    try (var journal = Journal.open(files, settings, stats, System::nanoTime)) {
+    try (var journal =
+        Journal.open(files, settings, stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
       churn(journal, "a", 1, 100);
       assertThat(stats.historyBytes()).isGreaterThan(5L * SEGMENT_BYTES);
       files.usable = settings.reserveBytes() - 1;

@@ -119,7 +119,7 @@ final class JournalCost {
             defaults.nativeIndex());
     var stats = new JournalStats();
     long wall = System.nanoTime();
-    try (var journal = Journal.open(settings, stats, System::nanoTime)) {
+    try (var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
       long before = commitThreadNanos();
       long here = THREADS.getCurrentThreadCpuTime();
       var waiting = new ArrayDeque<CompletableFuture<?>>();

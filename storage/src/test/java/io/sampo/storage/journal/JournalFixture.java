@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /** Shared helpers for journal tests. */
 final class JournalFixture {
+  static final HistoryHolds NO_HOLDS = new HistoryHolds(0, _ -> Long.MAX_VALUE);
+
   private JournalFixture() {}
 
   static final int SEGMENT_BYTES = 64 << 10;
@@ -63,11 +65,11 @@ final class JournalFixture {
   }
 
   static Journal open(JournalSettings settings) {
-    return Journal.open(settings, new JournalStats(), System::nanoTime);
+    return Journal.open(settings, new JournalStats(), System::nanoTime, NO_HOLDS);
   }
 
   static Journal open(WalSegmentStore files, JournalSettings settings) {
-    return Journal.open(files, settings, new JournalStats(), System::nanoTime);
+    return Journal.open(files, settings, new JournalStats(), System::nanoTime, NO_HOLDS);
   }
 
   static <T> T get(CompletableFuture<T> future) {

@@ -55,10 +55,10 @@ class JournalMetricsTest {
   @Test
   void commitsAndForcesAreRecorded() {
     var stats = new JournalStats();
-    var both = new JournalListeners();
-    both.add(stats);
-    both.add(new JournalMetrics(instruments));
-    try (var journal = Journal.open(JournalFixture.settings(folder), both, System::nanoTime)) {
+    var both = new Both(stats, new JournalMetrics(instruments));
+    try (var journal =
+        Journal.open(
+            JournalFixture.settings(folder), both, System::nanoTime, JournalFixture.NO_HOLDS)) {
       write(journal, "a", 1, 10);
       get(journal.append(TestEvent.singles("a", 11, 20)));
     }
@@ -80,5 +80,25 @@ class JournalMetricsTest {
     }
     assertThat(counter("sampo_journal_commits_total")).isEqualTo(2);
     assertThat(counter("sampo_journal_written_bytes_total")).isEqualTo(200);
+  }
+
+  private record Both(JournalListener first, JournalListener second) implements JournalListener {
+    @Override
+    public void forced(long nanos) {
+      first.forced(nanos);
+      second.forced(nanos);
+    }
+
+    @Override
+    public void committed(int writes, int events, long bytes) {
+      first.committed(writes, events, bytes);
+      second.committed(writes, events, bytes);
+    }
+
+    @Override
+    public void historyRetained(long bytes) {
+      first.historyRetained(bytes);
+      second.historyRetained(bytes);
+    }
   }
 }

@@ -316,7 +316,9 @@ class JournalTest {
   @Test
   void statsTellHowWritesWereGrouped() {
     var stats = new JournalStats();
-    try (var journal = Journal.open(JournalFixture.settings(folder), stats, System::nanoTime)) {
+    try (var journal =
+        Journal.open(
+            JournalFixture.settings(folder), stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
       write(journal, "a", 1, 10);
       get(journal.append(TestEvent.singles("a", 11, 20)));
     }

@@ -54,6 +54,8 @@ import scala.jdk.javaapi.CollectionConverters;
 class ReplicaJournalTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  private final JournalStats stats = new JournalStats();
+
   @TempDir Path folder;
 
   private Config config() {
@@ -85,6 +87,7 @@ class ReplicaJournalTest {
   private void withSystem(Body body) throws Exception {
     var system = ActorSystem.create("journal-test", config());
     try {
+      JournalExtension.install(system, _ -> Long.MAX_VALUE, stats);
       body.run(system);
     } finally {
       TestKit.shutdownActorSystem(system);
@@ -216,8 +219,6 @@ class ReplicaJournalTest {
     int rounds = 10;
     withSystem(
         system -> {
-          var stats = new JournalStats();
-          JournalExtension.get(system).listen(stats);
           var done = new ArrayList<CompletableFuture<Void>>();
           for (int a = 0; a < actors; a++) {
             var keeper = keeper(system, "replica-" + a);
@@ -335,12 +336,26 @@ class ReplicaJournalTest {
   }
 
   @Test
+  void theExtensionExistsOnlyOnceItIsInstalledWithItsHolds() {
+    var system = ActorSystem.create("journal-test", config());
+    try {
+      assertThatThrownBy(() -> JournalExtension.get(system)).hasMessageContaining("not installed");
+
+      JournalExtension.install(system, _ -> 7, stats);
+
+      assertThatThrownBy(() -> JournalExtension.install(system, _ -> 8, stats))
+          .hasMessageContaining("already installed");
+      assertThat(JournalExtension.get(system).holds().applyAsLong("a")).isEqualTo(7);
+    } finally {
+      TestKit.shutdownActorSystem(system);
+    }
+  }
+
+  @Test
   void deletedEventsAreReadAsHistory() throws Exception {
     withSystem(
         system -> {
           var log = JournalExtension.get(system);
-          var stats = new JournalStats();
-          log.listen(stats);
           assertThatThrownBy(() -> log.firstRetained("a"))
               .isInstanceOf(IllegalStateException.class);
           get(JournalExtension.start(system));

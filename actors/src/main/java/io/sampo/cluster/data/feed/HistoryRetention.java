@@ -11,11 +11,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Tells this peer's WAL which flushed operations the readers of the feed need. Thread-safe. */
+/**
+ * Tells this peer's WAL which flushed operations the readers of the feed need. The WAL opens while
+ * the node starts, so at first all are needed. Thread-safe.
+ */
 public final class HistoryRetention {
   private final Supplier<CatalogState> catalog;
   private final InstantSource clock;
   private final List<Function<ReplicaId, Optional<Instant>>> holds = new CopyOnWriteArrayList<>();
+  private volatile boolean isComplete;
 
   public HistoryRetention(Supplier<CatalogState> catalog, InstantSource clock) {
     this.catalog = catalog;
@@ -26,8 +30,16 @@ public final class HistoryRetention {
     holds.add(since);
   }
 
+  /** Notes that the catalog is loaded and all holds are added, so that other history may go. */
+  public void markComplete() {
+    isComplete = true;
+  }
+
   /** Returns the time from which a replica's events are needed, or {@link Long#MAX_VALUE}. */
   public long sinceMillis(String persistenceId) {
+    if (!isComplete) {
+      return 0;
+    }
     return ReplicaId.ofPersistenceId(persistenceId).stream()
         .flatMap(
             id ->
