@@ -44,7 +44,7 @@ import io.sampo.node.telemetry.MemoryAndDiskUsageMeter;
 import io.sampo.node.telemetry.ProcessTelemetryReader;
 import io.sampo.node.tls.ApiTlsEngineFactory;
 import io.sampo.node.tls.MutualTlsEngineFactory;
-import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
 import java.io.IOException;
 import java.security.GeneralSecurityException;

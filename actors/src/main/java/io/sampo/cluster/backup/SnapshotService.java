@@ -49,7 +49,7 @@ import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.http.LenientUrlParser;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;

@@ -43,7 +43,7 @@ import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
-import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;

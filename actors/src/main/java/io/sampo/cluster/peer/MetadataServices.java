@@ -14,7 +14,7 @@ import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.raft.RaftGroup;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicationComponents;

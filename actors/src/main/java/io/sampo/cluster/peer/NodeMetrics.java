@@ -3,7 +3,7 @@ package io.sampo.cluster.peer;
 import io.sampo.cluster.control.coordinator.TransferMetrics;
 import io.sampo.cluster.inference.InferenceMetrics;
 import io.sampo.cluster.raft.RaftMetrics;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.journal.JournalMetrics;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.MemoryMetrics;

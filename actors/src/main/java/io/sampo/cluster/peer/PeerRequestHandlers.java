@@ -13,7 +13,7 @@ import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.DigestAntiEntropy;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicationComponents;

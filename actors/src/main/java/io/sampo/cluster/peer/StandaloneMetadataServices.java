@@ -19,7 +19,7 @@ import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicationComponents;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.residency.ResidencySettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.backup.archive.ArchiveClaims;
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.Payload;

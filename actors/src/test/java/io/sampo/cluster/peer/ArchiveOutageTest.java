@@ -10,7 +10,7 @@ import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.io.IOException;

@@ -18,7 +18,7 @@ import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.data.feed.FeedResult;
 import io.sampo.runtime.http.HttpConnector;
-import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;

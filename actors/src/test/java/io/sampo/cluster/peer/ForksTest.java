@@ -11,7 +11,7 @@ import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.monitoring.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.OptimizersConfig;

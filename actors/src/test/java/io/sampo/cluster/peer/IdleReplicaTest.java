@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
-import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.CollectionInfo;

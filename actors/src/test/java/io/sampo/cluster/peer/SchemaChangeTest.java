@@ -11,9 +11,9 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.collections.NewShardKey;
-import io.sampo.shard.actor.ResidencySettings;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
+import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.engine.ClosedShard;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.CollectionInfo;

@@ -8,7 +8,7 @@ import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.monitoring.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
-import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.Distance;

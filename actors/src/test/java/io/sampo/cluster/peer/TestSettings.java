@@ -11,7 +11,7 @@ import io.sampo.cluster.monitoring.telemetry.TestInstruments;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
-import io.sampo.shard.actor.ResidencySettings;
+import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.nio.charset.StandardCharsets;

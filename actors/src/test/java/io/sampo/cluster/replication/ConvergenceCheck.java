@@ -3,7 +3,7 @@ package io.sampo.cluster.replication;
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.shard.actor.ModelledPoints;
+import io.sampo.shard.hosting.ModelledPoints;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;

@@ -3,7 +3,7 @@ package io.sampo.cluster.replication;
 import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.shard.actor.ModelledPoints;
+import io.sampo.shard.hosting.ModelledPoints;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;

@@ -3,7 +3,7 @@ package io.sampo.cluster.replication;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.cluster.raft.MemberId;
-import io.sampo.shard.actor.ModelledDisk;
+import io.sampo.shard.hosting.ModelledDisk;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Payload;

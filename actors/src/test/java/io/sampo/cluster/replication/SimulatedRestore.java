@@ -7,7 +7,7 @@ import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.data.incarnation.RestoreIncarnation;
 import io.sampo.cluster.data.routing.ShardRouter;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
-import io.sampo.shard.actor.ModelledPoints;
+import io.sampo.shard.hosting.ModelledPoints;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;

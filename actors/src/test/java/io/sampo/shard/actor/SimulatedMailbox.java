@@ -3,6 +3,7 @@ package io.sampo.shard.actor;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.ReplicaCommandHandler.Step;
 import io.sampo.shard.actor.ShardReplica.Command;
+import io.sampo.shard.hosting.ModelledDisk;
 import io.sampo.shard.model.ReplicaFsmState;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,9 +14,9 @@ import java.util.function.LongSupplier;
  * Replaces Pekko for one {@link ReplicaCommandHandler}: a mailbox, a timer and a journal on virtual
  * time. Commands wait while events are being persisted.
  */
-final class SimulatedMailbox implements ReplicaCommandHandler.Shell {
-  final LocalReplica replica;
-  final CompletableFuture<Void> stopped = new CompletableFuture<>();
+public final class SimulatedMailbox implements ReplicaCommandHandler.Shell {
+  public final LocalReplica replica;
+  public final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
   private final ReplicaCommandHandler logic;
   private final ModelledDisk.Log log;
@@ -30,7 +31,7 @@ final class SimulatedMailbox implements ReplicaCommandHandler.Shell {
    *
    * @param diskNanos the duration of the next disk write
    */
-  SimulatedMailbox(
+  public SimulatedMailbox(
       LocalReplica replica,
       ModelledDisk.Log log,
       ReplicaSettings settings,
@@ -97,7 +98,7 @@ final class SimulatedMailbox implements ReplicaCommandHandler.Shell {
   }
 
   /** Stops at once, also during a write. */
-  void stop() {
+  public void stop() {
     stopped.complete(null);
     logic.failPending();
     replica.ended();

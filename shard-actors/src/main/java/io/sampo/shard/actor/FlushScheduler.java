@@ -1,7 +1,9 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.core.HlcPhysicalClock;
 import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.wal.WalApplyWorker;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;

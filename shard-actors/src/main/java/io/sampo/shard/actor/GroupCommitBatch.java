@@ -12,6 +12,8 @@ import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.port.Replicator;
+import io.sampo.shard.wal.PendingUpdate;
+import io.sampo.shard.wal.WalApplyWorker;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;

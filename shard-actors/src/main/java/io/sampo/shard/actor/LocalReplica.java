@@ -1,10 +1,25 @@
 package io.sampo.shard.actor;
 
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.handle.ReplicaFiles;
+import io.sampo.shard.handle.ReplicaFreshness;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaLog;
+import io.sampo.shard.handle.ReplicaReads;
+import io.sampo.shard.handle.ReplicaStats;
+import io.sampo.shard.handle.ReplicaWrites;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.SchemaSource;
+import io.sampo.shard.residency.ReplicaSummary;
+import io.sampo.shard.residency.ResidencyGate;
+import io.sampo.shard.residency.ResidentEngine;
+import io.sampo.shard.residency.SettingsHash;
+import io.sampo.shard.wal.UpdateQueue;
+import io.sampo.shard.wal.WalApplyWorker;
+import io.sampo.shard.wal.WalDeltaReader;
+import io.sampo.shard.wal.WriteBackpressure;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.CollectionConfig;
@@ -23,13 +38,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The actor's thread calls {@link #started}, {@link #logged} and {@link #become}. The host's
  * thread calls the other methods that change the replica.
  */
-final class LocalReplica implements ReplicaHandle {
+public final class LocalReplica implements ReplicaHandle {
   /**
    * The services that all replicas of a peer share.
    *
    * @param executor runs the tasks that read files
    */
-  record Dependencies(
+  public record Dependencies(
       ReplicaListener listener,
       ReplicaHost host,
       ReadPolicy policy,
@@ -72,7 +87,7 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   /** Creates a replica whose engine is open, and has not replayed the WAL yet. */
-  static LocalReplica opened(
+  public static LocalReplica opened(
       ReplicaId id, ShardEngine engine, WalApplyWorker.Setup applying, Dependencies dependencies) {
     var replica = new LocalReplica(id, null, dependencies);
     replica.resident.install(engine, applying);
@@ -81,7 +96,8 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   /** Creates a replica that was closed when this peer stopped. */
-  static LocalReplica closed(ReplicaId id, ReplicaSummary summary, Dependencies dependencies) {
+  public static LocalReplica closed(
+      ReplicaId id, ReplicaSummary summary, Dependencies dependencies) {
     var replica = new LocalReplica(id, summary, dependencies);
     replica.status.serve();
     replica.status.skipArrival();
@@ -134,7 +150,7 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   /** Flushes the replica and summarizes it, with the configuration that its engine has. */
-  CompletionStage<ResidentEngine.Closable> prepareToClose(CollectionConfig config) {
+  public CompletionStage<ResidentEngine.Closable> prepareToClose(CollectionConfig config) {
     long used = resident.usedNanos();
     long settings = SettingsHash.of(config);
     stats.requireSettings(settings);
@@ -150,7 +166,7 @@ final class LocalReplica implements ReplicaHandle {
    * Closes the replica for requests, unless it has been used since it was prepared. If this returns
    * true, the caller must stop the actor, unload the engine and call {@link #unloaded}.
    */
-  boolean tryClose(ResidentEngine.Closable prepared) {
+  public boolean tryClose(ResidentEngine.Closable prepared) {
     return resident.tryClose(
         prepared,
         () -> {
@@ -165,13 +181,13 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   /** Drops all that the open replica held. */
-  void unloaded() {
+  public void unloaded() {
     resident.drop();
     log.rememberOnly(Objects.requireNonNull(resident.gate().summary()));
   }
 
   /** Publishes a closed replica's assignment. Its state reaches the WAL when it opens. */
-  void follow(LocalReplicaAssignment assignment) {
+  public void follow(LocalReplicaAssignment assignment) {
     stats.requireSettings(SettingsHash.of(assignment.config()));
     if (assignment.alone()) {
       status.markCaughtUp();
@@ -182,24 +198,24 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   /** Makes the actor compare its schema with the catalog's, if they may differ. */
-  void reconcile() {
+  public void reconcile() {
     if (stats.isOutdated()) {
       mailbox.drain();
     }
   }
 
   /** Holds back updates while the replica's files are replaced and its actor restarts. */
-  void pause() {
+  public void pause() {
     status.pause();
   }
 
   /** Called when the actor has stopped. Fails the requests left in its mailbox. */
-  void ended() {
+  public void ended() {
     mailbox.ended();
   }
 
   /** Rejects further updates and fails the queued ones. */
-  void close(Rejection cause) {
+  public void close(Rejection cause) {
     status.close();
     queue.failAll(cause);
     resident.gate().fail(cause);
@@ -207,28 +223,28 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   /** Returns true if the WAL has been replayed at least once, so that there is data to read. */
-  boolean hasServed() {
+  public boolean hasServed() {
     return mailbox.isAttached();
   }
 
   /** Completes when the replica is Active for the first time. */
-  CompletionStage<Void> active() {
+  public CompletionStage<Void> active() {
     return status.active();
   }
 
-  ReplicaId id() {
+  public ReplicaId id() {
     return id;
   }
 
-  ResidentEngine resident() {
+  public ResidentEngine resident() {
     return resident;
   }
 
-  ShardEngine engine() {
+  public ShardEngine engine() {
     return resident.engine();
   }
 
-  WalApplyWorker worker() {
+  public WalApplyWorker worker() {
     return resident.worker();
   }
 

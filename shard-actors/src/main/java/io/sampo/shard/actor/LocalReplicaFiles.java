@@ -1,6 +1,9 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.handle.ReplicaFiles;
+import io.sampo.shard.handle.ReplicaLog;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.residency.ResidentEngine;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,15 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.handle.ReplicaLog;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.residency.ReplicaSummary;
+import io.sampo.shard.residency.ResidentEngine;
+import io.sampo.shard.wal.WalDeltaReader;
 import io.sampo.storage.model.RejectedException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

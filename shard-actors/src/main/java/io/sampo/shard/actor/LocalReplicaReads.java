@@ -1,6 +1,8 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.handle.ReplicaReads;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.residency.ResidentEngine;
 import io.sampo.storage.shard.LocalShardReader;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

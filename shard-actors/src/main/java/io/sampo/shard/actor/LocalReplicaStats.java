@@ -1,7 +1,12 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.handle.ReplicaStats;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.SchemaSource;
+import io.sampo.shard.residency.ReplicaSummary;
+import io.sampo.shard.residency.ResidentEngine;
+import io.sampo.shard.residency.SettingsHash;
+import io.sampo.shard.wal.UpdateQueue;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;

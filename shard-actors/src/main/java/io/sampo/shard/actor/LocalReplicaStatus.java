@@ -1,6 +1,8 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.handle.ReplicaFreshness;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.residency.ResidentEngine;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.concurrent.CompletableFuture;

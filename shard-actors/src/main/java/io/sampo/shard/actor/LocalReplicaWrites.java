@@ -1,6 +1,8 @@
 package io.sampo.shard.actor;
 
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.handle.ReplicaWrites;
+import io.sampo.shard.handle.ReplicatedWriteFutures;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
@@ -8,6 +10,11 @@ import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.WriteCompletionFutures;
+import io.sampo.shard.residency.ReplicaSummary;
+import io.sampo.shard.residency.ResidentEngine;
+import io.sampo.shard.wal.PendingUpdate;
+import io.sampo.shard.wal.UpdateQueue;
+import io.sampo.shard.wal.WriteBackpressure;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ShardEngine;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.actor.ShardReplica.Command;
+import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.model.ReplicaCommand;
 import io.sampo.shard.model.ReplicaCommandResult;
@@ -10,6 +11,9 @@ import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTerms;
+import io.sampo.shard.wal.PendingUpdate;
+import io.sampo.shard.wal.UpdateQueue;
+import io.sampo.shard.wal.WalApplyWorker;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -35,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * with each flush ({@link FlushScheduler}) and the WAL is replayed from there, so no snapshot store
  * is needed.
  */
-final class ReplicaCommandHandler {
+public final class ReplicaCommandHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaCommandHandler.class);
 
   /** The effect that the replica's actor must carry out after a command. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** What a local replica needs of the actor that hosts it. Thread-safe and non-blocking. */
-interface ReplicaHost {
+public interface ReplicaHost {
   /** Asks for a closed replica to be opened, because a request waits for it. */
   void open(ReplicaId id);
 

@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  * The persistent actor of one shard replica. It replays the WAL, checks it against the segments,
  * and runs {@link ReplicaCommandHandler}.
  */
-final class ShardReplica
+public final class ShardReplica
     extends EventSourcedBehavior<ShardReplica.Command, ReplicaEvent, ReplicaFsmState> {
 
-  sealed interface Command {
+  public sealed interface Command {
     /** Signals that updates are waiting in the queue, or that the catalog's schema has changed. */
     record Drain() implements Command {}
 
@@ -113,7 +113,7 @@ final class ShardReplica
    *     a transfer will restore its data before it serves reads
    * @param onReplayFailed called if the WAL cannot be replayed; the actor must then be stopped
    */
-  static Behavior<Command> create(
+  public static Behavior<Command> create(
       LocalReplica replica,
       ReplicaSettings settings,
       boolean mayRestartEmpty,

@@ -2,6 +2,10 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
+import io.sampo.shard.wal.PendingUpdate;
+import io.sampo.shard.wal.UpdateChunkQueue;
+import io.sampo.shard.wal.UpdateQueue;
+import io.sampo.shard.wal.WalApplyWorker;
 import io.sampo.storage.model.Rejection;
 import java.time.InstantSource;
 import java.util.List;

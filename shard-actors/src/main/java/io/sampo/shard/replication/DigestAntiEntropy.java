@@ -1,8 +1,8 @@
 package io.sampo.shard.replication;
 
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;

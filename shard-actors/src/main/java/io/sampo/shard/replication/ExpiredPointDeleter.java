@@ -2,10 +2,10 @@ package io.sampo.shard.replication;
 
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaReads;
-import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaReads;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;

@@ -1,6 +1,6 @@
 package io.sampo.shard.replication;
 
-import io.sampo.shard.actor.ReplicaWrites;
+import io.sampo.shard.handle.ReplicaWrites;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaWriteRequest;

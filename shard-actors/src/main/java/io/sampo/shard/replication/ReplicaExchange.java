@@ -1,7 +1,7 @@
 package io.sampo.shard.replication;
 
 import io.sampo.runtime.Futures;
-import io.sampo.shard.actor.ReplicaLog;
+import io.sampo.shard.handle.ReplicaLog;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;

@@ -1,7 +1,7 @@
 package io.sampo.shard.replication;
 
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTag;

@@ -1,7 +1,7 @@
 package io.sampo.shard.replication;
 
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.sampo.shard.replication;
 
 import io.sampo.runtime.Futures;
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.storage.model.RejectedException;

@@ -2,10 +2,10 @@ package io.sampo.shard.replication;
 
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.ReplicaFreshness;
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.ReplicaStatus;
+import io.sampo.shard.handle.ReplicaFreshness;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaStatus;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ReplicaReadinessRule.CatchUpResponse;

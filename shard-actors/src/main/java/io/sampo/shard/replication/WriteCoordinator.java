@@ -2,9 +2,9 @@ package io.sampo.shard.replication;
 
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaStatus;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;

@@ -1,9 +1,9 @@
 package io.sampo.shard.replication;
 
 import io.sampo.runtime.Futures;
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaWrites;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaWrites;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteId;

@@ -3,6 +3,7 @@ package io.sampo.shard.actor;
 import static io.sampo.shard.actor.ReplicaFixture.ACTIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Replicator;

@@ -20,6 +20,7 @@ import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.Replicator;
 import io.sampo.shard.port.WriteCompletionFutures;
+import io.sampo.shard.wal.PendingUpdate;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import java.time.InstantSource;

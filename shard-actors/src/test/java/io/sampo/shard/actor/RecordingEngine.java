@@ -30,19 +30,19 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /** A fake shard engine that stores only point ids and can inject disk failures. */
-final class RecordingEngine implements ShardEngine {
-  final ConcurrentSkipListSet<PointId> ids = new ConcurrentSkipListSet<>();
+public final class RecordingEngine implements ShardEngine {
+  public final ConcurrentSkipListSet<PointId> ids = new ConcurrentSkipListSet<>();
   volatile long applied;
-  volatile long flushed;
-  volatile byte[] kept = new byte[0];
-  volatile boolean broken;
+  public volatile long flushed;
+  public volatile byte[] kept = new byte[0];
+  public volatile boolean broken;
   volatile boolean flushFails;
-  volatile long bugAt = -1;
-  volatile @Nullable Error error;
-  volatile boolean closed;
+  public volatile long bugAt = -1;
+  public volatile @Nullable Error error;
+  public volatile boolean closed;
 
   /** Returns the engine that reopening the same directory would give. */
-  RecordingEngine reopen() {
+  public RecordingEngine reopen() {
     var next = new RecordingEngine();
     next.ids.addAll(ids);
     next.applied = applied;
@@ -156,7 +156,7 @@ final class RecordingEngine implements ShardEngine {
   }
 
   /** Returns the sorted numeric ids, for assertions. */
-  List<Long> numbers() {
+  public List<Long> numbers() {
     var sorted = new TreeMap<Long, Boolean>();
     ids.forEach(id -> sorted.put(((PointId.Num) id).value(), true));
     return List.copyOf(sorted.keySet());

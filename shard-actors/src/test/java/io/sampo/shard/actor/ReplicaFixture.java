@@ -8,6 +8,10 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RetainedWalReader;
+import io.sampo.shard.wal.PendingUpdate;
+import io.sampo.shard.wal.WalApplyWorker;
+import io.sampo.shard.wal.WalDeltaReader;
+import io.sampo.shard.wal.WriteBackpressure;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
@@ -35,12 +39,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** A replica without its actor. Its worker runs only when the test requests it. */
-final class ReplicaFixture {
-  static final ReplicaId ID = new ReplicaId(new UUID(7, 7), new ShardId(0));
+public final class ReplicaFixture {
+  public static final ReplicaId ID = new ReplicaId(new UUID(7, 7), new ShardId(0));
   static final PeerId SELF = new PeerId(1);
 
   /** An Active replica whose only operation is that state change. */
-  static final ReplicaFsmState ACTIVE = ReplicaFsmState.NEW.after(1, ReplicaState.ACTIVE);
+  public static final ReplicaFsmState ACTIVE = ReplicaFsmState.NEW.after(1, ReplicaState.ACTIVE);
 
   final RecordingEngine engine = new RecordingEngine();
   final List<ReplicaId> lacking = new ArrayList<>();
@@ -98,7 +102,7 @@ final class ReplicaFixture {
   }
 
   /** Returns the configuration of a collection without vectors. */
-  static CollectionConfig config() {
+  public static CollectionConfig config() {
     return new CollectionConfig(
         new CollectionParams(VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null),
         HnswConfig.DEFAULTS,
@@ -110,7 +114,7 @@ final class ReplicaFixture {
   }
 
   /** An operation history that retains nothing. */
-  static final class NoHistory implements RetainedWalReader {
+  public static final class NoHistory implements RetainedWalReader {
     @Override
     public long firstRetained(String persistenceId) {
       return Long.MAX_VALUE;

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
+import io.sampo.shard.residency.SettingsHash;
+import io.sampo.shard.wal.PendingUpdate;
+import io.sampo.shard.wal.UpdateQueue;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;

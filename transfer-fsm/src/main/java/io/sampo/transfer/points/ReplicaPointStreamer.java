@@ -1,8 +1,8 @@
 package io.sampo.transfer.points;
 
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.core.UpdatedPointIdExtractor;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.replication.PerKeyTaskQueue;

@@ -11,7 +11,7 @@ import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.runtime.Futures;
-import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.control.catalog.CatalogCodec;
-import io.sampo.shard.actor.ReplicaStateCodec;
+import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;

@@ -18,7 +18,7 @@ import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;

@@ -3,7 +3,7 @@ package io.sampo.cluster.backup.restore;
 import io.sampo.cluster.backup.snapshot.JsonMemoryEstimator;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
-import io.sampo.shard.actor.ReplicaStateCodec;
+import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.storage.engine.ShardImage;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ValidatedShardSnapshot;

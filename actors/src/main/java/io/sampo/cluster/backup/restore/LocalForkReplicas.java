@@ -3,7 +3,7 @@ package io.sampo.cluster.backup.restore;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
-import io.sampo.shard.actor.ReplicaLog;
+import io.sampo.shard.handle.ReplicaLog;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;

@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
-import io.sampo.shard.actor.ReplicaStatus;
+import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;

@@ -14,7 +14,7 @@ import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.PerKeyTaskQueue;

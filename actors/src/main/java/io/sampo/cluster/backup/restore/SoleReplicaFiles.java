@@ -2,7 +2,7 @@ package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
-import io.sampo.shard.actor.ReplicaStateCodec;
+import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;

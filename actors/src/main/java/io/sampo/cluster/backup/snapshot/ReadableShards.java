@@ -4,7 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
-import io.sampo.shard.actor.ReplicaStateCodec;
+import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.storage.engine.ValidatedShardSnapshot;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;

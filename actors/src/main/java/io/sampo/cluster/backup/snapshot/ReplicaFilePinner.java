@@ -2,9 +2,9 @@ package io.sampo.cluster.backup.snapshot;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
-import io.sampo.shard.actor.ReplicaFiles;
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.handle.ReplicaFiles;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;

@@ -23,7 +23,7 @@ import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;

@@ -8,7 +8,7 @@ import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.routing.SilentPeerException;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.runtime.Futures;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.CollectionInfo;

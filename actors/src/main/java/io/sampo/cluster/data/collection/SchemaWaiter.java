@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.SchemaProgress;
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;

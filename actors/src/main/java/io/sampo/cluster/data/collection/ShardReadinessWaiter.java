@@ -3,7 +3,7 @@ package io.sampo.cluster.data.collection;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;

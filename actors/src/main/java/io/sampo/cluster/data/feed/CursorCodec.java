@@ -2,7 +2,7 @@ package io.sampo.cluster.data.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;

@@ -1,9 +1,9 @@
 package io.sampo.cluster.data.feed;
 
-import io.sampo.shard.actor.HistorySearch;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.wal.HistorySearch;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;

@@ -2,10 +2,10 @@ package io.sampo.cluster.data.feed;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
-import io.sampo.shard.actor.HistorySearch;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.wal.HistorySearch;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;

@@ -4,7 +4,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.catalog.RetiredShard;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
-import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.ShardId;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.feed;
 
-import io.sampo.shard.actor.HistorySearch;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.wal.HistorySearch;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;

@@ -2,7 +2,7 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.FreeDiskSpaceProvider;

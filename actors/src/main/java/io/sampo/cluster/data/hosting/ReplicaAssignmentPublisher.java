@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.actor.LocalReplicaAssignment;
-import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;

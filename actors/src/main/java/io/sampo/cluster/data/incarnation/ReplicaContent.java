@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.incarnation;
 
-import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.HlcPhysicalClock;
+import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;

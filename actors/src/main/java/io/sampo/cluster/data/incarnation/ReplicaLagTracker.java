@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;

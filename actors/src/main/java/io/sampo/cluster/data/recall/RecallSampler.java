@@ -6,7 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.settings.NodeConfig;
-import io.sampo.shard.actor.ReplicaReads;
+import io.sampo.shard.handle.ReplicaReads;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.NoOpHardwareUsageCounter;

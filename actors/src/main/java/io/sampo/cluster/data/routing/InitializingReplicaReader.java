@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.routing;
 
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.routing;
 
-import io.sampo.shard.actor.ReceiptCodec;
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.codec.ReceiptCodec;
+import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.routing;
 
-import io.sampo.shard.actor.ReplicaStatus;
+import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 

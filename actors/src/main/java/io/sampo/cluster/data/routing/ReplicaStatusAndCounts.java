@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.routing;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sampo.shard.actor.ReplicaStats;
+import io.sampo.shard.handle.ReplicaStats;
 import io.sampo.storage.model.CollectionInfo.Status;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.routing;
 
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.model.PeerId;
 import java.util.UUID;
 

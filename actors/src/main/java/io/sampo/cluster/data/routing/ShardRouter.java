@@ -2,8 +2,8 @@ package io.sampo.cluster.data.routing;
 
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
+import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;

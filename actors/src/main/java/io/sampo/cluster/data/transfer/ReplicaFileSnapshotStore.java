@@ -2,8 +2,8 @@ package io.sampo.cluster.data.transfer;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.storage.engine.ImageSource.Chunk;

@@ -11,7 +11,7 @@ import io.sampo.cluster.api.upkeep.Issue.UnopenableShard;
 import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;

@@ -3,7 +3,7 @@ package io.sampo.cluster.data.write;
 import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.RoutingTable;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
 import io.sampo.storage.model.PeerId;

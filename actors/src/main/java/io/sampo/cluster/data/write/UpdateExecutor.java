@@ -9,7 +9,7 @@ import io.sampo.cluster.data.read.RequestVectorValidator;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.UpdateSelections;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
-import io.sampo.shard.actor.WriteBackpressure;
+import io.sampo.shard.wal.WriteBackpressure;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;

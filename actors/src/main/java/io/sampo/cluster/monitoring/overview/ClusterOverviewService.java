@@ -17,7 +17,7 @@ import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.data.routing.PeerReadLatencyReport;
 import io.sampo.cluster.monitoring.diagnostics.SingleFlight;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;

@@ -7,7 +7,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.routing.RemoteShardClient;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;

@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
-import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;

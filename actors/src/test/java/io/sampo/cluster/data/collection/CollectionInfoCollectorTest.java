@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
-import io.sampo.shard.actor.RegistryFixture;
+import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.CollectionInfo;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.lang.reflect.Proxy;

@@ -15,7 +15,7 @@ import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.admission.Admission;
 import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
-import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;

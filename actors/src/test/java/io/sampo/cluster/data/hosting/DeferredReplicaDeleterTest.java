@@ -16,7 +16,7 @@ import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
-import io.sampo.shard.actor.RegistryFixture;
+import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;

@@ -1,11 +1,11 @@
 package io.sampo.cluster.data.routing;
 
-import io.sampo.shard.actor.ReplicaFiles;
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaLog;
-import io.sampo.shard.actor.ReplicaReads;
-import io.sampo.shard.actor.ReplicaWrites;
-import io.sampo.shard.actor.ReplicatedWriteFutures;
+import io.sampo.shard.handle.ReplicaFiles;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaLog;
+import io.sampo.shard.handle.ReplicaReads;
+import io.sampo.shard.handle.ReplicaWrites;
+import io.sampo.shard.handle.ReplicatedWriteFutures;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.port.WriteCompletionFutures;

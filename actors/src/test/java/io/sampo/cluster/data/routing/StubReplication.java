@@ -3,7 +3,7 @@ package io.sampo.cluster.data.routing;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.actor.RegistryFixture;
+import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicaSetTracker;

@@ -11,7 +11,7 @@ import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
-import io.sampo.shard.actor.RegistryFixture;
+import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;

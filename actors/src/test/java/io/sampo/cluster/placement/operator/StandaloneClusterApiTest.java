@@ -11,7 +11,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
-import io.sampo.shard.actor.RegistryFixture;
+import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.CollectionConfig;

@@ -9,7 +9,7 @@ import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.actor.ReceiptCodec;
+import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.shard.actor.ReceiptCodec;
+import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.WriteTag;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sampo.cluster.data.routing.Handover;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
-import io.sampo.shard.actor.ReceiptCodec;
+import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.model.WriteId;
 import io.sampo.shard.model.WriteOptions.Ordering;
 import io.sampo.storage.model.PeerId;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;

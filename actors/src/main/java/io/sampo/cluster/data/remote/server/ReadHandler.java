@@ -5,7 +5,7 @@ import io.sampo.cluster.data.remote.codec.RequestEnvelope;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.routing.ReplicaNotServingException;
 import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
-import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ProfileStep;

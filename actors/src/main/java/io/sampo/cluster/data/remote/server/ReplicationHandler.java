@@ -7,7 +7,7 @@ import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
 import io.sampo.cluster.data.routing.SchemaProgress;
 import io.sampo.cluster.data.write.InternalWriteService;
-import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WalDelta;

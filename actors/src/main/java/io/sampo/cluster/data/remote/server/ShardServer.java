@@ -21,7 +21,7 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.memory.MemoryBudget;

@@ -3,7 +3,7 @@ package io.sampo.cluster.data.remote.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.RegistryFixture;
+import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;

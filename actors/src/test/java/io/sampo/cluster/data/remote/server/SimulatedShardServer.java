@@ -16,7 +16,7 @@ import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ReplicationComponents;

@@ -1,0 +1,116 @@
+package io.sampo.shard.codec;
+
+import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.model.ReplicaEvent.Adopted;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
+import io.sampo.shard.model.ReplicaEvent.StateChanged;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.WriteTag;
+import io.sampo.storage.journal.ReplayedEvent;
+import io.sampo.storage.operation.OperationCodec;
+import java.nio.BufferOverflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import org.apache.pekko.serialization.ByteBufferSerializer;
+import org.apache.pekko.serialization.SerializerWithStringManifest;
+
+/**
+ * Pekko serializer for replica events in the WAL. Operations are written directly into the
+ * journal's buffer. The serializer manifest identifies the event type: {@code o} is an operation,
+ * {@code t} one that follows its tag, {@code s} a state change, {@code a} a version vector merged
+ * from another replica, and {@code n} a restart without data.
+ */
+public final class ReplicaEventSerializer extends SerializerWithStringManifest
+    implements ByteBufferSerializer, ReplayedEvent.Deferring {
+  private static final int IDENTIFIER = 7_301;
+  private static final String OPERATION = "o";
+  private static final String TAGGED_OPERATION = "t";
+  private static final String STATE = "s";
+  private static final String ADOPTED = "a";
+  private static final String RESTARTED_EMPTY = "n";
+  private static final int FIRST_BUFFER_BYTES = 1 << 16;
+
+  @Override
+  public int identifier() {
+    return IDENTIFIER;
+  }
+
+  @Override
+  public String manifest(Object event) {
+    return switch ((ReplicaEvent) event) {
+      case OperationLogged logged ->
+          logged.tag().equals(WriteTag.NONE) ? OPERATION : TAGGED_OPERATION;
+      case StateChanged _ -> STATE;
+      case Adopted _ -> ADOPTED;
+      case RestartedEmpty _ -> RESTARTED_EMPTY;
+    };
+  }
+
+  @Override
+  public byte[] toBinary(Object event) {
+    int size = FIRST_BUFFER_BYTES;
+    while (true) {
+      var buffer = ByteBuffer.allocate(size);
+      try {
+        toBinary(event, buffer);
+        return Arrays.copyOf(buffer.array(), buffer.position());
+      } catch (BufferOverflowException _) {
+        size = Math.multiplyExact(size, 4);
+      }
+    }
+  }
+
+  @Override
+  public void toBinary(Object event, ByteBuffer buffer) {
+    switch ((ReplicaEvent) event) {
+      case OperationLogged(var operation, var stamp, var update, var tag) -> {
+        if (!tag.equals(WriteTag.NONE)) {
+          ReceiptCodec.putTag(buffer.order(ByteOrder.LITTLE_ENDIAN), tag);
+        }
+        OperationCodec.write(update, stamp, operation, buffer);
+      }
+      case StateChanged(var operation, var from, var to) ->
+          buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation).put(from.code()).put(to.code());
+      case RestartedEmpty(var operation) ->
+          buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation);
+      case Adopted(var operation, var versionVector, var latestHlt) -> {
+        buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation).putLong(latestHlt);
+        VersionVectorCodec.put(buffer, versionVector);
+      }
+    }
+  }
+
+  @Override
+  public Object fromBinary(byte[] bytes, String manifest) {
+    return fromBinary(ByteBuffer.wrap(bytes), manifest);
+  }
+
+  @Override
+  public Object fromBinary(ByteBuffer buffer, String manifest) {
+    return switch (manifest) {
+      case OPERATION, TAGGED_OPERATION -> {
+        var tag =
+            manifest.equals(OPERATION)
+                ? WriteTag.NONE
+                : ReceiptCodec.readTag(buffer.order(ByteOrder.LITTLE_ENDIAN));
+        var logged = OperationCodec.read(buffer);
+        yield new OperationLogged(logged.number(), logged.stamp(), logged.operation(), tag);
+      }
+      case STATE -> {
+        buffer.order(ByteOrder.LITTLE_ENDIAN);
+        yield new StateChanged(
+            buffer.getLong(), ReplicaState.ofCode(buffer.get()), ReplicaState.ofCode(buffer.get()));
+      }
+      case ADOPTED -> {
+        buffer.order(ByteOrder.LITTLE_ENDIAN);
+        long operation = buffer.getLong();
+        long latestHlt = buffer.getLong();
+        yield new Adopted(operation, VersionVectorCodec.read(buffer), latestHlt);
+      }
+      case RESTARTED_EMPTY -> new RestartedEmpty(buffer.order(ByteOrder.LITTLE_ENDIAN).getLong());
+      default -> throw new IllegalArgumentException("unknown kind of replica event: " + manifest);
+    };
+  }
+}

@@ -1,0 +1,18 @@
+package io.sampo.shard.handle;
+
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.nio.file.Path;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** The files of a local replica, which are closed while it is idle. Thread-safe. */
+public interface ReplicaFiles {
+  /** Opens the replica, and keeps it open until the result of {@code work} completes. */
+  <T> CompletionStage<T> whileOpen(Supplier<CompletionStage<T>> work);
+
+  /** Takes a point-in-time copy of the shard's files in {@code folder}, with all logged writes. */
+  CompletionStage<ShardSnapshotFiles> freeze(Path folder);
+
+  /** Opens the replica, and rewrites the segments that hold any deleted or overwritten data. */
+  CompletionStage<Void> vacuum();
+}

@@ -1,0 +1,40 @@
+package io.sampo.shard.hosting;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import java.util.Objects;
+
+/** Why a replica's files cannot be opened or its WAL cannot be replayed. */
+record ReplicaOpenFailure(Throwable cause) {
+  static final String SUPERSEDED =
+      "its data predates a restore, a promotion or a re-creation of the shard, and will be replaced from another replica";
+
+  static RuntimeException superseded() {
+    return new IllegalStateException(SUPERSEDED);
+  }
+
+  /** Returns true if the disk is full, which does not mean that the files are damaged. */
+  boolean isDiskFull() {
+    return cause instanceof StorageException e && e.failure() instanceof StorageFailure.DiskFull;
+  }
+
+  /**
+   * Returns true if the failure may be transient, such as a full disk, too many open files or an
+   * unavailable volume.
+   */
+  boolean mayBeTransient() {
+    return cause instanceof StorageException e && !(e.failure() instanceof StorageFailure.Corrupt);
+  }
+
+  /** Returns the cause as one line. */
+  String reason() {
+    return Objects.requireNonNullElse(cause.getMessage(), cause.toString())
+        .replaceAll("\\R\\s*", " ");
+  }
+
+  /** Returns the message for clients, the log and {@code /issues}. */
+  String message(ReplicaId id) {
+    return "shard %s is set aside because it cannot be opened: %s".formatted(id.shard(), reason());
+  }
+}

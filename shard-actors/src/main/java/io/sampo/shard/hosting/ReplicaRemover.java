@@ -1,0 +1,97 @@
+package io.sampo.shard.hosting;
+
+import io.sampo.shard.handle.ReplicaStatus;
+import io.sampo.shard.hosting.LocalReplicaManager.Event;
+import io.sampo.shard.hosting.ReplicaLifecycleState.Stage;
+import io.sampo.shard.residency.ResidencyScheduler;
+import io.sampo.storage.model.Rejection;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.event.Level;
+
+/**
+ * Takes replicas without an actor out of service: until the next attempt to open them, until they
+ * are recovered, or for good. It owns the timers of those attempts. Only the replica manager's
+ * thread may use it.
+ */
+record ReplicaRemover(
+    ActorContext<LocalReplicaManager.Command> context,
+    TimerScheduler<LocalReplicaManager.Command> timers,
+    LocalReplicaManager.Setup setup,
+    ResidencyScheduler scheduler) {
+  static final Rejection REMOVED = new Rejection.ShardUnavailable("the shard was removed");
+
+  /**
+   * Takes a replica that failed to open out of service, and retries if the cause may be transient.
+   * As an exception, a replica that was already serving when the disk filled up keeps serving
+   * reads.
+   */
+  void cannotOpen(ReplicaLifecycleState replica, Throwable cause) {
+    var id = replica.id();
+    var failure = new ReplicaOpenFailure(cause);
+    context.getLog().debug("cannot open {}", replica.desired().folder(), cause);
+    replica.failure(cause);
+    if (failure.isDiskFull() && setup.registry().hasServed(id)) {
+      context.getLog().warn("cannot reopen {}: {}", replica.desired().folder(), failure.reason());
+      retryLater(replica);
+    } else {
+      if (failure.mayBeTransient() || replica.isCleared()) {
+        retryLater(replica);
+      }
+      setAside(replica, failure.message(id));
+    }
+    // Fail the waiting callers last, so that they find the replica already out of service.
+    replica.fail(cause);
+  }
+
+  /**
+   * Takes the replica out of service: it rejects all requests with {@code why}. Its damaged files
+   * are removed only when it is being recovered from another replica or a snapshot.
+   */
+  void setAside(ReplicaLifecycleState replica, String why) {
+    var desired = replica.desired();
+    if (setup.registry().isSuperseded(desired.id())) {
+      replica.supersede(setup.registry().incarnation(desired.id()));
+    }
+    if (setup.recoveryMode().isEmpty() && replica.mayClear()) {
+      replica.clear();
+      context.getLog().info("Recreating the replica in {}", desired.folder());
+      remove(replica);
+      return;
+    }
+    replica.enter(Stage.LEFT_OUT);
+    var known = setup.registry().find(desired.id()).flatMap(ReplicaStatus::damage);
+    if (!known.equals(Optional.of(why))) {
+      // A restore supersedes the other replicas of its shards, which is no fault.
+      var level = setup.registry().isSuperseded(desired.id()) ? Level.INFO : Level.WARN;
+      context.getLog().atLevel(level).log("Not opening replica {}: {}", desired.folder(), why);
+    }
+    setup.registry().setAside(desired.id(), new DamagedReplicaPlaceholder(desired.state(), why));
+  }
+
+  void retryLater(ReplicaLifecycleState replica) {
+    timers.startSingleTimer(replica.id(), new Event.Retry(replica.id()), replica.nextBackoff());
+  }
+
+  /** Unregisters the replica, and deletes its WAL and its files. */
+  void remove(ReplicaLifecycleState replica) {
+    replica.enter(Stage.REMOVING);
+    var id = replica.id();
+    timers.cancel(id);
+    scheduler.remove(id);
+    setup.registry().remove(id, REMOVED);
+    setup.settings().truncation().truncate(id.persistenceId(), Long.MAX_VALUE);
+    var folder = replica.desired().folder();
+    context.pipeToSelf(
+        CompletableFuture.runAsync(
+            () -> {
+              setup.engines().forget(id);
+              setup.engines().claim(folder, id.collection());
+              setup.engines().remove(folder);
+            },
+            setup.opens()),
+        (_, failure) -> new Event.Removed(id, failure));
+  }
+}

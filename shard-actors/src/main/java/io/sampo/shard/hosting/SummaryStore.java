@@ -1,0 +1,94 @@
+package io.sampo.shard.hosting;
+
+import io.sampo.shard.actor.LocalReplicaAssignment;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.residency.ReplicaSummary;
+import io.sampo.shard.residency.SettingsHash;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.segment.VectorIndexPolicy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stores the summaries of closed replicas beside their files. Methods block. */
+record SummaryStore(LocalReplicaManager.Setup setup) {
+  private static final Logger LOG = LoggerFactory.getLogger(SummaryStore.class);
+
+  /** Never fails, since a replica without a summary only opens at the next start. */
+  void write(LocalReplicaAssignment replica, ReplicaSummary summary) {
+    write(replica, new ReplicaSummary.Stored(summary, setup.registry().incarnation(replica.id())));
+  }
+
+  private void write(LocalReplicaAssignment replica, ReplicaSummary.Stored stored) {
+    try {
+      setup
+          .engines()
+          .writeSummary(
+              replica.folder(), stored.summary().encode(replica.id(), stored.incarnation()));
+    } catch (StorageException e) {
+      LOG.debug("Cannot store the summary of {}: {}", replica.folder(), e.failure().describe());
+    }
+  }
+
+  /** Returns the summaries of those replicas whose WAL ends where the summary does. */
+  Map<ReplicaId, ReplicaSummary.Stored> read(List<LocalReplicaAssignment> replicas) {
+    var found = new HashMap<ReplicaId, ReplicaSummary.Stored>();
+    for (var replica : replicas) {
+      var id = replica.id();
+      setup
+          .engines()
+          .readSummary(replica.folder())
+          .flatMap(bytes -> ReplicaSummary.decode(id, bytes))
+          .filter(
+              stored ->
+                  stored.summary().lastOperation()
+                      == setup.settings().history().lastLogged(id.persistenceId()))
+          .flatMap(
+              stored ->
+                  stored.summary().hasSchema() ? Optional.of(stored) : upgrade(replica, stored))
+          .ifPresent(stored -> found.put(id, stored));
+    }
+    return found;
+  }
+
+  /** Completes and stores a summary of 0.3.0, without opening its replica. */
+  private Optional<ReplicaSummary.Stored> upgrade(
+      LocalReplicaAssignment replica, ReplicaSummary.Stored old) {
+    long settings =
+        mayLackSettings(old.summary(), replica.config())
+            ? SettingsHash.UNKNOWN
+            : SettingsHash.of(replica.config());
+    var upgraded =
+        setup
+            .engines()
+            .readSchema(replica.folder())
+            .map(
+                schema ->
+                    new ReplicaSummary.Stored(
+                        old.summary().with(schema, settings), old.incarnation()));
+    upgraded.ifPresent(stored -> write(replica, stored));
+    return upgraded;
+  }
+
+  /**
+   * Returns true if a change of settings that the replica may have missed would give it work: it
+   * has or needs a graph, or points should expire and it knows of none that does.
+   */
+  private static boolean mayLackSettings(ReplicaSummary summary, CollectionConfig config) {
+    var info = summary.info();
+    long threshold = new VectorIndexPolicy(config).indexingBytes();
+    boolean hasGraph =
+        summary.stats().segments().stream()
+            .flatMap(segment -> segment.vectors().values().stream())
+            .anyMatch(vectors -> vectors.graph() != null);
+    return hasGraph
+        || (threshold > 0 && info.vectorBytes() >= threshold)
+        || (config.settings().expiry().isPresent()
+            && info.points() > 0
+            && summary.earliestDatetimeMicros() == Long.MAX_VALUE);
+  }
+}

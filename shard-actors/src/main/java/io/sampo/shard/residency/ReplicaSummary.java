@@ -1,0 +1,199 @@
+package io.sampo.shard.residency;
+
+import io.sampo.shard.codec.VersionVectorCodec;
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaPosition;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.ShardSchema;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.operation.OperationCodec;
+import io.sampo.storage.shard.OptimizerReport;
+import io.sampo.storage.shard.ShardComponentMemoryUsage;
+import io.sampo.storage.shard.ShardComponentMemoryUsage.Kind;
+import io.sampo.storage.shard.ShardInfo;
+import io.sampo.storage.shard.ShardStats;
+import io.sampo.storage.shard.ShardStatusAndSize;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * What a peer knows of a closed replica. It is also stored beside the replica's files, so that a
+ * start need not open them.
+ *
+ * @param lastOperation the sequence number of the last WAL event; a later one outdates the summary
+ * @param earliestDatetimeMicros a lower bound of the datetimes by which the points expire
+ * @param details the encoded info and statistics, which take a fraction of the heap in this form
+ * @param encodedSchema the vectors and payload indexes; empty in a summary of 0.3.0
+ * @param settings the {@link SettingsHash} of the configuration that the replica last had
+ */
+public record ReplicaSummary(
+    long lastOperation,
+    ReplicaPosition position,
+    long earliestDatetimeMicros,
+    ShardStatusAndSize size,
+    byte[] details,
+    byte[] encodedSchema,
+    long settings) {
+
+  /** A summary as it is stored, with the shard incarnation of the replica's files. */
+  public record Stored(ReplicaSummary summary, long incarnation) {}
+
+  private static final byte FORMAT = 2;
+  private static final byte FORMAT_WITHOUT_SCHEMA = 1;
+
+  /** Covers the fields of a fixed size. */
+  private static final int HEADER_BYTES = 128;
+
+  static ReplicaSummary of(
+      ReplicaFsmState state,
+      long earliestDatetimeMicros,
+      ShardInfo info,
+      ShardStats stats,
+      ShardSchema schema,
+      long settings) {
+    return new ReplicaSummary(
+        state.lastOperation(),
+        state.position(),
+        earliestDatetimeMicros,
+        info.summary(),
+        ShardStatsCodec.write(info, stats.segments()),
+        encode(schema),
+        settings);
+  }
+
+  private static byte[] encode(ShardSchema schema) {
+    return OperationCodec.toBytes(new UpdateOperation.SetSchema(schema), Stamp.BEGINNING, 0);
+  }
+
+  public boolean hasSchema() {
+    return encodedSchema.length > 0;
+  }
+
+  public ShardSchema schema() {
+    var logged = OperationCodec.read(ByteBuffer.wrap(encodedSchema));
+    return ((UpdateOperation.SetSchema) logged.operation()).schema();
+  }
+
+  public ReplicaSummary with(ShardSchema schema, long otherSettings) {
+    return new ReplicaSummary(
+        lastOperation,
+        position,
+        earliestDatetimeMicros,
+        size,
+        details,
+        encode(schema),
+        otherSettings);
+  }
+
+  public ShardInfo info() {
+    return ShardStatsCodec.readInfo(details);
+  }
+
+  /** Returns the statistics without totals. */
+  public ShardStats stats() {
+    var segments = ShardStatsCodec.readSegments(details);
+    var idle =
+        segments.stream()
+            .map(one -> new OptimizerReport.SegmentSize(one.number(), one.points()))
+            .toList();
+    return new ShardStats(
+        0,
+        ShardStats.Optimizations.NONE,
+        segments,
+        ShardStats.Usage.NONE,
+        new OptimizerReport(List.of(), List.of(), List.of(), idle));
+  }
+
+  /** Returns the disk usage. Indexes count towards the id tracker, and nothing is in memory. */
+  public List<ShardComponentMemoryUsage> memoryUsage() {
+    var parts = Stream.<ShardComponentMemoryUsage>builder();
+    for (var segment : ShardStatsCodec.readSegments(details)) {
+      long rest = segment.diskBytes() - segment.payloadBytes();
+      parts.add(onDisk(Kind.PAYLOAD, "", segment.payloadBytes()));
+      for (var named : segment.vectors().entrySet()) {
+        var vectors = named.getValue();
+        parts.add(
+            onDisk(
+                vectors.isSparse() ? Kind.SPARSE_VECTORS : Kind.VECTORS,
+                named.getKey(),
+                vectors.bytes()));
+        rest -= vectors.bytes();
+      }
+      parts.add(onDisk(Kind.ID_TRACKER, "", Math.max(0, rest)));
+    }
+    return ShardComponentMemoryUsage.sum(parts.build());
+  }
+
+  private static ShardComponentMemoryUsage onDisk(Kind kind, String name, long bytes) {
+    return new ShardComponentMemoryUsage(
+        kind, name, new ShardComponentMemoryUsage.Usage(bytes, 0, 0, 0));
+  }
+
+  public byte[] encode(ReplicaId id, long incarnation) {
+    var vector = position.versionVector();
+    var out =
+        ByteBuffer.allocate(
+                HEADER_BYTES
+                    + VersionVectorCodec.size(vector)
+                    + encodedSchema.length
+                    + details.length)
+            .order(ByteOrder.LITTLE_ENDIAN);
+    out.putInt(0)
+        .put(FORMAT)
+        .putLong(id.collection().getMostSignificantBits())
+        .putLong(id.collection().getLeastSignificantBits())
+        .putLong(incarnation);
+    out.putLong(lastOperation).putLong(position.latestHlt());
+    VersionVectorCodec.put(out, vector);
+    out.putLong(earliestDatetimeMicros);
+    ShardStatsCodec.putText(out, size.status().name());
+    out.putLong(size.points()).putLong(size.bytes());
+    out.putLong(settings).putInt(encodedSchema.length).put(encodedSchema).put(details);
+    var bytes = Arrays.copyOf(out.array(), out.position());
+    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(checksum(bytes));
+    return bytes;
+  }
+
+  /** Returns empty if the bytes are torn, of another format, or of another collection. */
+  public static Optional<Stored> decode(ReplicaId id, byte[] bytes) {
+    var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    if (bytes.length <= Integer.BYTES || in.getInt() != checksum(bytes)) {
+      return Optional.empty();
+    }
+    byte format = in.get();
+    if ((format != FORMAT && format != FORMAT_WITHOUT_SCHEMA)
+        || !new UUID(in.getLong(), in.getLong()).equals(id.collection())) {
+      return Optional.empty();
+    }
+    long incarnation = in.getLong();
+    long lastOperation = in.getLong();
+    long latestHlt = in.getLong();
+    var position = new ReplicaPosition(VersionVectorCodec.read(in), latestHlt);
+    long earliest = in.getLong();
+    var size =
+        new ShardStatusAndSize(
+            CollectionInfo.Status.valueOf(ShardStatsCodec.getText(in)), in.getLong(), in.getLong());
+    long settings = format == FORMAT ? in.getLong() : SettingsHash.UNKNOWN;
+    var schema = new byte[format == FORMAT ? in.getInt() : 0];
+    in.get(schema);
+    var details = Arrays.copyOfRange(bytes, in.position(), bytes.length);
+    return Optional.of(
+        new Stored(
+            new ReplicaSummary(lastOperation, position, earliest, size, details, schema, settings),
+            incarnation));
+  }
+
+  private static int checksum(byte[] bytes) {
+    var crc = new CRC32C();
+    crc.update(bytes, Integer.BYTES, bytes.length - Integer.BYTES);
+    return (int) crc.getValue();
+  }
+}
