@@ -67,9 +67,7 @@ final class FullScrape {
     var registry = KamonMetricsRegistry.start();
     registry.beforeEach(new NodeMetrics(registry.instruments())::refresh);
     var _ = new TraceMetrics(registry.instruments());
-    var memory = new MemoryMetrics(registry.instruments());
-    memory.watch(MemoryBudget.unlimited());
-    memory.refresh();
+    new MemoryMetrics(registry.instruments(), MemoryBudget.unlimited()).refresh();
     new InferenceMetrics(registry.instruments()).register("local");
     return NodeMetricsRenderer.of(view, names, false, "")
         + registry.text(

@@ -7,17 +7,18 @@ import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.journal.JournalMetrics;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.MemoryMetrics;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import kamon.metric.Counter;
 import kamon.metric.Gauge;
 import kamon.metric.MetricBuilding;
-import org.jspecify.annotations.Nullable;
 
 /** A node's Kamon instruments. Recording takes no lock and does not allocate. */
 public final class NodeMetrics {
+  private final MetricBuilding kamon;
   private final JournalMetrics journal;
   private final RaftMetrics raft;
   private final TransferMetrics transfers;
-  private final MemoryMetrics memory;
   private final InferenceMetrics inference;
   private final Counter controlPlaneRestarts;
   private final Counter differences;
@@ -27,16 +28,15 @@ public final class NodeMetrics {
   private final Gauge replicasOpen;
   private final Gauge replicasClosed;
   private final Counter replicaClosings;
-  private volatile @Nullable NodeExecutors executors;
-  private volatile @Nullable ReplicaRegistry replicas;
+  private final List<Runnable> samplers = new CopyOnWriteArrayList<>();
   private long reportedClosings;
 
   /** Registers the instruments with {@code kamon}, or reuses existing ones. */
   public NodeMetrics(MetricBuilding kamon) {
+    this.kamon = kamon;
     journal = new JournalMetrics(kamon);
     raft = new RaftMetrics(kamon);
     transfers = new TransferMetrics(kamon);
-    memory = new MemoryMetrics(kamon);
     inference = new InferenceMetrics(kamon);
     controlPlaneRestarts =
         kamon
@@ -109,29 +109,27 @@ public final class NodeMetrics {
   }
 
   void watch(NodeExecutors threads, MemoryBudget budget) {
-    memory.watch(budget);
-    executors = threads;
+    samplers.add(new MemoryMetrics(kamon, budget)::refresh);
+    samplers.add(
+        () -> {
+          readsQueued.update(threads.readsQueued());
+          readsRunning.update(threads.readsRunning());
+        });
   }
 
   void watch(ReplicaRegistry registry) {
-    replicas = registry;
+    samplers.add(
+        () -> {
+          var counts = registry.counts();
+          replicasOpen.update(counts.open());
+          replicasClosed.update(counts.closed());
+          replicaClosings.increment(counts.closings() - reportedClosings);
+          reportedClosings = counts.closings();
+        });
   }
 
   /** Samples the gauges. Call it before each scrape. */
   public synchronized void refresh() {
-    memory.refresh();
-    var registry = replicas;
-    if (registry != null) {
-      var counts = registry.counts();
-      replicasOpen.update(counts.open());
-      replicasClosed.update(counts.closed());
-      replicaClosings.increment(counts.closings() - reportedClosings);
-      reportedClosings = counts.closings();
-    }
-    var threads = executors;
-    if (threads != null) {
-      readsQueued.update(threads.readsQueued());
-      readsRunning.update(threads.readsRunning());
-    }
+    samplers.forEach(Runnable::run);
   }
 }

@@ -4,7 +4,6 @@ import kamon.metric.Counter;
 import kamon.metric.Gauge;
 import kamon.metric.Metric;
 import kamon.metric.MetricBuilding;
-import org.jspecify.annotations.Nullable;
 
 /** Publishes the state of a {@link MemoryBudget}, which it reads before each scrape. */
 public final class MemoryMetrics {
@@ -12,10 +11,11 @@ public final class MemoryMetrics {
   private final Metric.Gauge used;
   private final Gauge waiting;
   private final Counter rejections;
-  private @Nullable MemoryBudget budget;
+  private final MemoryBudget budget;
   private long publishedRejections;
 
-  public MemoryMetrics(MetricBuilding kamon) {
+  public MemoryMetrics(MetricBuilding kamon, MemoryBudget budget) {
+    this.budget = budget;
     limit =
         kamon.gauge("sampo_memory_budget_bytes", "Size of the node's memory budget.").withoutTags();
     used = kamon.gauge("sampo_memory_budget_used_bytes", "Reserved bytes of the memory budget.");
@@ -29,15 +29,7 @@ public final class MemoryMetrics {
             .withoutTags();
   }
 
-  public synchronized void watch(MemoryBudget watched) {
-    budget = watched;
-    publishedRejections = 0;
-  }
-
   public synchronized void refresh() {
-    if (budget == null) {
-      return;
-    }
     limit.update((double) budget.limitBytes());
     for (var use : MemoryBudget.Use.values()) {
       used.withTag("use", use.label()).update((double) budget.usedBytes(use));
