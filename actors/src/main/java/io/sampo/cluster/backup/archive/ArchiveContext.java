@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -115,6 +116,11 @@ public record ArchiveContext(
             restore ->
                 restore.job().source() instanceof RestoreEntry.Source.Archive source
                     && source.collection().equals(collection));
+  }
+
+  /** Returns a task that runs once per archive interval. */
+  RepeatedTask repeat(Duration maxBackoff, Runnable work, Consumer<String> warn) {
+    return new RepeatedTask(scheduler::nanoTime, tasks, interval, maxBackoff, work, warn);
   }
 
   <T> CompletableFuture<T> async(Supplier<T> work) {

@@ -63,8 +63,7 @@ final class Archivers {
   Archivers(ArchiveContext node) {
     this.node = node;
     claiming =
-        new RepeatedTask(
-            node,
+        node.repeat(
             node.interval(),
             this::claim,
             error -> LOG.warn("Cannot take over the archiving of collections now: {}", error));

@@ -75,13 +75,11 @@ final class CollectionArchiver {
     retention =
         new ArchiveRetention(
             node, collection, () -> Optional.ofNullable(open), watch, this::releaseClaim);
-    rounds = new RepeatedTask(node, node.interval(), () -> archive(false), this::warn);
-    upkeep = new RepeatedTask(node, node.policy().minBaseAge(), this::maintain, this::warn);
-    inspections =
-        new RepeatedTask(node, node.policy().minBaseAge(), this::inspectIfDue, this::warn);
+    rounds = node.repeat(node.interval(), () -> archive(false), this::warn);
+    upkeep = node.repeat(node.policy().minBaseAge(), this::maintain, this::warn);
+    inspections = node.repeat(node.policy().minBaseAge(), this::inspectIfDue, this::warn);
     var runner = new VacuumRunner(node, collection);
-    vacuums =
-        new RepeatedTask(node, node.policy().upkeepPause(), () -> vacuumIfDue(runner), this::warn);
+    vacuums = node.repeat(node.policy().upkeepPause(), () -> vacuumIfDue(runner), this::warn);
     coveredMillis = node.nowMillis();
     var state = node.catalog().state();
     state

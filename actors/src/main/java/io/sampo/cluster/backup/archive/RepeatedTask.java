@@ -1,8 +1,11 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.Futures;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,12 +15,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocking work that runs once per archive interval, and never twice at once. After a failure it
- * backs off. Thread-safe.
+ * Blocking work that runs once per interval, and never twice at once. After a failure it backs off.
+ * Thread-safe.
  */
-final class RepeatedTask {
+public final class RepeatedTask {
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(200);
-  private static final int MAX_DOUBLINGS = 12;
+  private static final Duration MAX_BACKOFF = FIRST_BACKOFF.multipliedBy(4096);
   private static final int MAX_ERROR_CHARS = 500;
 
   /** Replicas that are opening or catching up cause a failure or two, which need no warning. */
@@ -26,7 +29,7 @@ final class RepeatedTask {
   private final LongSupplier nanoTime;
   private final Executor tasks;
   private final Duration interval;
-  private final Duration maxBackoff;
+  private final Backoff backoff;
   private final Runnable work;
   private final Consumer<String> warn;
 
@@ -36,11 +39,7 @@ final class RepeatedTask {
   private @Nullable String error;
 
   /** Creates a task that is due; {@code warn} receives one error of each series. */
-  RepeatedTask(ArchiveContext node, Duration maxBackoff, Runnable work, Consumer<String> warn) {
-    this(node.scheduler()::nanoTime, node.tasks(), node.interval(), maxBackoff, work, warn);
-  }
-
-  RepeatedTask(
+  public RepeatedTask(
       LongSupplier nanoTime,
       Executor tasks,
       Duration interval,
@@ -50,13 +49,14 @@ final class RepeatedTask {
     this.nanoTime = nanoTime;
     this.tasks = tasks;
     this.interval = interval;
-    this.maxBackoff = maxBackoff;
+    var max = Collections.min(List.of(maxBackoff, MAX_BACKOFF));
+    this.backoff = new Backoff(Collections.min(List.of(FIRST_BACKOFF, max)), max);
     this.work = work;
     this.warn = warn;
     dueNanos = nanoTime.getAsLong();
   }
 
-  synchronized void startIfDue() {
+  public synchronized void startIfDue() {
     long now = nanoTime.getAsLong();
     if (!isRunning && now - dueNanos >= 0) {
       isRunning = true;
@@ -66,14 +66,14 @@ final class RepeatedTask {
   }
 
   /** Makes the task due at the next {@link #startIfDue}, unless it is backing off. */
-  synchronized void hurry() {
+  public synchronized void hurry() {
     if (failures == 0) {
       dueNanos = nanoTime.getAsLong();
     }
   }
 
   /** Starts the task now, unless it is running or backing off. */
-  synchronized void wake() {
+  public synchronized void wake() {
     hurry();
     startIfDue();
   }
@@ -85,8 +85,7 @@ final class RepeatedTask {
       error = null;
       return;
     }
-    long backoff = FIRST_BACKOFF.toNanos() << Math.min(failures, MAX_DOUBLINGS);
-    dueNanos = nanoTime.getAsLong() + Math.min(backoff, maxBackoff.toNanos());
+    dueNanos = nanoTime.getAsLong() + backoff.after(failures + 1).toNanos();
     var cause = Futures.cause(failure);
     var text = Objects.requireNonNullElseGet(cause.getMessage(), cause::toString);
     error = ErrorTextTruncator.abbreviate(text, MAX_ERROR_CHARS);
@@ -96,7 +95,7 @@ final class RepeatedTask {
   }
 
   /** Returns why the last run failed. */
-  synchronized Optional<String> error() {
+  public synchronized Optional<String> error() {
     return Optional.ofNullable(error);
   }
 }
