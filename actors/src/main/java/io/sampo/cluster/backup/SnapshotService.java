@@ -43,8 +43,8 @@ import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.cluster.control.coordinator.CollectionWorkflow;
 import io.sampo.cluster.control.coordinator.ScheduledWork;
+import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.runtime.SystemScheduler;
@@ -263,7 +263,7 @@ public final class SnapshotService implements SnapshotsApi {
   }
 
   /** Starts running steps of restores, and returns the workflow for this peer's supervisors. */
-  public CollectionWorkflow startRestores() {
+  public CollectionJob startRestores() {
     var client = backups.restoreClient();
     restores.start(client);
     if (dependencies.restores().opensShards()) {

@@ -1,8 +1,8 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.CollectionWorkflow;
 import io.sampo.cluster.control.coordinator.ScheduledWork;
+import io.sampo.cluster.control.job.CollectionJob;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -11,14 +11,14 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * The supervisors' work that needs the node's snapshot service. That starts later than the
  * coordinator, so there is no work until {@link #start}. Thread-safe.
  */
-final class SupervisedWork implements CollectionWorkflow {
+final class SupervisedWork implements CollectionJob {
   /** How long an idle collection supervisor lives; enough to outlast a coordinator failover. */
   static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
 
   private volatile ScheduledWork scheduled = ScheduledWork.NONE;
-  private volatile CollectionWorkflow restores = (_, _) -> {};
+  private volatile CollectionJob restores = (_, _) -> {};
 
-  void start(ScheduledWork backups, CollectionWorkflow workflow) {
+  void start(ScheduledWork backups, CollectionJob workflow) {
     scheduled = backups;
     restores = workflow;
   }

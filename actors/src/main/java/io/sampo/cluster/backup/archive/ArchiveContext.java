@@ -6,6 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.cluster.wire.PeerProtocolVersions;

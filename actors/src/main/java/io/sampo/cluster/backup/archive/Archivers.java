@@ -3,6 +3,7 @@ package io.sampo.cluster.backup.archive;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.storage.model.RejectedException;
 import java.time.Duration;
 import java.time.Instant;

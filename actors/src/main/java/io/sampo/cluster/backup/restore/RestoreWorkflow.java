@@ -1,13 +1,13 @@
 package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.CollectionWorkflow;
+import io.sampo.cluster.control.job.CollectionJob;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Runs one {@link RestoreActor} while the collection is being restored. */
-public record RestoreWorkflow(RestoreClient client) implements CollectionWorkflow {
+public record RestoreWorkflow(RestoreClient client) implements CollectionJob {
   private static final String NAME = "restore";
 
   @Override

@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.coordinator;
 
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.job.CollectionJob;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -51,7 +52,7 @@ public final class CollectionSupervisor {
    */
   public record Dependencies(
       Catalog catalog,
-      Supplier<List<CollectionWorkflow>> workflows,
+      Supplier<List<CollectionJob>> workflows,
       Supplier<ScheduledWork> scheduled,
       LongSupplier nanoTime,
       Duration idleTimeout) {}
@@ -61,7 +62,7 @@ public final class CollectionSupervisor {
   private final UUID collection;
   private final Dependencies dependencies;
   private final Consumer<ActorRef<Command>> passivate;
-  private final List<CollectionWorkflow> workflows;
+  private final List<CollectionJob> workflows;
 
   /**
    * Creates the supervisor actor. The actor stops if it fails, and the coordinator's next wake-up

@@ -1,12 +1,12 @@
 package io.sampo.cluster.placement.recovery;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.CollectionWorkflow;
+import io.sampo.cluster.control.job.CollectionJob;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Recovers the Dead replicas of one collection. */
-public final class RecoveryWorkflow implements CollectionWorkflow {
+public final class RecoveryWorkflow implements CollectionJob {
   private final RecoveryScheduler scheduler;
 
   public RecoveryWorkflow(RecoveryScheduler.Dependencies dependencies) {

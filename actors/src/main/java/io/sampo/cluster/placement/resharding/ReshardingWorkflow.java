@@ -1,14 +1,14 @@
 package io.sampo.cluster.placement.resharding;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.CollectionWorkflow;
+import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Runs one {@link ReshardingActor} for the collection's current resharding, if it has one. */
-public record ReshardingWorkflow(ReshardingClusterClient client) implements CollectionWorkflow {
+public record ReshardingWorkflow(ReshardingClusterClient client) implements CollectionJob {
   private static final String PREFIX = "resharding-";
 
   @Override

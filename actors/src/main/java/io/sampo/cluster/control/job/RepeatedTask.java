@@ -1,4 +1,4 @@
-package io.sampo.cluster.backup.archive;
+package io.sampo.cluster.control.job;
 
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.ErrorTextTruncator;

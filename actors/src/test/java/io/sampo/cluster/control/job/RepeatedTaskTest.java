@@ -1,4 +1,4 @@
-package io.sampo.cluster.backup.archive;
+package io.sampo.cluster.control.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,12 +1,13 @@
-package io.sampo.cluster.control.coordinator;
+package io.sampo.cluster.control.job;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** Long-running work on one collection, which its {@link CollectionSupervisor} drives. */
 @FunctionalInterface
-public interface CollectionWorkflow {
+public interface CollectionJob {
   /**
    * Starts, continues or ends the work as the catalog requires. Runs in the supervisor, and may
    * spawn and stop its own child actors there.
