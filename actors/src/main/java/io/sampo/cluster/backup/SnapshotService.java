@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup;
 
+import io.sampo.cluster.backup.restore.RestoreJob;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.RestoresApi;
@@ -24,7 +25,6 @@ import io.sampo.cluster.backup.restore.PartialSnapshotSynchronizer;
 import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
-import io.sampo.cluster.backup.restore.RestoreWorkflow;
 import io.sampo.cluster.backup.restore.SoleReplicaFiles;
 import io.sampo.cluster.backup.restore.StagedSnapshots;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
@@ -43,7 +43,6 @@ import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.write.StampedWriter;
@@ -262,14 +261,17 @@ public final class SnapshotService implements SnapshotsApi {
     return snapshots;
   }
 
-  /** Starts running steps of restores, and returns the workflow for this peer's supervisors. */
-  public CollectionJob startRestores() {
-    var client = backups.restoreClient();
-    restores.start(client);
+  /** Starts running steps of restores, and archiving. */
+  public void start() {
+    restores.start(backups.restoreClient());
     if (dependencies.restores().opensShards()) {
       archives.start();
     }
-    return new RestoreWorkflow(client);
+  }
+
+  /** Creates the job that drives restores. */
+  public CollectionJob newRestoreJob() {
+    return RestoreJob.supervised(backups.restoreClient());
   }
 
   @Override
@@ -279,7 +281,7 @@ public final class SnapshotService implements SnapshotsApi {
   }
 
   /** Creates the runner of the backup schedules. A node has one. */
-  public ScheduledWork newScheduler() {
+  public CollectionJob newScheduler() {
     return new BackupScheduler(backups.schedules(), new ScheduledBackups(backups));
   }
 

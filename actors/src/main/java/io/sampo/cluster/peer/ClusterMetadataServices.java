@@ -1,5 +1,10 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.data.remote.client.PeerReshardingClient;
+import io.sampo.cluster.placement.resharding.ReshardingJob;
+import io.sampo.cluster.placement.recovery.RecoveryScheduler;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor;
+import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.upkeep.PeerUsage;
@@ -100,12 +105,11 @@ final class ClusterMetadataServices implements MetadataServices {
   private final ClusterMembershipView peers;
   private final PeerShardRequestClient remote;
   private final RecoveryAndBalancerWiring care;
-  private final SupervisedWork supervised = new SupervisedWork();
   private volatile boolean removed;
   private volatile boolean cold;
 
   /**
-   * Starts heartbeats, membership and the coordinator's Pekko cluster on a running Raft group.
+   * Starts heartbeats and membership on a running Raft group.
    *
    * @param joins the executor for join requests, which block for seconds
    */
@@ -159,10 +163,8 @@ final class ClusterMetadataServices implements MetadataServices {
             settings.nanoTime(),
             settings.metrics().raft());
     this.control =
-        ControlPlane.start(
-            new ControlPlane.Dependencies<>(
+        new ControlPlane<>(new ControlPlane.Dependencies(
                 setup.controlSystems(),
-                system -> singleton(system),
                 group,
                 new RaftBackedPekkoMembershipStore(group, metadata, log),
                 liveness,
@@ -308,8 +310,19 @@ final class ClusterMetadataServices implements MetadataServices {
   }
 
   @Override
-  public SupervisedWork supervised() {
-    return supervised;
+  public List<CollectionJob> newPlacementJobs() {
+    return List.of(
+        RecoveryScheduler.supervised(care.recoveries()),
+        ReshardingJob.supervised(
+            new PeerReshardingClient(remote, metadata.catalog(), this::gateway, peers)));
+  }
+
+  @Override
+  public void start(CollectionSupervisor.Dependencies supervisors) {
+    var launcher =
+        new ControlPlaneActorLauncher(
+            metadata, log, remote, this::gateway, peers, supervisors, care::balance, readers, settings);
+    control.start(launcher::start);
   }
 
   @Override
@@ -447,21 +460,6 @@ final class ClusterMetadataServices implements MetadataServices {
                 CompletableFuture.failedFuture(
                     new ConsensusException(
                         ConsensusException.Kind.NOT_NOW, "no address of " + leader)));
-  }
-
-  private ActorRef<Coordinator.Command> singleton(ActorSystem<Void> system) {
-    return new ControlPlaneActorLauncher(
-            metadata,
-            log,
-            remote,
-            this::gateway,
-            peers,
-            care.recoveries(),
-            care::balance,
-            supervised,
-            readers,
-            settings)
-        .start(system);
   }
 
   @Override

@@ -13,8 +13,6 @@ import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
 import io.sampo.cluster.data.remote.client.PeerTransferClient;
 import io.sampo.cluster.placement.balance.BalancerActor;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
-import io.sampo.cluster.placement.recovery.RecoveryWorkflow;
-import io.sampo.cluster.placement.resharding.ReshardingWorkflow;
 import io.sampo.shard.replication.ClusterMembershipView;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +35,8 @@ record ControlPlaneActorLauncher(
     PeerShardRequestClient others,
     Supplier<MetadataCommandClient> gateway,
     ClusterMembershipView peers,
-    RecoveryScheduler.Dependencies recoveries,
+    CollectionSupervisor.Dependencies supervisors,
     Supplier<CompletionStage<Void>> balance,
-    SupervisedWork supervised,
     ProtocolVersionCheck readers,
     LocalNode.Settings settings) {
 
@@ -47,18 +44,7 @@ record ControlPlaneActorLauncher(
   ActorRef<Coordinator.Command> start(ActorSystem<Void> system) {
     RaftJournalExtension.of(system).connect(log, metadata, settings.uuids().get());
     var transfers = new PeerTransferClient(others, metadata.catalog(), gateway, peers);
-    var reshardings =
-        new ReshardingWorkflow(
-            new PeerReshardingClient(others, metadata.catalog(), gateway, peers));
-    var supervisors =
-        new CollectionSupervisorShardRegion(
-            system,
-            new CollectionSupervisor.Dependencies(
-                metadata.catalog(),
-                () -> List.of(new RecoveryWorkflow(recoveries), reshardings, supervised),
-                supervised::scheduled,
-                recoveries.nanoTime(),
-                SupervisedWork.IDLE_TIMEOUT));
+    var region = new CollectionSupervisorShardRegion(system, supervisors);
     var singletons = ClusterSingleton.get(system);
     singletons.init(SingletonActor.of(BalancerActor.create(balance), "balancer"));
     return singletons.init(
@@ -67,7 +53,7 @@ record ControlPlaneActorLauncher(
                 peers::hasPassed,
                 Optional.of(
                     new Coordinator.Helpers(
-                        transfers, settings.metrics().transfers(), supervisors)),
+                        transfers, settings.metrics().transfers(), region)),
                 readers,
                 settings.maxCollections()),
             "coordinator"));

@@ -1,6 +1,10 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.NodeApi;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor;
+import io.sampo.cluster.control.job.CollectionJob;
+import java.util.List;
+import java.util.ArrayList;
 import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.changes.ChangesApi;
@@ -143,6 +147,7 @@ public final class LocalNode {
   private final SharedNodeDependencies context;
   private final DataPlane data;
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+  private final CompletableFuture<Void> serving = new CompletableFuture<>();
   private final CompletableFuture<Void> stopping = new CompletableFuture<>();
   private final CollectionLoadTimes openings;
   private final QuotaAndIssueServices upkeep;
@@ -203,6 +208,9 @@ public final class LocalNode {
     var plane = MetadataBootstrap.start(system, settings, self, DISK, executors.joins());
     var node =
         new LocalNode(system, new SharedNodeDependencies(settings, self, executors, plane), warm);
+    plane.start(
+        new CollectionSupervisor.Dependencies(
+            plane.metadata().catalog(), node.newJobs(), settings.nanoTime(), CollectionSupervisor.IDLE_TIMEOUT));
     return plane
         .recovered()
         .thenCompose(_ -> journal(system, node.catalog()))
@@ -212,6 +220,14 @@ public final class LocalNode {
               node.openShards();
               return node;
             });
+  }
+
+  /** Creates the jobs of the collection supervisors, in the order in which they are advanced. */
+  private List<CollectionJob> newJobs() {
+    var jobs = new ArrayList<>(context.plane().newPlacementJobs());
+    jobs.add(snapshots.newRestoreJob().after(serving));
+    jobs.add(snapshots.newScheduler().after(serving));
+    return List.copyOf(jobs);
   }
 
   private void servePeers(ReshardingMergeThrottle moving, FeedPeer localFeed) {
@@ -255,10 +271,10 @@ public final class LocalNode {
     data.openShards(loaded);
     loaded.whenComplete(
         (_, _) ->
-            context
-                .plane()
-                .supervised()
-                .start(snapshots.newScheduler(), snapshots.startRestores()));
+            {
+ snapshots.start();
+ serving.complete(null);
+});
   }
 
   /**

@@ -1,5 +1,8 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.control.job.CollectionJob;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor;
+import java.util.List;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -91,8 +94,13 @@ interface MetadataServices {
     return PeerBroadcastClient.STANDALONE;
   }
 
-  /** Returns the work of the collection supervisors that this peer hosts. */
-  SupervisedWork supervised();
+  /** Creates the jobs that recover and reshard replicas, which a standalone node lacks. */
+  default List<CollectionJob> newPlacementJobs() {
+    return List.of();
+  }
+
+  /** Starts hosting collection supervisors and, in a cluster, the singletons. Called once. */
+  void start(CollectionSupervisor.Dependencies supervisors);
 
   /** Returns the client that reads the feed from another peer. */
   default FeedPeer feedOf(PeerId peer) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.control.coordinator.LocalSupervisors;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.Coordinator;
@@ -47,7 +48,7 @@ record StandaloneMetadataServices(
     MetadataCommandClient gateway,
     ClusterMembershipView peers,
     RemoteCallMetricsRecorder calls,
-    SupervisedWork supervised,
+    ActorSystem<?> system,
     CompletionStage<Void> recovered)
     implements MetadataServices {
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
@@ -65,17 +66,11 @@ record StandaloneMetadataServices(
             new RaftProposalClient(group, nobody, settings.nanoTime(), settings.metrics().raft()),
             metadata,
             settings.uuids().get());
-    var supervised = new SupervisedWork();
     var coordinator =
         system.systemActorOf(
-            Coordinator.standalone(
+            Coordinator.create(
                 (moment, _) -> settings.clock().instant().isAfter(moment),
-                new CollectionSupervisor.Dependencies(
-                    metadata.catalog(),
-                    () -> List.of(supervised),
-                    supervised::scheduled,
-                    settings.nanoTime(),
-                    SupervisedWork.IDLE_TIMEOUT),
+Optional.empty(), ProtocolVersionCheck.alone(),
                 settings.maxCollections()),
             "coordinator",
             Props.empty());
@@ -95,7 +90,7 @@ record StandaloneMetadataServices(
             SystemScheduler.INSTANCE),
         ClusterMembershipView.alone(self),
         new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime()),
-        supervised,
+        system,
         recovery(group));
   }
 
@@ -115,8 +110,7 @@ record StandaloneMetadataServices(
               if (failure == null) {
                 done.complete(null);
               } else if (!done.isDone()) {
-                CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS)
-                    .execute(() -> check(group, done));
+                SystemScheduler.INSTANCE.later(Duration.ofMillis(5), () -> check(group, done));
               }
             });
   }
@@ -124,6 +118,11 @@ record StandaloneMetadataServices(
   @Override
   public boolean isAwake() {
     return true;
+  }
+
+  @Override
+  public void start(CollectionSupervisor.Dependencies supervisors) {
+    system.systemActorOf(LocalSupervisors.create(supervisors), "supervisors", Props.empty());
   }
 
   @Override

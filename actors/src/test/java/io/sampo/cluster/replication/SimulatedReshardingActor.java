@@ -1,17 +1,17 @@
 package io.sampo.cluster.replication;
 
+import io.sampo.cluster.control.job.StagedJobDriver;
+import io.sampo.cluster.placement.resharding.ReshardingJob;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.placement.resharding.ReshardingDriver;
-import io.sampo.cluster.placement.resharding.ReshardingEvent;
 import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the real resharding driver in the simulation, in place of its actor. */
-final class SimulatedReshardingActor implements ReshardingDriver.Owner {
+/** Runs the real resharding job and its driver in the simulation, in place of its actor. */
+final class SimulatedReshardingActor implements StagedJobDriver.Mailbox<CollectionEntry> {
   private final VirtualProcess process;
-  private final ReshardingDriver driver;
+  private final StagedJobDriver<CollectionEntry> driver;
   private final List<SimulatedTransferMailbox> transfers = new ArrayList<>();
   private CollectionEntry entry;
   private boolean stopped;
@@ -19,13 +19,13 @@ final class SimulatedReshardingActor implements ReshardingDriver.Owner {
   SimulatedReshardingActor(CollectionEntry entry, SimulatedPeerProcess life) {
     this.process = life.process;
     this.entry = entry;
-    this.driver = new ReshardingDriver(entry, life.reshardings, this);
+    this.driver = new StagedJobDriver<>(new ReshardingJob(life.reshardings), entry, this);
   }
 
   void follow(CollectionEntry next) {
     if (!next.equals(entry)) {
       entry = next;
-      driver.handle(new ReshardingEvent.CatalogUpdated(next));
+      driver.handle(new StagedJobDriver.CatalogUpdated<>(next));
     }
   }
 
@@ -41,12 +41,12 @@ final class SimulatedReshardingActor implements ReshardingDriver.Owner {
   }
 
   @Override
-  public void tell(ReshardingEvent event) {
+  public void tell(StagedJobDriver.Event<CollectionEntry> event) {
     tellAfter(Duration.ZERO, event);
   }
 
   @Override
-  public void tellAfter(Duration delay, ReshardingEvent event) {
+  public void tellAfter(Duration delay, StagedJobDriver.Event<CollectionEntry> event) {
     process.later(
         delay,
         () -> {

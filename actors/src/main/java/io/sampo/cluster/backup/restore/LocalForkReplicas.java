@@ -71,7 +71,7 @@ public final class LocalForkReplicas {
                                 run(task, new ReplicaId(task.collection(), shard))
                                     .exceptionally(
                                         failure -> {
-                                          errors.put(shard, RestoreActor.errorOf(failure));
+                                          errors.put(shard, RestoreJob.errorOf(failure));
                                           return null;
                                         })
                                     .toCompletableFuture())
@@ -179,7 +179,7 @@ public final class LocalForkReplicas {
     } catch (CompletionException e) {
       throw new RejectedException(
           new Rejection.Precondition(
-              "peer " + peer + " has failed: " + RestoreActor.errorOf(e).text()));
+              "peer " + peer + " has failed: " + RestoreJob.errorOf(e).text()));
     }
   }
 

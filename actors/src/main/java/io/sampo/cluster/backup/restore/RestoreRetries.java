@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,8 +14,7 @@ record RestoreRetries(int waits, int failures) {
 
   static final int MAX_WAITS = 720;
   static final int MAX_FAILURES = 9;
-  private static final long FIRST_PAUSE_MILLIS = 100;
-  private static final long MAX_PAUSE_MILLIS = 5_000;
+  private static final Backoff BACKOFF = Backoff.ofMillis(100, 5_000);
 
   /** Counts an error; empty if the restore must fail. */
   Optional<RestoreRetries> after(Rejection error, boolean isAnyPeerDown) {
@@ -30,7 +30,6 @@ record RestoreRetries(int waits, int failures) {
 
   /** Returns the time until the next attempt. */
   Duration pause() {
-    return Duration.ofMillis(
-        Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(waits + failures, 10)));
+    return BACKOFF.after(waits + failures + 1);
   }
 }

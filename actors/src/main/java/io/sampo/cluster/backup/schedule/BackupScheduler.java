@@ -1,9 +1,11 @@
 package io.sampo.cluster.backup.schedule;
 
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.job.JobHost;
+import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule.GoodBackup;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule.LastRun;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.replication.PerKeyTaskQueue;
 import java.util.Map;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Runs due schedules on this peer and commits their outcomes. A schedule stays due until then, so
  * the next supervisor repeats a run whose peer has died. Thread-safe.
  */
-public final class BackupScheduler implements ScheduledWork {
+public final class BackupScheduler implements CollectionJob {
   private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
   private static final int MAX_ERROR_CODE_POINTS = 500;
 
@@ -61,7 +63,12 @@ public final class BackupScheduler implements ScheduledWork {
   }
 
   @Override
-  public synchronized void startDue(UUID collection) {
+  public Worker newWorker(JobHost host) {
+    return entry -> entry.map(CollectionEntry::uuid).ifPresent(this::startDue);
+  }
+
+  /** Starts the collection's due runs, unless they already run on this peer. */
+  synchronized void startDue(UUID collection) {
     // Copied before the catalog is read, so that a run that ends meanwhile is not repeated.
     var busy = Set.copyOf(running);
     var state = schedules.catalog().state();

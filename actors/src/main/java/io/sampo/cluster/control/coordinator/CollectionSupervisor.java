@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.coordinator;
 
+import io.sampo.cluster.control.job.JobHost;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.job.CollectionJob;
 import java.time.Duration;
@@ -16,8 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The Cluster Sharding entity that runs the long workflows of one collection: resharding, restores,
- * scheduled backups and the recovery of Dead replicas. It reads its peer's copy of the catalog and
+ * The Cluster Sharding entity that runs the {@link CollectionJob}s of one collection. It reads its peer's copy of the catalog and
  * proposes changes like any client, so it has no durable state. It passivates when the coordinator
  * stops waking it.
  */
@@ -27,8 +27,11 @@ public final class CollectionSupervisor {
    */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
+  /** How long an idle supervisor lives; enough to outlast a coordinator failover. */
+  public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
+
   public sealed interface Command {
-    /** Starts the collection's pending workflows once this peer's catalog reaches the index. */
+    /** Starts the collection's pending jobs once this peer's catalog reaches the index. */
     record Wake(long catalogIndex, ActorRef<Done> replyTo) implements Command {}
   }
 
@@ -47,13 +50,12 @@ public final class CollectionSupervisor {
   /**
    * The services of the peer that hosts a supervisor.
    *
-   * @param workflows creates the workflows of a new supervisor
+   * @param jobs in the order in which a supervisor advances them
    * @param idleTimeout time without a wake-up after which the supervisor passivates
    */
   public record Dependencies(
       Catalog catalog,
-      Supplier<List<CollectionJob>> workflows,
-      Supplier<ScheduledWork> scheduled,
+      List<CollectionJob> jobs,
       LongSupplier nanoTime,
       Duration idleTimeout) {}
 
@@ -62,7 +64,7 @@ public final class CollectionSupervisor {
   private final UUID collection;
   private final Dependencies dependencies;
   private final Consumer<ActorRef<Command>> passivate;
-  private final List<CollectionJob> workflows;
+  private final List<CollectionJob.Worker> workers;
 
   /**
    * Creates the supervisor actor. The actor stops if it fails, and the coordinator's next wake-up
@@ -91,7 +93,8 @@ public final class CollectionSupervisor {
     this.collection = collection;
     this.dependencies = dependencies;
     this.passivate = passivate;
-    this.workflows = dependencies.workflows().get();
+    var host = new JobHost(context);
+    this.workers = dependencies.jobs().stream().map(job -> job.newWorker(host)).toList();
     context.getLog().debug("Supervisor of collection {} started", collection);
     timers.startSingleTimer(Timer.IDLE, dependencies.idleTimeout());
   }
@@ -108,10 +111,10 @@ public final class CollectionSupervisor {
       }
       case CaughtUp(var replyTo) -> {
         timers.startSingleTimer(Timer.IDLE, dependencies.idleTimeout());
-        runWorkflows();
+        advanceJobs();
         replyTo.tell(Done.getInstance());
       }
-      case Timer.POLL -> runWorkflows();
+      case Timer.POLL -> advanceJobs();
       case Timer.IDLE -> passivate.accept(context.getSelf());
       case Stop.STOP -> {
         return Behaviors.stopped();
@@ -120,11 +123,9 @@ public final class CollectionSupervisor {
     return Behaviors.same();
   }
 
-  private void runWorkflows() {
+  private void advanceJobs() {
     var entry = dependencies.catalog().state().collection(collection);
-    workflows.forEach(workflow -> workflow.advance(context, entry));
-    dependencies.scheduled().get().startDue(collection);
-
+    workers.forEach(worker -> worker.advance(entry));
     timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
   }
 }

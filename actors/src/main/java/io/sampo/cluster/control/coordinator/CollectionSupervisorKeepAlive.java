@@ -23,8 +23,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * <p>If a supervisor does not acknowledge, the coordinator runs a local substitute as a child
  * actor. This can happen if the catalog on the supervisor's peer lags, or if Cluster Sharding
  * routes to a region that is gone. Pekko may not notice the loss of a region, because untrusted
- * mode drops death watch messages. A standalone node has no Cluster Sharding, and runs all
- * supervisors that way. Used on the coordinator's thread only.
+ * mode drops death watch messages. {@link LocalSupervisors} runs all supervisors that way. Used on its actor's thread only.
  */
 final class CollectionSupervisorKeepAlive {
   /**
@@ -72,7 +71,7 @@ final class CollectionSupervisorKeepAlive {
     this(context, Optional.of(region), region.dependencies());
   }
 
-  /** Runs the supervisors as children of the coordinator if there is no region. */
+  /** Runs the supervisors as children of the calling actor if there is no region. */
   CollectionSupervisorKeepAlive(
       ActorContext<?> context,
       Optional<CollectionSupervisorShardRegion> region,
@@ -94,8 +93,10 @@ final class CollectionSupervisorKeepAlive {
     var busy = new HashMap<UUID, Contact>();
     var entries = new LinkedHashMap<UUID, CollectionEntry>();
     state.busyCollections().forEach(entry -> entries.put(entry.uuid(), entry));
-    for (var due : dependencies.scheduled().get().dueCollections(state)) {
-      state.collection(due).ifPresent(entry -> entries.put(due, entry));
+    for (var job : dependencies.jobs()) {
+      for (var due : job.dueCollections(state)) {
+        state.collection(due).ifPresent(entry -> entries.put(due, entry));
+      }
     }
     for (var entry : entries.values()) {
       var known = contacts.get(entry.uuid());

@@ -72,9 +72,6 @@ public final class Coordinator
 
   private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(300);
 
-  /** Longer, because a standalone node has no transfers to restart, and is often idle. */
-  private static final Duration STANDALONE_RECONCILE_INTERVAL = Duration.ofSeconds(1);
-
   private static final BackoffSupervisorStrategy RESTART =
       SupervisorStrategy.restartWithBackoff(Duration.ofMillis(100), Duration.ofSeconds(1), 0.2);
 
@@ -95,30 +92,10 @@ public final class Coordinator
    * Creates the coordinator actor. On startup it becomes the journal's only writer, which fences
    * any previous coordinator.
    *
-   * @param helpers empty for a coordinator that only commits changes
+   * @param helpers empty on a standalone node, whose coordinator only commits changes
    */
   public static Behavior<Command> create(
       Clocks clocks, Optional<Helpers> helpers, ProtocolVersionCheck readers, long maxCollections) {
-    return create(clocks, helpers, Optional.empty(), readers, maxCollections);
-  }
-
-  /** Creates the coordinator of a standalone node, whose children are the supervisors. */
-  public static Behavior<Command> standalone(
-      Clocks clocks, CollectionSupervisor.Dependencies supervisors, long maxCollections) {
-    return create(
-        clocks,
-        Optional.empty(),
-        Optional.of(supervisors),
-        ProtocolVersionCheck.alone(),
-        maxCollections);
-  }
-
-  private static Behavior<Command> create(
-      Clocks clocks,
-      Optional<Helpers> helpers,
-      Optional<CollectionSupervisor.Dependencies> localSupervisors,
-      ProtocolVersionCheck readers,
-      long maxCollections) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context -> {
@@ -132,7 +109,6 @@ public final class Coordinator
                                   timers,
                                   clocks,
                                   helpers,
-                                  localSupervisors,
                                   readers,
                                   maxCollections)));
             });
@@ -145,7 +121,6 @@ public final class Coordinator
       TimerScheduler<Command> timers,
       Clocks clocks,
       Optional<Helpers> helpers,
-      Optional<CollectionSupervisor.Dependencies> localSupervisors,
       ProtocolVersionCheck readers,
       long maxCollections) {
     super(PersistenceId.ofUniqueId(PERSISTENCE_ID), RESTART);
@@ -155,12 +130,7 @@ public final class Coordinator
     this.transfers = helpers.map(found -> new TransferActorManager<>(context, found.transfers()));
     this.supervisors =
         helpers
-            .map(found -> new CollectionSupervisorKeepAlive(context, found.supervisors()))
-            .or(
-                () ->
-                    localSupervisors.map(
-                        local ->
-                            new CollectionSupervisorKeepAlive(context, Optional.empty(), local)));
+            .map(found -> new CollectionSupervisorKeepAlive(context, found.supervisors()));
     this.metrics = helpers.map(Helpers::metrics);
     this.readers = readers;
     this.maxCollections = maxCollections;
@@ -210,7 +180,7 @@ public final class Coordinator
     history = new CommandHistory(state.outcomes());
     if (supervisors.isPresent()) {
       timers.startTimerWithFixedDelay(
-          Tend.TEND, transfers.isPresent() ? RECONCILE_INTERVAL : STANDALONE_RECONCILE_INTERVAL);
+          Tend.TEND, RECONCILE_INTERVAL);
     }
   }
 

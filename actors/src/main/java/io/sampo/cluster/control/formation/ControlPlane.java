@@ -57,10 +57,10 @@ public final class ControlPlane<T> implements AutoCloseable {
   /** The minimum interval between leadership transfer attempts. */
   private static final Duration HAND_OVER_PAUSE = Duration.ofSeconds(1);
 
-  private final Dependencies<T> dependencies;
+  private final Dependencies dependencies;
   private final Map<Long, Long> unreachableSince = new HashMap<>();
   private final LeaderPollTimer timer;
-  private final Thread thread;
+  private volatile @Nullable Thread thread;
   private volatile @Nullable Incarnation<T> current;
   private volatile boolean closed;
   private volatile boolean leaving;
@@ -72,13 +72,11 @@ public final class ControlPlane<T> implements AutoCloseable {
    * The collaborators of the control plane.
    *
    * @param systems creates a new actor system
-   * @param singleton starts the singleton and its proxy in an actor system
    * @param eligible false while this peer should stay out of the control cluster
    * @param restarted called whenever the actor system is replaced after a failure
    */
-  public record Dependencies<T>(
+  public record Dependencies(
       Supplier<ActorSystem<Void>> systems,
-      Function<ActorSystem<Void>, ActorRef<T>> singleton,
       RaftGroup group,
       PekkoMembershipDecisionStore log,
       PeerLivenessTracker liveness,
@@ -127,16 +125,25 @@ public final class ControlPlane<T> implements AutoCloseable {
     }
   }
 
-  /** Starts the control plane thread and returns immediately. */
-  public static <T> ControlPlane<T> start(Dependencies<T> dependencies) {
-    return new ControlPlane<>(dependencies);
-  }
-
-  private ControlPlane(Dependencies<T> dependencies) {
+  /** Creates a control plane that stays outside the control cluster until it is started. */
+  public ControlPlane(Dependencies dependencies) {
     this.dependencies = dependencies;
     this.handedOverNanos = dependencies.nanoTime().getAsLong() - HAND_OVER_PAUSE.toNanos();
     this.timer = LeaderPollTimer.following(dependencies.group());
-    this.thread = Thread.ofPlatform().daemon().name("sampo-formation").start(this::run);
+  }
+
+  /**
+   * Starts the control plane thread and returns immediately.
+   *
+   * @param singleton starts the singleton and its proxy in an actor system
+   */
+  public void start(Function<ActorSystem<Void>, ActorRef<T>> singleton) {
+    Supplier<Hosted<T>> systems =
+        () -> {
+          var system = dependencies.systems().get();
+          return new Hosted<>(system, singleton.apply(system));
+        };
+    thread = Thread.ofPlatform().daemon().name("sampo-formation").start(() -> run(systems));
   }
 
   /** Returns the current actor system, or empty while it is starting or restarting. */
@@ -207,11 +214,11 @@ public final class ControlPlane<T> implements AutoCloseable {
         now, now == null ? Stage.OUTSIDE : now.check(), dependencies.nanoTime().getAsLong());
   }
 
-  private void run() {
+  private void run(Supplier<Hosted<T>> systems) {
     while (!closed) {
       boolean isSettled = false;
       try {
-        isSettled = step();
+        isSettled = step(systems);
       } catch (RuntimeException e) {
         LOG.warn("A control plane step failed and will be retried", e);
       }
@@ -248,10 +255,10 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   /** Returns true if this peer is where it belongs: Up, or outside as a learner. */
-  private boolean step() {
+  private boolean step(Supplier<Hosted<T>> systems) {
     var now = current;
     if (now == null) {
-      begin();
+      begin(systems.get());
       return false;
     }
     long nanos = dependencies.nanoTime().getAsLong();
@@ -273,7 +280,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     } else if (stage == Stage.JOINING && action instanceof Action.Recycle) {
       failedJoins.incrementAndGet();
     }
-    act(now, action, seen.heartbeats(), nanos);
+    act(now, action, seen.heartbeats(), nanos, systems);
     if (stage == Stage.UP && seen.raft().leads()) {
       down(now, nanos);
     }
@@ -301,10 +308,9 @@ public final class ControlPlane<T> implements AutoCloseable {
         heartbeats);
   }
 
-  private void begin() {
-    var system = dependencies.systems().get();
-    var incarnation =
-        new Incarnation<>(new Hosted<>(system, dependencies.singleton().apply(system)));
+  private void begin(Hosted<T> hosted) {
+    var system = hosted.system();
+    var incarnation = new Incarnation<>(hosted);
     incarnation.stageNanos = dependencies.nanoTime().getAsLong();
     QuarantineListener.start(
         system,
@@ -319,7 +325,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   private void act(
-      Incarnation<T> now, Action action, Map<MemberId, Heartbeat> heartbeats, long nanos) {
+      Incarnation<T> now, Action action, Map<MemberId, Heartbeat> heartbeats, long nanos, Supplier<Hosted<T>> systems) {
     switch (action) {
       case Action.Wait(var why) -> {
         if (!why.equals(waitingFor)) {
@@ -355,13 +361,13 @@ public final class ControlPlane<T> implements AutoCloseable {
         current = null;
         leave(now);
         end(now);
-        begin();
+        begin(systems.get());
       }
       case Action.Recycle(var why) -> {
         LOG.info("Restarting the control plane: {}", why);
         current = null;
         end(now);
-        begin();
+        begin(systems.get());
         dependencies.restarted().run();
       }
     }
@@ -482,9 +488,13 @@ public final class ControlPlane<T> implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    thread.interrupt();
+    var started = thread;
+    if (started == null) {
+      return;
+    }
+    started.interrupt();
     try {
-      thread.join(TERMINATION_TIMEOUT);
+      started.join(TERMINATION_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.recovery;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -12,8 +13,7 @@ import java.util.function.LongSupplier;
  * once the replica is in sync. Not thread-safe.
  */
 final class RecoveryBackoff {
-  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(500);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+  private static final Backoff BACKOFF = Backoff.ofMillis(500, 30_000);
 
   private final LongSupplier nanoTime;
   private final Map<PeerId, Attempts> attempts = new HashMap<>();
@@ -35,11 +35,8 @@ final class RecoveryBackoff {
     attempts.compute(
         to,
         (_, last) -> {
-          int count = last == null ? 0 : last.count();
-          long pauseMillis =
-              Math.min(MAX_BACKOFF.toMillis(), INITIAL_BACKOFF.toMillis() << Math.min(count, 10));
-          return new Attempts(
-              count + 1, nanoTime.getAsLong() + Duration.ofMillis(pauseMillis).toNanos());
+          int count = last == null ? 1 : last.count() + 1;
+          return new Attempts(count, nanoTime.getAsLong() + BACKOFF.after(count).toNanos());
         });
   }
 

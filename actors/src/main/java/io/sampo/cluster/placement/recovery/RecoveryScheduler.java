@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.recovery;
 
+import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -74,6 +75,14 @@ public final class RecoveryScheduler {
 
   public RecoveryScheduler(Dependencies dependencies) {
     this.dependencies = dependencies;
+  }
+
+  /** Returns the job that recovers the Dead replicas of a collection. */
+  public static CollectionJob supervised(Dependencies dependencies) {
+    return _ -> {
+      var scheduler = new RecoveryScheduler(dependencies);
+      return entry -> entry.ifPresent(scheduler::check);
+    };
   }
 
   /** Proposes the recoveries that can start. Non-blocking; call several times a second. */

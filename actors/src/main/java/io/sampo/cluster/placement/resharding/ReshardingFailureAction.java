@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.resharding;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import java.time.Duration;
 
@@ -22,8 +23,7 @@ sealed interface ReshardingFailureAction {
    */
   int MAX_FAILURES = 40;
 
-  Duration INITIAL_BACKOFF = Duration.ofMillis(250);
-  Duration MAX_BACKOFF = Duration.ofSeconds(10);
+  Backoff BACKOFF = Backoff.ofMillis(250, 10_000);
 
   /**
    * The retry interval after reads have switched to the new hash ring. It is short because writes
@@ -43,17 +43,11 @@ sealed interface ReshardingFailureAction {
    */
   static ReshardingFailureAction of(ReshardingStage stage, int failures) {
     return switch (stage) {
-      case MIGRATING_POINTS -> failures < MAX_FAILURES ? new Retry(pause(failures)) : new Abort();
+      case MIGRATING_POINTS -> failures < MAX_FAILURES ? new Retry(BACKOFF.after(failures)) : new Abort();
       case HANDING_OVER -> failures < MAX_FAILURES ? new ResumeMigration() : new Abort();
       case READ_HASH_RING_COMMITTED -> new Retry(SHORT_PAUSE);
       case WRITE_HASH_RING_COMMITTED -> new Retry(FORWARDING_PAUSE);
-      case ABORTING -> new Retry(pause(failures));
+      case ABORTING -> new Retry(BACKOFF.after(failures));
     };
-  }
-
-  /** Returns the exponential backoff after that many failures. */
-  static Duration pause(int failures) {
-    long millis = INITIAL_BACKOFF.toMillis() << Math.min(failures - 1, 10);
-    return millis < MAX_BACKOFF.toMillis() ? Duration.ofMillis(millis) : MAX_BACKOFF;
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.coordinator;
 
+import io.sampo.cluster.placement.resharding.ReshardingJob;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.after;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.entry;
@@ -18,8 +19,6 @@ import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
-import io.sampo.cluster.placement.recovery.RecoveryWorkflow;
-import io.sampo.cluster.placement.resharding.ReshardingWorkflow;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -200,8 +199,7 @@ class CollectionSupervisorTest {
               system,
               new CollectionSupervisor.Dependencies(
                   catalog,
-                  () -> List.of(new RecoveryWorkflow(recovery), new ReshardingWorkflow(resharding)),
-                  () -> ScheduledWork.NONE,
+                  List.of(RecoveryScheduler.supervised(recovery), ReshardingJob.supervised(resharding)),
                   recovery.nanoTime(),
                   idleTimeout));
       coordinator =

@@ -1,0 +1,108 @@
+package io.sampo.cluster.placement.resharding;
+
+import java.util.Objects;
+import io.sampo.cluster.control.job.StagedJob;
+import java.util.Optional;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.transfer.actor.TransferActor;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.cluster.control.job.CollectionJob;
+import java.time.Duration;
+import org.slf4j.Logger;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
+import org.slf4j.LoggerFactory;
+
+/** Runs the stages of one resharding, and retries or aborts it after a failure. */
+public final class ReshardingJob implements StagedJob<CollectionEntry> {
+  private static final Logger LOG = LoggerFactory.getLogger(ReshardingJob.class);
+
+  private final ReshardingClusterClient client;
+  private int failures;
+
+  /**
+   * The most recently logged failure of the current stage. It is kept to suppress repeated log
+   * messages, because the final stage may retry for hours.
+   */
+  private @Nullable String loggedFailure;
+
+  public ReshardingJob(ReshardingClusterClient client) {
+    this.client = client;
+  }
+
+  /** Returns the job that runs each resharding of a collection. */
+  public static CollectionJob supervised(ReshardingClusterClient client) {
+    return host ->
+        host.staged(
+            entry -> Optional.of(entry).filter(_ -> entry.resharding() != null),
+            entry -> "resharding-" + changeOf(entry).number(),
+            _ -> new ReshardingJob(client));
+  }
+
+  private static ReshardingEntry changeOf(CollectionEntry entry) {
+    return Objects.requireNonNull(entry.resharding());
+  }
+
+  @Override
+  public long since(CollectionEntry entry) {
+    return changeOf(entry).since();
+  }
+
+  @Override
+  public Duration onNextStage(CollectionEntry entry) {
+    loggedFailure = null;
+    var stage = changeOf(entry).stage();
+    if (stage.readsUseNewRing()) {
+      failures = 0;
+    }
+    // Each handover to the new shards blocks writes, so immediate retries would block them almost
+    // continuously.
+    return failures > 0 && stage == ReshardingStage.MIGRATING_POINTS
+        ? ReshardingFailureAction.BACKOFF.after(failures)
+        : Duration.ZERO;
+  }
+
+  @Override
+  public CompletionStage<?> run(CollectionEntry entry, Consumer<TransferActor> transfers) {
+    if (loggedFailure == null) {
+      LOG.info("resharding of {}: {}", entry.name(), changeOf(entry).stage().label());
+    }
+    var rings = ReshardingHashRings.of(entry).orElseThrow();
+    return new ReshardingStageRunner(entry, rings, client, transfers).run();
+  }
+
+  @Override
+  public Reaction onFailure(CollectionEntry entry, Throwable cause) {
+    var change = changeOf(entry);
+    var next = ReshardingFailureAction.of(change.stage(), ++failures);
+    if (!cause.toString().equals(loggedFailure) || next instanceof ReshardingFailureAction.Abort) {
+      loggedFailure = cause.toString();
+      LOG.warn(
+          "Resharding of collection {} failed in stage {} and will {}: {}",
+          entry.name(),
+          change.stage().label(),
+          next instanceof ReshardingFailureAction.Abort ? "be aborted" : "retry",
+          Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName()));
+    }
+    return switch (next) {
+      case ReshardingFailureAction.Retry(var pause) -> new Reaction.Retry(pause);
+      case ReshardingFailureAction.ResumeMigration() ->
+          leave(
+              new CatalogCommand.AdvanceResharding(
+                  entry.uuid(), change.number(), change.since(), ReshardingStage.MIGRATING_POINTS));
+      case ReshardingFailureAction.Abort() ->
+          leave(
+              new CatalogCommand.AbortResharding(
+                  entry.uuid(), change.number(), String.valueOf(cause.getMessage())));
+    };
+  }
+
+  private Reaction leave(CatalogCommand command) {
+    return new Reaction.Leave(client.commit(command));
+  }
+}
