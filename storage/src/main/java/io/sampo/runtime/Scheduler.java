@@ -1,5 +1,6 @@
 package io.sampo.runtime;
 
+import java.util.concurrent.CountDownLatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -26,6 +27,19 @@ public interface Scheduler extends Executor {
     var over = new CompletableFuture<Void>();
     later(time, () -> over.complete(null));
     return over;
+  }
+
+  /** Blocks for the time. An interrupt ends the wait early, and stays set on the thread. */
+  default void waitFor(Duration time) {
+    if (time.isPositive()) {
+      var over = new CountDownLatch(1);
+      later(time, Runnable::run, over::countDown);
+      try {
+        over.await();
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.sampo.cluster.inference;
 
 import io.sampo.cluster.api.points.InferenceContext;
+import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -31,7 +32,7 @@ final class CallQueue {
   private final ProviderSettings.Limits limits;
   private final long maxBytes;
   private final ExecutorService threads;
-  private final LongSupplier nanoTime;
+  private final Scheduler scheduler;
   private final Semaphore permits;
 
   /** The client requests in the queue, each with its number of unfinished runs. */
@@ -49,8 +50,8 @@ final class CallQueue {
       ProviderSettings.Limits limits,
       long maxBytes,
       ExecutorService threads,
-      LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.server = server;
     this.limits = limits;
     this.maxBytes = maxBytes;
@@ -79,7 +80,7 @@ final class CallQueue {
     }
     var allowed =
         timeout == null || timeout.compareTo(limits.timeout()) > 0 ? limits.timeout() : timeout;
-    var run = new CallRun(calls, allowed, mustWait, nanoTime);
+    var run = new CallRun(calls, allowed, mustWait, scheduler);
     var done = run.done();
     var workers = new ArrayList<Future<?>>();
     for (int i = Math.min(calls.size(), limits.concurrency()); i > 0; i--) {
@@ -87,7 +88,7 @@ final class CallQueue {
     }
     // The caller continues on a thread of its own: neither on a worker, nor on the shared timer.
     var result =
-        done.orTimeout(allowed.toNanos(), TimeUnit.NANOSECONDS)
+        scheduler.within(allowed, done)
             .whenComplete((_, _) -> release(request))
             .<Void>handleAsync(
                 (_, failure) -> {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.inference;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -36,7 +37,7 @@ final class CallRun {
   private final Deque<Attempt> waiting = new ArrayDeque<>();
   private final Duration timeout;
   private final BooleanSupplier mustWait;
-  private final LongSupplier nanoTime;
+  private final Scheduler scheduler;
   private final long startNanos;
 
   /** The end of the pause, counted from the start. */
@@ -47,12 +48,12 @@ final class CallRun {
 
   /** While {@code mustWait} is true, pauses may take the whole timeout. */
   CallRun(
-      List<ProviderCall> calls, Duration timeout, BooleanSupplier mustWait, LongSupplier nanoTime) {
+      List<ProviderCall> calls, Duration timeout, BooleanSupplier mustWait, Scheduler scheduler) {
     calls.forEach(call -> waiting.add(new Attempt(call, 0)));
     this.timeout = timeout;
     this.mustWait = mustWait;
-    this.nanoTime = nanoTime;
-    startNanos = nanoTime.getAsLong();
+    this.scheduler = scheduler;
+    startNanos = scheduler.nanoTime();
   }
 
   /** Completes when all calls have succeeded, or with the first failure once none is running. */
@@ -64,7 +65,7 @@ final class CallRun {
   void work(Semaphore turns) {
     try {
       while (hasWork()) {
-        TimeUnit.NANOSECONDS.sleep(pauseNanos());
+        scheduler.waitFor(Duration.ofNanos(pauseNanos()));
         turns.acquire();
         try {
           var next = take();
@@ -142,6 +143,6 @@ final class CallRun {
   }
 
   private long elapsedNanos() {
-    return nanoTime.getAsLong() - startNanos;
+    return scheduler.nanoTime() - startNanos;
   }
 }

@@ -2,6 +2,7 @@ package io.sampo.cluster.inference;
 
 import static io.sampo.storage.model.RejectedException.catching;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.api.points.Query;
@@ -54,13 +55,13 @@ public final class InferenceService implements InferenceApi {
       InferenceMetrics metrics,
       long budgetBytes,
       Duration searchTimeout,
-      LongSupplier nanoTime,
+      Scheduler scheduler,
       InstantSource clock) {}
 
   /** Creates the service. It opens no connection until a request needs a model. */
   public InferenceService(InferenceSettings settings, Dependencies node) {
     models = new ModelRegistry(settings, node);
-    embedder = new Embedder(models, settings.cacheBytes(), node.nanoTime());
+    embedder = new Embedder(models, settings.cacheBytes(), node.scheduler()::nanoTime);
     searchTimeout = node.searchTimeout();
   }
 

@@ -37,9 +37,9 @@ abstract class Provider {
     metrics = node.metrics().register(settings.name());
     client = new ProviderClient(settings, server, connector, metrics, node);
     long maxBytes = node.budgetBytes() / BUDGET_SHARES;
-    updates = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.nanoTime());
-    queries = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.nanoTime());
-    reranks = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.nanoTime());
+    updates = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.scheduler());
+    queries = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.scheduler());
+    reranks = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.scheduler());
   }
 
   /**

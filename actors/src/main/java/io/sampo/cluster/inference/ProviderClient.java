@@ -75,7 +75,7 @@ final class ProviderClient {
     this.server = server;
     this.connector = connector;
     this.metrics = metrics;
-    nanoTime = node.nanoTime();
+    nanoTime = node.scheduler()::nanoTime;
     clock = node.clock();
   }
 

@@ -402,8 +402,8 @@ final class ClusterMetadataServices implements MetadataServices {
                     replicas(),
                     new PeerFileClient(remote),
                     self,
-                    settings.nanoTime()),
-                transport::failures)));
+                    SystemScheduler.INSTANCE),
+                transport::failures, SystemScheduler.INSTANCE)));
   }
 
   /** Stops taking part in the cluster after this peer was removed. */

@@ -1,6 +1,7 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.NodeApi;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.job.CollectionJob;
 import java.util.List;
@@ -431,7 +432,7 @@ public final class LocalNode {
                 data.replication().verifier(),
                 plane.queries(self(), executors().gathers()),
                 settings.clock(),
-                settings.nanoTime(),
+                SystemScheduler.INSTANCE,
                 settings.uuids(),
                 executors().gathers()),
             remotes);

@@ -104,7 +104,7 @@ final class NodeApiFactory {
             settings.metrics().inference(),
             settings.memory().limitBytes(),
             settings.get(StorageKeys.SEARCH_TIMEOUT),
-            settings.nanoTime(),
+            SystemScheduler.INSTANCE,
             settings.clock()));
   }
 
@@ -164,7 +164,7 @@ final class NodeApiFactory {
         .orElseGet(
             () ->
                 new StandaloneClusterApi(
-                    report, loaded, ConsensusHealth.of(plane.group())::isHealthy));
+                    report, loaded, ConsensusHealth.of(plane.group())::isHealthy, SystemScheduler.INSTANCE));
   }
 
   CollectionTelemetryCollector telemetry(

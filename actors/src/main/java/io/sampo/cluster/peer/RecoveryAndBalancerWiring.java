@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
@@ -76,7 +77,7 @@ final class RecoveryAndBalancerWiring {
                 new CommandBatcher(propose)::submit,
                 uses,
                 splitter(),
-                settings.nanoTime(),
+                SystemScheduler.INSTANCE,
                 executor));
     started.start();
     balancer = started;

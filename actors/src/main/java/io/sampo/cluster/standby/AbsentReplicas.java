@@ -34,7 +34,7 @@ record AbsentReplicas(Site site, UUID collection) {
     }
     var incarnations =
         new RestoreIncarnation(site.self(), site.catalog(), site.metadata(), site.routes());
-    shards.forEach(shard -> Site.await(incarnations.begin(entry.replica(shard))));
+    shards.forEach(shard -> StandbyWaits.await(incarnations.begin(entry.replica(shard))));
     return shards;
   }
 
@@ -45,7 +45,7 @@ record AbsentReplicas(Site site, UUID collection) {
       var carriedOver = entry.epochsOf(shard).inherited();
       if (absent(entry, shard)
           .anyMatch(peer -> !renewed.contains(shard) || carriedOver.containsKey(peer.value()))) {
-        throw Site.unavailable(
+        throw StandbyErrors.unavailable(
             "a replica of shard %s of collection `%s` has just failed"
                 .formatted(shard, entry.name()));
       }

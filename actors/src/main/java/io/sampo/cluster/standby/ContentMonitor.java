@@ -71,12 +71,12 @@ final class ContentMonitor {
           try {
             listing.get().ifPresent(known -> visit(collection, follower, known));
           } catch (RejectedException e) {
-            LOG.debug("Cannot compare collection {} now: {}", collection, Site.describe(e));
+            LOG.debug("Cannot compare collection {} now: {}", collection, StandbyErrors.describe(e));
           }
-          LockSupport.parkNanos(INTERVAL.toNanos());
+          site.scheduler().waitFor(INTERVAL);
         }
       }
-      LockSupport.parkNanos(ROUND_PAUSE.toNanos());
+      site.scheduler().waitFor(ROUND_PAUSE);
     }
   }
 

@@ -37,7 +37,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
         || !isSame(
             NewVector.of(source.params()).get(VectorsConfig.UNNAMED),
             NewVector.of(entry.config().params()).get(VectorsConfig.UNNAMED))) {
-      throw Site.rejected(
+      throw StandbyErrors.rejected(
           "Collection `%s` has another sharding method or unnamed vector than the remote's. Delete it instead"
               .formatted(entry.name()));
     }
@@ -59,7 +59,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
     commit(commands);
     if (!commands.isEmpty()) {
       // The next writes may have a new vector, which a peer rejects until its catalog has it.
-      Site.await(
+      StandbyWaits.await(
           site.peers()
               .awaitCatalog(site.catalog().state().index(), CATALOG_TIMEOUT)
               .exceptionally(_ -> null));
@@ -121,7 +121,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
     for (var key : source.keys()) {
       var entry = site.entry(collection);
       if (!key.unfilled() && entry.key(key.key()).isEmpty()) {
-        Site.await(
+        StandbyWaits.await(
             site.collections()
                 .createShardKey(
                     entry.name(),
@@ -139,8 +139,8 @@ record DefinitionMirror(Site site, UUID collection, long term) {
   }
 
   private void commit(List<CatalogCommand> commands) {
-    for (var part : Site.split(commands)) {
-      Site.await(site.metadata().execute(site.inTerm(collection, term, part), null));
+    for (var part : CommandSizes.split(commands)) {
+      StandbyWaits.await(site.metadata().execute(site.inTerm(collection, term, part), null));
     }
   }
 }

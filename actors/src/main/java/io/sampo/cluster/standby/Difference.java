@@ -35,7 +35,7 @@ public record Difference(Kind kind, String name, String description, @Nullable S
   static void checkSwitchover(List<Difference> differences) {
     var visible = differences.stream().filter(one -> one.kind() != Kind.REPLICAS).toList();
     if (!visible.isEmpty()) {
-      throw Site.rejected(
+      throw StandbyErrors.rejected(
           visible.stream()
               .limit(MAX_SUMMARIZED)
               .map(one -> one.description() + (one.remedy() == null ? "" : ". " + one.remedy()))

@@ -170,10 +170,10 @@ final class Follower implements Runnable {
           LOG.warn(
               "Collection {} cannot follow its source now, and will retry: {}",
               name,
-              Site.describe(e),
+              StandbyErrors.describe(e),
               e instanceof RejectedException ? null : e);
         }
-        error = Site.describe(e);
+        error = StandbyErrors.describe(e);
       }
       return new FollowerEvent.Failed();
     }
@@ -206,13 +206,13 @@ final class Follower implements Runnable {
         batch.finish();
       }
       case FollowerAction.Save(var checkpoint, _) -> save(checkpoint);
-      case FollowerAction.Pause(var time) -> Site.pause(time);
+      case FollowerAction.Pause(var time) -> StandbyWaits.pause(site.scheduler(), time);
     }
     return new FollowerEvent.Done();
   }
 
   private void save(Checkpoint checkpoint) {
-    var stored = checkpoint.withCursor(Site.storable(checkpoint.cursor()));
+    var stored = checkpoint.withCursor(CommandSizes.storable(checkpoint.cursor()));
     if (stored.cursor() == null && checkpoint.cursor() != null && !hasWarnedOfSize) {
       hasWarnedOfSize = true;
       LOG.warn(
@@ -223,7 +223,7 @@ final class Follower implements Runnable {
   }
 
   private void commit(CatalogCommand command) {
-    Site.await(site.metadata().execute(site.inTerm(collection, term, List.of(command)), null));
+    StandbyWaits.await(site.metadata().execute(site.inTerm(collection, term, List.of(command)), null));
   }
 
   private FollowerEvent open() {
@@ -253,7 +253,7 @@ final class Follower implements Runnable {
     }
     var switchover = source.fence();
     long sentMillis = site.clock().millis();
-    lastReadNanos = site.nanoTime().getAsLong();
+    lastReadNanos = site.scheduler().nanoTime();
     var next = source.call(new SourceRequest.Read(known(read.cursor()), wait.toMillis(), true));
     if (next.definition() != null) {
       fingerprint = "";
@@ -337,7 +337,7 @@ final class Follower implements Runnable {
   private FollowerEvent diverge(String reason) {
     var role =
         site.newRole(
-            site.link().orElseThrow(() -> Site.unavailable("this cluster has been promoted")),
+            site.link().orElseThrow(() -> StandbyErrors.unavailable("this cluster has been promoted")),
             sourceId,
             StandbyRole.State.DIVERGED);
     commit(StandbyKey.role(collection).set(role));

@@ -1,5 +1,7 @@
 package io.sampo.cluster.standby;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Runs a standby's link for one term: it lists the remote, assigns roles, and keeps a {@link
  * Follower} for each collection. It ends when its peer no longer leads Raft, or the term changes.
  */
-final class LinkDriver implements Runnable {
+final class LinkDriver implements ClaimedJob.Worker {
   private static final Logger LOG = LoggerFactory.getLogger(LinkDriver.class);
   private static final Duration LIST_INTERVAL = Duration.ofSeconds(1);
   private static final Duration FENCED_LIST_INTERVAL = Duration.ofMillis(100);
@@ -56,6 +58,7 @@ final class LinkDriver implements Runnable {
   private final Map<UUID, Divergence> diverged = new ConcurrentHashMap<>();
   private final ContentMonitor monitor;
   private final PointMonitor points;
+  private final AtomicBoolean started = new AtomicBoolean();
 
   private volatile boolean stopped;
   private volatile @Nullable String error;
@@ -69,7 +72,7 @@ final class LinkDriver implements Runnable {
     this.site = site;
     this.remote = remote;
     this.term = term;
-    channel = new SourceChannel(remote);
+    channel = new SourceChannel(remote, site.scheduler());
     monitor = new ContentMonitor(site, remote, followers);
     points =
         new PointMonitor(
@@ -80,17 +83,25 @@ final class LinkDriver implements Runnable {
             () -> stopped);
   }
 
-  long term() {
-    return term;
+  /** Returns true if the link exists and has this driver's term. */
+  boolean drives(Optional<StandbyLink> link) {
+    return link.filter(found -> found.term() == term).isPresent();
   }
 
-  void stop() {
+  @Override
+  public void tick() {
+    if (started.compareAndSet(false, true)) {
+      site.threads().execute(this::run);
+    }
+  }
+
+  @Override
+  public void close() {
     stopped = true;
     followers.values().forEach(Follower::stop);
   }
 
-  @Override
-  public void run() {
+  private void run() {
     try {
       site.threads().execute(() -> monitor.run(() -> Optional.ofNullable(listing), () -> stopped));
       site.threads().execute(points::run);
@@ -99,7 +110,7 @@ final class LinkDriver implements Runnable {
         awaitChange(link.get());
       }
     } finally {
-      stop();
+      close();
     }
   }
 
@@ -110,7 +121,7 @@ final class LinkDriver implements Runnable {
 
   private void awaitChange(StandbyLink link) {
     var interval = link.isSwitching() ? FENCED_LIST_INTERVAL : LIST_INTERVAL;
-    Site.await(
+    StandbyWaits.await(
         site.catalog()
             .await(state -> !StandbyKey.LINK.get(state).equals(Optional.of(link)), interval)
             .exceptionally(_ -> null));
@@ -131,10 +142,10 @@ final class LinkDriver implements Runnable {
           LOG.warn(
               "Cannot follow remote {} now, and will retry: {}",
               link.remote(),
-              Site.describe(e),
+              StandbyErrors.describe(e),
               e instanceof RejectedException ? null : e);
         }
-        error = Site.describe(e);
+        error = StandbyErrors.describe(e);
       }
     }
   }
@@ -152,7 +163,7 @@ final class LinkDriver implements Runnable {
           return; // the next leader repeats it
         }
         failed = id;
-        switchoverError = Site.describe(e);
+        switchoverError = StandbyErrors.describe(e);
         LOG.warn("Aborting the switchover with remote {}: {}", link.remote(), switchoverError);
       }
     }
@@ -212,7 +223,7 @@ final class LinkDriver implements Runnable {
       }
       return obstacle;
     } catch (RejectedException e) {
-      return Optional.of(new Obstacle(false, Site.describe(e)));
+      return Optional.of(new Obstacle(false, StandbyErrors.describe(e)));
     }
   }
 
@@ -233,7 +244,7 @@ final class LinkDriver implements Runnable {
           new Obstacle(
               false,
               "The source lacks sampo_changes, which cannot be set from here. "
-                  + Site.describe(e)));
+                  + StandbyErrors.describe(e)));
     }
   }
 

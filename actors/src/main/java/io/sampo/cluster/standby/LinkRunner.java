@@ -1,5 +1,7 @@
 package io.sampo.cluster.standby;
 
+import io.sampo.cluster.control.job.RepeatedTask;
+import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
@@ -14,33 +16,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link LinkDriver} while this peer leads Raft and the cluster is a standby. It has no
- * thread in a cluster that is none. Thread-safe.
+ * Runs a {@link LinkDriver} while this peer leads Raft and the cluster is a standby. It has no timer in a cluster that is none. Thread-safe.
  */
 final class LinkRunner {
   private static final Logger LOG = LoggerFactory.getLogger(LinkRunner.class);
   private static final Duration POLL = Duration.ofMillis(200);
 
+  /** A cluster has one link. */
+  private static final String LINK = "link";
+
   private final Site site;
   private final Function<String, Remote> remotes;
-  private final AtomicBoolean watching = new AtomicBoolean();
-  private volatile boolean stopped;
-  private volatile @Nullable LinkDriver driver;
+  private final ClaimedJob<String, LinkDriver> job;
   private volatile String error = "The followers are starting";
 
   LinkRunner(Site site, Function<String, Remote> remotes) {
     this.site = site;
     this.remotes = remotes;
+    var claiming =
+        new RepeatedTask(
+            site.scheduler()::nanoTime,
+            site.threads(),
+            POLL,
+            POLL,
+            this::reconcile,
+            cause -> LOG.warn("Cannot check which peer follows the remote now: {}", cause));
+    job = new ClaimedJob<>(site.scheduler(), POLL, () -> site.link().isPresent(), claiming);
   }
 
   void start() {
-    site.catalog().listen(this::watchIfStandby);
-    watchIfStandby(site.state());
+    site.catalog().listen(_ -> job.resume());
+    job.resume();
   }
 
   void stop() {
-    stopped = true;
-    Optional.ofNullable(driver).ifPresent(LinkDriver::stop);
+    job.stop().forEach(LinkDriver::close);
   }
 
   boolean isLeader() {
@@ -48,45 +58,24 @@ final class LinkRunner {
   }
 
   LinkStatus status() {
-    var running = driver;
+    var running = job.find(LINK);
     var state = site.state();
     var observed =
-        running != null
-                && StandbyKey.LINK
-                    .get(state)
-                    .filter(link -> link.term() == running.term())
-                    .isPresent()
-            ? running.observed()
-            : StatusReporter.Observed.nothing(site.self().value(), error);
+        running
+            .filter(driver -> driver.drives(StandbyKey.LINK.get(state)))
+            .map(LinkDriver::observed)
+            .orElseGet(() -> StatusReporter.Observed.nothing(site.self().value(), error));
     return new StatusReporter(state, observed, site.peers().known().size(), site.clock().millis())
         .report();
   }
 
-  private void watchIfStandby(CatalogState state) {
-    if (!stopped
-        && !watching.get()
-        && StandbyKey.LINK.get(state).isPresent()
-        && watching.compareAndSet(false, true)) {
-      site.threads().execute(this::watch);
+  private void reconcile() {
+    var running = job.find(LINK);
+    var link = site.link();
+    if (running.filter(driver -> isLeader() && driver.drives(link)).isEmpty()) {
+      job.release(LINK);
+      link.filter(_ -> isLeader()).ifPresent(this::claim);
     }
-  }
-
-  private void watch() {
-    for (var link = site.link(); link.isPresent() && !stopped; link = site.link()) {
-      var running = driver;
-      if (running != null && (!isLeader() || running.term() != link.get().term())) {
-        running.stop();
-        driver = null;
-      }
-      if (driver == null && isLeader()) {
-        claim(link.get());
-      }
-      LockSupport.parkNanos(POLL.toNanos());
-    }
-    Optional.ofNullable(driver).ifPresent(LinkDriver::stop);
-    driver = null;
-    watching.set(false);
-    watchIfStandby(site.state());
   }
 
   private void claim(StandbyLink link) {
@@ -94,13 +83,12 @@ final class LinkRunner {
       var remote = remotes.apply(link.remote());
       var claimed = link.withTerm(site.newTerm());
       site.commit(link, StandbyKey.LINK.set(claimed));
-      var started = new LinkDriver(site, remote, claimed.term());
-      driver = started;
-      site.threads().execute(started);
+      job.acquire(LINK, () -> new LinkDriver(site, remote, claimed.term()));
+      job.wake();
       LOG.info("This peer follows remote {} for the cluster", link.remote());
     } catch (RuntimeException e) {
-      if (!Site.describe(e).equals(error) && site.link().equals(Optional.of(link))) {
-        error = Site.describe(e);
+      if (!StandbyErrors.describe(e).equals(error) && site.link().equals(Optional.of(link))) {
+        error = StandbyErrors.describe(e);
         LOG.warn("Cannot follow remote {} now, and will retry: {}", link.remote(), error);
       }
     }

@@ -141,7 +141,7 @@ record PointComparison(Site site, Remote remote, Follower follower) {
 
   /** The index shows that the follower knows of restores and deleted keys, which log nothing. */
   private void awaitFollower() {
-    long startNanos = site.nanoTime().getAsLong();
+    long startNanos = site.scheduler().nanoTime();
     var head = FeedCursor.decode(remote.call(new SourceRequest.Open(follower.sourceId())).cursor());
     while (true) {
       var cursor = FeedCursor.decode(known().cursor());
@@ -149,15 +149,15 @@ record PointComparison(Site site, Remote remote, Follower follower) {
         return;
       }
       if (site.elapsedSince(startNanos).compareTo(FOLLOWER_TIMEOUT) > 0) {
-        throw Site.unavailable("the standby is behind its source");
+        throw StandbyErrors.unavailable("the standby is behind its source");
       }
-      Site.pause(POLL);
+      StandbyWaits.pause(site.scheduler(), POLL);
     }
   }
 
   private SourceRequest.Known known() {
     return follower
         .received()
-        .orElseThrow(() -> Site.unavailable("the collection is not following its source"));
+        .orElseThrow(() -> StandbyErrors.unavailable("the collection is not following its source"));
   }
 }

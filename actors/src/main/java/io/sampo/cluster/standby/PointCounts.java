@@ -39,7 +39,7 @@ record PointCounts(String collection, long own, long source) {
             .collect(Collectors.toSet());
     var collections = site.collections();
     var info =
-        Site.await(
+        StandbyWaits.await(
             entry.isKeyed()
                 ? collections.info(entry.name(), filled)
                 : collections.info(entry.name()));

@@ -118,7 +118,7 @@ final class PointMonitor {
     long sinceNanos = nanos();
     var visits = CompletableFuture.runAsync(() -> catchUp(sinceNanos, hasTime), site.threads());
     while (!visits.isDone() && hasTime.getAsBoolean()) {
-      Site.pause(POLL);
+      StandbyWaits.pause(site.scheduler(), POLL);
     }
   }
 
@@ -174,7 +174,7 @@ final class PointMonitor {
     try {
       return visit(follower, isDue, hasTime);
     } catch (RejectedException e) {
-      LOG.debug("Cannot compare collection {} now: {}", follower.name(), Site.describe(e));
+      LOG.debug("Cannot compare collection {} now: {}", follower.name(), StandbyErrors.describe(e));
     } catch (RuntimeException e) {
       if (isRunning()) {
         LOG.warn("Cannot compare collection {} with its source", follower.name(), e);
@@ -231,7 +231,7 @@ final class PointMonitor {
   /** Sleeps in steps, so that it ends soon after a stop. */
   private void pause(Duration time) {
     for (long left = time.toNanos(); left > 0 && isRunning(); left -= MIN_PAUSE.toNanos()) {
-      LockSupport.parkNanos(Math.min(left, MIN_PAUSE.toNanos()));
+      site.scheduler().waitFor(Duration.ofNanos(Math.min(left, MIN_PAUSE.toNanos())));
     }
   }
 
@@ -240,6 +240,6 @@ final class PointMonitor {
   }
 
   private long nanos() {
-    return site.nanoTime().getAsLong();
+    return site.scheduler().nanoTime();
   }
 }

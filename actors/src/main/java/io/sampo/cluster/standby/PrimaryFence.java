@@ -45,12 +45,12 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
       site.commitAll(null, new FollowedNames(link, names).store());
       LOG.info("Rejecting writes for a switchover to remote {}", link.remote());
     }
-    var link = site.link().orElseThrow(() -> Site.unavailable("the switchover has just ended"));
+    var link = site.link().orElseThrow(() -> StandbyErrors.unavailable("the switchover has just ended"));
     if (link.fence() == null) {
-      throw Site.rejected("this cluster is itself a standby, of `%s`".formatted(link.remote()));
+      throw StandbyErrors.rejected("this cluster is itself a standby, of `%s`".formatted(link.remote()));
     }
     if (!link.fence().switchover().equals(request.switchover())) {
-      throw Site.unavailable("an earlier switchover has not ended here yet");
+      throw StandbyErrors.unavailable("an earlier switchover has not ended here yet");
     }
     var commands = new ArrayList<CatalogCommand>();
     request
@@ -76,7 +76,7 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
       try {
         listing = remote.getValue().call(new SourceRequest.ListCollections(-1));
       } catch (RejectedException e) {
-        errors.append(". ").append(Site.describe(e));
+        errors.append(". ").append(StandbyErrors.describe(e));
         continue;
       }
       if (request.switchover().equals(listing.takeover())) {
@@ -90,7 +90,7 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
             new StandbyLink.Fence(request.switchover(), request.link(), listing.index()));
       }
     }
-    throw Site.rejected(
+    throw StandbyErrors.rejected(
         "the primary cannot follow the standby, because none of the `remotes` in its configuration reaches it"
             + errors);
   }
@@ -99,7 +99,7 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
   static void checkNames(CatalogState catalog, SourceRequest.Fence request, Listing standby) {
     for (var copy : standby.collections()) {
       if (copy.follows() != null && !request.copies().containsKey(copy.follows())) {
-        throw Site.rejected(
+        throw StandbyErrors.rejected(
             "the standby's collection `%s` follows nothing, and would become writable. Delete it there"
                 .formatted(copy.name()));
       }
@@ -118,7 +118,7 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
               if (followed
                   && holder != null
                   && (holder.follows() == null || holder.name().equals(alias))) {
-                throw Site.rejected(
+                throw StandbyErrors.rejected(
                     "alias `%s` points at `%s`, but the standby uses this name for `%s`. Delete the name there"
                         .formatted(alias, target, holder.name()));
               }

@@ -23,7 +23,7 @@ record ReplicaVersions(Site site) {
   /** Returns the version of a replica whose peer has applied this peer's metadata. */
   ReplicaVersion of(ReplicaId id, PeerId peer) {
     var replicas = site.replicas();
-    return Site.await(
+    return StandbyWaits.await(
         peer.equals(site.self())
             ? replicas.version(
                 replicas
@@ -60,7 +60,7 @@ record ReplicaVersions(Site site) {
    */
   void checkSettled(CollectionEntry entry) {
     if (entry.resharding() != null || entry.movesPoints() || entry.runningRestore().isPresent()) {
-      throw Site.rejected("collection `%s` is being resharded or restored".formatted(entry.name()));
+      throw StandbyErrors.rejected("collection `%s` is being resharded or restored".formatted(entry.name()));
     }
     entry
         .shards()
@@ -71,7 +71,7 @@ record ReplicaVersions(Site site) {
                       if (state != ReplicaState.LISTENER
                           && !(state == ReplicaState.ACTIVE
                               && site.peers().isAlive(new PeerId(peer)))) {
-                        throw Site.rejected(
+                        throw StandbyErrors.rejected(
                             ("the replica of shard %s of collection `%s` on peer %s is not active, and may have writes that the"
                                     + " others lack. Let it recover, or drop it")
                                 .formatted(shard, entry.name(), peer));
@@ -85,7 +85,7 @@ record ReplicaVersions(Site site) {
     var peers =
         set.states().keySet().stream().filter(set::isInSync).filter(site.peers()::isAlive).toList();
     if (peers.isEmpty() && entry.hasActive(shard)) {
-      throw Site.unavailable(
+      throw StandbyErrors.unavailable(
           "shard %s of collection `%s` has no live replica".formatted(shard, entry.name()));
     }
     var versions = peers.stream().map(peer -> of(id, peer)).toList();
@@ -93,16 +93,16 @@ record ReplicaVersions(Site site) {
         versions.stream()
             .map(ReplicaVersion::versionVector)
             .reduce(VersionVector.NONE, VersionVector::with);
-    long startNanos = site.nanoTime().getAsLong();
+    long startNanos = site.scheduler().nanoTime();
     for (int i = 0; i < peers.size(); i++) {
       for (var version = versions.get(i);
           !version.versionVector().covers(all);
           version = of(id, peers.get(i))) {
         if (site.elapsedSince(startNanos).compareTo(LEVEL_TIMEOUT) > 0) {
-          throw Site.unavailable(
+          throw StandbyErrors.unavailable(
               "the replicas of shard %s of collection `%s` differ".formatted(shard, entry.name()));
         }
-        Site.pause(POLL);
+        StandbyWaits.pause(site.scheduler(), POLL);
       }
     }
     return versions.stream().mapToLong(ReplicaVersion::latestHlt).max().orElse(0);

@@ -135,7 +135,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
         creation,
         StandbyKey.role(creation.uuid()).set(site.newRole(link, source.id(), State.FOLLOWING)),
         StandbyKey.checkpoint(creation.uuid()).set(Checkpoint.initial(site.clock().millis())));
-    Site.await(
+    StandbyWaits.await(
         site.collections()
             .usable(source.name(), creation.uuid(), MetadataCommandClient.DEFAULT_TIMEOUT));
     LOG.info("Following collection {} of remote {}", source.name(), link.remote());
@@ -145,12 +145,12 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
   void overwrite(CollectionEntry entry) {
     var source = listing.byName().get(entry.name());
     if (source != null && entry.uuid().equals(source.follows())) {
-      throw Site.unavailable(
+      throw StandbyErrors.unavailable(
           "remote `%s` has not ended a switchover yet, or follows this cluster"
               .formatted(link.remote()));
     }
     if (source == null || !link.covers(entry.name())) {
-      throw Site.rejected(
+      throw StandbyErrors.rejected(
           "Remote `%s` has no collection `%s` that this cluster follows"
               .formatted(link.remote(), entry.name()));
     }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.standby;
 
+import io.sampo.runtime.Scheduler;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sampo.cluster.control.catalog.Catalog;
@@ -57,15 +58,9 @@ public record Site(
     CommitVerifier replicas,
     PeerBroadcastClient queries,
     InstantSource clock,
-    LongSupplier nanoTime,
+    Scheduler scheduler,
     Supplier<UUID> ids,
     Executor threads) {
-  /** What fits an entry of the Raft log, beside the other fields of a command. */
-  private static final int MAX_PACKED_BYTES = RaftGroup.MAX_OPERATION_BYTES * 3 / 4;
-
-  /** Leaves room for the link in a command. */
-  private static final int MAX_CURSOR_CHARS = 512 << 10;
-
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(4);
 
   CatalogState state() {
@@ -99,43 +94,14 @@ public record Site(
 
   /** Commits the commands as one change, unless the link differs from {@code expected}. */
   void commit(@Nullable StandbyLink expected, CatalogCommand... commands) {
-    await(
+    StandbyWaits.await(
         metadata.execute(
             new CatalogCommand.ChangeStandby(expected, null, 0, List.of(commands)), null));
   }
 
   /** Commits the commands in as few changes as their size allows. */
   void commitAll(@Nullable StandbyLink expected, List<CatalogCommand> commands) {
-    split(commands).forEach(part -> commit(expected, part.toArray(CatalogCommand[]::new)));
-  }
-
-  /** Splits commands into parts that fit a change, even if they cannot be compressed. */
-  static List<List<CatalogCommand>> split(List<CatalogCommand> commands) {
-    var parts = new ArrayList<List<CatalogCommand>>();
-    long bytes = 0;
-    for (var command : commands) {
-      int size = CatalogCodec.write(command, CatalogCommand.class).length;
-      if (parts.isEmpty() || bytes + size > MAX_PACKED_BYTES) {
-        parts.add(new ArrayList<>());
-        bytes = 0;
-      }
-      parts.getLast().add(command);
-      bytes += size;
-    }
-    return parts;
-  }
-
-  /**
-   * Returns a cursor if it is small enough to commit. It grows with the shards and their writers,
-   * and a follower that starts without one compares all points.
-   */
-  static @Nullable String storable(@Nullable String cursor) {
-    return cursor == null
-            || cursor.length() <= MAX_PACKED_BYTES
-            || (cursor.length() <= MAX_CURSOR_CHARS
-                && RaftLogEntryCodec.packedBytes(cursor.getBytes(UTF_8)) <= MAX_PACKED_BYTES)
-        ? cursor
-        : null;
+    CommandSizes.split(commands).forEach(part -> commit(expected, part.toArray(CatalogCommand[]::new)));
   }
 
   /** Wraps a follower's command, so that it is rejected once the follower is deposed. */
@@ -145,49 +111,11 @@ public record Site(
 
   /** Waits, for a limited time, until the live peers have this peer's metadata. */
   void awaitPropagation() {
-    await(peers.awaitCatalog(state().index(), PROPAGATION_TIMEOUT).exceptionally(_ -> null));
+    StandbyWaits.await(peers.awaitCatalog(state().index(), PROPAGATION_TIMEOUT).exceptionally(_ -> null));
   }
 
   Duration elapsedSince(long startNanos) {
-    return Duration.ofNanos(nanoTime.getAsLong() - startNanos);
+    return Duration.ofNanos(scheduler.nanoTime() - startNanos);
   }
 
-  static void pause(Duration time) {
-    try {
-      Thread.sleep(time);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw unavailable("this peer is stopping");
-    }
-  }
-
-  static <T> T await(CompletionStage<T> stage) {
-    try {
-      return stage.toCompletableFuture().join();
-    } catch (CompletionException e) {
-      var cause = Futures.cause(e);
-      throw cause instanceof RejectedException rejected ? rejected : unavailable(cause.toString());
-    }
-  }
-
-  static RejectedException unavailable(String why) {
-    return new RejectedException(new Rejection.ShardUnavailable(why));
-  }
-
-  static RejectedException rejected(String why) {
-    return new RejectedException(new Rejection.BadRequest(why));
-  }
-
-  /** Returns an error's text for operators, without the prefix of its kind. */
-  static String describe(RuntimeException failure) {
-    if (!(failure instanceof RejectedException rejected)) {
-      return failure.toString();
-    }
-    if (rejected.rejection() instanceof Rejection.ShardUnavailable(var what)) {
-      return what;
-    }
-    return rejected.rejection() instanceof Rejection.BadRequest(var what)
-        ? what
-        : rejected.rejection().text();
-  }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.standby;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.standby.core.FollowerAction;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceRequest;
@@ -21,13 +22,15 @@ final class SourceChannel {
   private static final Duration MIN_READ_INTERVAL = Duration.ofMillis(40);
 
   private final Remote remote;
+  private final Scheduler scheduler;
   private final Semaphore requests = new Semaphore(MAX_REQUESTS, true);
   private final Semaphore copies = new Semaphore(MAX_COPIES, true);
   private volatile int followers;
   private volatile boolean draining;
   private volatile @Nullable UUID fence;
 
-  SourceChannel(Remote remote) {
+  SourceChannel(Remote remote, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.remote = remote;
   }
 
@@ -57,7 +60,7 @@ final class SourceChannel {
             : IDLE_WAIT;
     var left = interval.minus(sinceLastRead);
     if (left.isPositive() && left.compareTo(interval) <= 0) {
-      Site.pause(left);
+      StandbyWaits.pause(scheduler, left);
     }
     return holds ? IDLE_WAIT : Duration.ZERO;
   }

@@ -52,7 +52,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
   Object respond(SourceRequest<?> request, Reservation memory) {
     // A minority still accepts writes, so it passes them on, but claims nothing about the rest.
     if (!isCurrent() && !(request instanceof SourceRequest.Read)) {
-      throw Site.unavailable("this peer does not reach a majority of its cluster");
+      throw StandbyErrors.unavailable("this peer does not reach a majority of its cluster");
     }
     return switch (request) {
       case SourceRequest.ListCollections(var known) -> Listing.of(site.state(), known);
@@ -81,7 +81,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
     RestoreRules.unfinished(entry)
         .ifPresent(
             _ -> {
-              throw Site.unavailable(
+              throw StandbyErrors.unavailable(
                   "collection `%s` is being restored, or its restore has failed"
                       .formatted(entry.name()));
             });
@@ -98,7 +98,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
   private SourceResponse.Next read(SourceRequest.Read read, Reservation memory) {
     var next = readNext(read, memory);
     if (next.rollback() != null && next.rollback() != Gap.Rollback.NONE && !read.knowsRollbacks()) {
-      throw Site.unavailable(
+      throw StandbyErrors.unavailable(
           next.gap()
               + ". The standby keeps its points: promote it, upgrade it, or overwrite the collection");
     }
@@ -106,7 +106,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
   }
 
   private SourceResponse.Next readNext(SourceRequest.Read read, Reservation memory) {
-    long startNanos = site.nanoTime().getAsLong();
+    long startNanos = site.scheduler().nanoTime();
     var cursor = FeedCursor.decode(read.known().cursor());
     if (!barrier.await(read.known().index())) {
       return unlessRolledBack(
@@ -192,7 +192,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
   private StoredPoints points(SourceRequest.Known known, Reservation memory) {
     var cursor = FeedCursor.decode(known.cursor());
     if (!barrier.await(known.index())) {
-      throw Site.unavailable(Gap.LOST_METADATA);
+      throw StandbyErrors.unavailable(Gap.LOST_METADATA);
     }
     checkDefinition(cursor.collection(), known);
     memory.grow(HEAP_PER_BYTE * StoredPoints.PAGE_BYTES);
@@ -201,7 +201,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
 
   private void checkDefinition(UUID collection, SourceRequest.Known known) {
     if (!definition(collection).fingerprint().equals(known.definition())) {
-      throw Site.unavailable("the collection's definition has just changed");
+      throw StandbyErrors.unavailable("the collection's definition has just changed");
     }
   }
 
@@ -258,7 +258,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
       return true;
     }
     if (StandbyRules.role(site.state(), entry.uuid()).isPresent()) {
-      throw Site.rejected(
+      throw StandbyErrors.rejected(
           "collection `%s` is itself a read-only copy; set sampo_changes on its primary"
               .formatted(entry.name()));
     }

@@ -98,7 +98,7 @@ public final class StandbyService implements StandbyApi {
     var leader = site.raftLeader().get().filter(site.queries()::canAsk);
     try {
       if (leader.isPresent()) {
-        return Site.await(site.queries().ask(leader.get(), STATUS, true, STATUS_TIMEOUT));
+        return StandbyWaits.await(site.queries().ask(leader.get(), STATUS, true, STATUS_TIMEOUT));
       }
     } catch (RejectedException e) {
       LOG.debug("The leader has not reported its followers: {}", e.getMessage());
@@ -116,7 +116,7 @@ public final class StandbyService implements StandbyApi {
     return run(
         () -> {
           if (collections.size() > MAX_SELECTED) {
-            throw Site.rejected(
+            throw StandbyErrors.rejected(
                 "At most %d collections can be named; name none to follow all"
                     .formatted(MAX_SELECTED));
           }
@@ -161,10 +161,10 @@ public final class StandbyService implements StandbyApi {
     var state = site.state();
     for (var source : listing.collections()) {
       if (state.collection(source.id()).isPresent()) {
-        throw Site.rejected("Remote `%s` is this cluster".formatted(name));
+        throw StandbyErrors.rejected("Remote `%s` is this cluster".formatted(name));
       }
       if (source.follows() != null && state.collection(source.follows()).isPresent()) {
-        throw Site.rejected(
+        throw StandbyErrors.rejected(
             "Remote `%s` is a standby of this cluster. Switch over or promote there"
                 .formatted(name));
       }
@@ -203,7 +203,7 @@ public final class StandbyService implements StandbyApi {
               now ->
                   List.of(
                       StandbyKey.LINK.set(checkNotSwitching(requireLink(now)).withTakeover(id))));
-          Site.await(
+          StandbyWaits.await(
               site.catalog()
                   .await(
                       state ->
@@ -221,7 +221,7 @@ public final class StandbyService implements StandbyApi {
               .get(site.state())
               .filter(promotion -> id.equals(promotion.switchover()))
               .isEmpty()) {
-            throw Site.rejected(
+            throw StandbyErrors.rejected(
                 "The switchover was aborted: "
                     + Objects.requireNonNullElse(
                         currentStatus().switchoverError(), "see the logs"));
@@ -234,7 +234,7 @@ public final class StandbyService implements StandbyApi {
   /** Rejects what is known before the fence; the {@link Takeover} compares again behind it. */
   private void checkReady(StandbyLink link, LinkStatus status) {
     if (status.error() != null) {
-      throw Site.rejected("A switchover needs both clusters. " + status.error());
+      throw StandbyErrors.rejected("A switchover needs both clusters. " + status.error());
     }
     var listing = remote(link.remote()).call(new SourceRequest.ListCollections(-1));
     Difference.checkSwitchover(
@@ -248,12 +248,12 @@ public final class StandbyService implements StandbyApi {
     for (var copy : status.collections()) {
       var cause = copy.error() == null ? "" : ": " + copy.error();
       if (copy.state() != LinkStatus.State.FOLLOWING) {
-        throw Site.rejected(
+        throw StandbyErrors.rejected(
             "Collection `%s` does not follow its source yet; its state is `%s`%s"
                 .formatted(copy.name(), copy.state().name().toLowerCase(Locale.ROOT), cause));
       }
       if (copy.lagMillis() != null && copy.lagMillis() > MAX_SWITCHOVER_LAG.toMillis()) {
-        throw Site.rejected(
+        throw StandbyErrors.rejected(
             "Collection `%s` is more than %d s behind its source%s"
                 .formatted(copy.name(), MAX_SWITCHOVER_LAG.toSeconds(), cause));
       }
@@ -284,10 +284,10 @@ public final class StandbyService implements StandbyApi {
           var role =
               StandbyRules.role(site.state(), entry.uuid())
                   .orElseThrow(
-                      () -> Site.rejected("Collection `%s` has no source".formatted(entry.name())));
+                      () -> StandbyErrors.rejected("Collection `%s` has no source".formatted(entry.name())));
           var source = run(() -> remote.call(new SourceRequest.GetDigest(role.source())));
           var own = new StoredPoints(site, entry.uuid(), null, Reservation.UNLIMITED).digest();
-          var theirs = Site.await(source);
+          var theirs = StandbyWaits.await(source);
           return new Comparison(
               own.summary().equals(theirs.summary()),
               own.points(),
@@ -309,7 +309,7 @@ public final class StandbyService implements StandbyApi {
             memory.grow((long) HEAP_PER_BYTE * body.length);
             var request = SourceCodec.readRequest(body);
             if (request instanceof SourceRequest.Control && !mayChange) {
-              throw Site.rejected("This request belongs to /standby/control");
+              throw StandbyErrors.rejected("This request belongs to /standby/control");
             }
             return SourceCodec.write(server.respond(request, memory));
           } finally {
@@ -341,7 +341,7 @@ public final class StandbyService implements StandbyApi {
   private Remote remote(String name) {
     var remote = remotes.get(name);
     if (remote == null) {
-      throw Site.rejected(
+      throw StandbyErrors.rejected(
           "The configuration of peer %s has no section `remotes.%s`. It has: %s"
               .formatted(
                   site.self(),
@@ -358,12 +358,12 @@ public final class StandbyService implements StandbyApi {
   }
 
   private static StandbyLink requireLink(Optional<StandbyLink> link) {
-    return link.orElseThrow(() -> Site.rejected("This cluster is not a standby"));
+    return link.orElseThrow(() -> StandbyErrors.rejected("This cluster is not a standby"));
   }
 
   private static StandbyLink checkNotSwitching(StandbyLink link) {
     if (link.isSwitching()) {
-      throw Site.rejected("A switchover with `%s` is running".formatted(link.remote()));
+      throw StandbyErrors.rejected("A switchover with `%s` is running".formatted(link.remote()));
     }
     return link;
   }

@@ -149,7 +149,7 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
                 Gatherers.<ShardId, A>mapConcurrent(
                     ReplicaVersions.MAX_CONCURRENT_SHARDS,
                     shard ->
-                        Site.await(reader(routes, shard).read(request.apply(shard), deadline))))
+                        StandbyWaits.await(reader(routes, shard).read(request.apply(shard), deadline))))
             .toList();
     if (routes().entry().ring() != routes.entry().ring()) {
       throw resharding(routes.entry());
@@ -188,12 +188,12 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
         .map(router::viewOn)
         .orElseThrow(
             () ->
-                Site.unavailable(
+                StandbyErrors.unavailable(
                     "no live replica of shard %s of collection `%s` is up to date"
                         .formatted(shard, entry.name())));
   }
 
   private static RejectedException resharding(CollectionEntry entry) {
-    return Site.unavailable("the shards of collection `%s` are changing".formatted(entry.name()));
+    return StandbyErrors.unavailable("the shards of collection `%s` are changing".formatted(entry.name()));
   }
 }

@@ -50,7 +50,7 @@ record Takeover(
 
   /** Blocks until this cluster is the primary. The caller aborts the switchover if this throws. */
   void run() {
-    long startNanos = site.nanoTime().getAsLong();
+    long startNanos = site.scheduler().nanoTime();
     channel.setSwitchover(true, null);
     try {
       site.awaitPropagation();
@@ -63,9 +63,9 @@ record Takeover(
       channel.setSwitchover(true, id);
       while (!followers.values().stream().allMatch(follower -> follower.isDrainedFor(id))) {
         if (isOver(startNanos)) {
-          throw Site.unavailable("the standby has not received the last writes in time");
+          throw StandbyErrors.unavailable("the standby has not received the last writes in time");
         }
-        Site.pause(POLL);
+        StandbyWaits.pause(site.scheduler(), POLL);
       }
       new RoleAssigner(site, remote, link, listing).mirrorAliases();
       Difference.checkSwitchover(site.compare(link, listing).differences());
@@ -102,11 +102,11 @@ record Takeover(
           throw e;
         }
         if (isOver(startNanos)) {
-          throw Site.unavailable(
+          throw StandbyErrors.unavailable(
               "remote `%s` has not confirmed within %d s that it rejects writes: %s"
-                  .formatted(link.remote(), TIMEOUT.toSeconds(), Site.describe(e)));
+                  .formatted(link.remote(), TIMEOUT.toSeconds(), StandbyErrors.describe(e)));
         }
-        Site.pause(RETRY_DELAY);
+        StandbyWaits.pause(site.scheduler(), RETRY_DELAY);
       }
     }
   }
@@ -116,11 +116,11 @@ record Takeover(
     var response = CompletableFuture.supplyAsync(requests, site.threads());
     while (!response.isDone()) {
       if (isOver(startNanos)) {
-        throw Site.unavailable(otherwise);
+        throw StandbyErrors.unavailable(otherwise);
       }
-      Site.pause(POLL);
+      StandbyWaits.pause(site.scheduler(), POLL);
     }
-    return Site.await(response);
+    return StandbyWaits.await(response);
   }
 
   /** A collection may have been created just before the fence. */
@@ -128,7 +128,7 @@ record Takeover(
     for (var source : listing.collections()) {
       if (link.covers(source.name())
           && (source.follows() == null || !followers.containsKey(source.follows()))) {
-        throw Site.rejected("collection `%s` is not being followed yet".formatted(source.name()));
+        throw StandbyErrors.rejected("collection `%s` is not being followed yet".formatted(source.name()));
       }
     }
   }
@@ -142,10 +142,10 @@ record Takeover(
 
   /** Counts can trail the writes, so the digests decide. Both sites are read-only. */
   private Optional<Difference> comparePoints(UUID collection) {
-    long startNanos = site.nanoTime().getAsLong();
+    long startNanos = site.scheduler().nanoTime();
     var counts = unequalCounts(collection);
     while (counts.isPresent() && site.elapsedSince(startNanos).compareTo(COUNT_WAIT) < 0) {
-      Site.pause(RETRY_DELAY);
+      StandbyWaits.pause(site.scheduler(), RETRY_DELAY);
       counts = unequalCounts(collection);
     }
     return counts.filter(_ -> !hasEqualDigests(collection)).map(PointCounts::difference);
@@ -173,7 +173,7 @@ record Takeover(
           StandbyKey.switchover(collection)
               .set(
                   new SwitchoverPoint(
-                      Site.storable(site.feed().head(collection, null).encode()),
+                      CommandSizes.storable(site.feed().head(collection, null).encode()),
                       site.state().index())));
     }
     site.commitAll(link, commands);

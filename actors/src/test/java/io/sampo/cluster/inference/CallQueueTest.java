@@ -1,5 +1,7 @@
 package io.sampo.cluster.inference;
 
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.cluster.control.job.ClockedScheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,7 +37,7 @@ class CallQueueTest {
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final CallQueue queue =
-      new CallQueue("the server", ONE_AT_A_TIME, 1000, threads, System::nanoTime);
+      new CallQueue("the server", ONE_AT_A_TIME, 1000, threads, SystemScheduler.INSTANCE);
   private final CountDownLatch started = new CountDownLatch(1);
   private final CountDownLatch released = new CountDownLatch(1);
   private final CountDownLatch interrupted = new CountDownLatch(1);
@@ -82,7 +84,7 @@ class CallQueueTest {
                     })),
             Duration.ofHours(1),
             () -> false,
-            System::nanoTime);
+            SystemScheduler.INSTANCE);
     var turns = new Semaphore(2);
     threads.execute(() -> run.work(turns));
     started.await();
@@ -121,7 +123,7 @@ class CallQueueTest {
             List.of(call(() -> calls.add("first")), limited),
             Duration.ofSeconds(timeout),
             () -> mustWait,
-            clock);
+new ClockedScheduler(clock));
 
     run.work(new Semaphore(1));
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.inference;
 
+import io.sampo.cluster.control.job.ClockedScheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -66,7 +67,7 @@ class ProvidersTest {
             new InferenceMetrics(new TestInstruments()),
             Long.MAX_VALUE,
             Duration.ofMinutes(1),
-            () -> System.nanoTime() + skippedNanos.get(),
+            new ClockedScheduler(() -> System.nanoTime() + skippedNanos.get()),
             InstantSource.system()));
   }
 

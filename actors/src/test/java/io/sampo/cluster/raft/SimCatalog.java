@@ -1,5 +1,6 @@
 package io.sampo.cluster.raft;
 
+import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -83,7 +84,7 @@ final class SimCatalog {
                 command -> CompletableFuture.completedStage(proposed.add(command)),
                 () -> CompletableFuture.completedStage(List.of()),
                 new ShardSplitter(0, (_, _) -> CompletableFuture.completedStage(false)),
-                nanoTime,
+                new ClockedScheduler(nanoTime),
                 Runnable::run));
   }
 

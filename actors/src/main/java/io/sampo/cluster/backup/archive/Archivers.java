@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -41,7 +42,7 @@ final class Archivers {
 
   private final ArchiveContext node;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT_ROUNDS, true);
-  private final Map<UUID, CollectionArchiver> own = new ConcurrentHashMap<>();
+  private final ClaimedJob<UUID, CollectionArchiver> own;
   private final Set<UUID> archived = ConcurrentHashMap.newKeySet();
   private final RepeatedTask claiming;
 
@@ -52,8 +53,6 @@ final class Archivers {
 
   private volatile boolean isStarted;
   private CatalogState seen = CatalogState.EMPTY;
-  private boolean isTicking;
-  private boolean isStopped;
 
   /** When each peer was first seen down. Only the claiming task uses it and the next fields. */
   private final Map<PeerId, Long> downSinceNanos = new HashMap<>();
@@ -68,6 +67,12 @@ final class Archivers {
             node.interval(),
             this::claim,
             error -> LOG.warn("Cannot take over the archiving of collections now: {}", error));
+    own =
+        new ClaimedJob<>(
+            node.scheduler(),
+            Collections.min(List.of(MAX_TICK, node.interval().dividedBy(4))),
+            () -> !(archived.isEmpty() && claims.isEmpty()),
+            claiming);
     searchDueNanos = node.scheduler().nanoTime() + node.policy().upkeepPause().toNanos();
   }
 
@@ -79,9 +84,8 @@ final class Archivers {
 
   /** Stores what is pending, and ends all work. */
   synchronized CompletableFuture<Void> stop() {
-    isStopped = true;
     return CompletableFuture.allOf(
-        own.values().stream()
+        own.stop().stream()
             .map(
                 archiver ->
                     CompletableFuture.runAsync(archiver::flush, node.tasks())
@@ -90,7 +94,7 @@ final class Archivers {
   }
 
   Optional<CollectionArchiver> find(UUID collection) {
-    return Optional.ofNullable(own.get(collection));
+    return own.find(collection);
   }
 
   Optional<PeerId> peerOf(UUID collection) {
@@ -140,9 +144,7 @@ final class Archivers {
     claimed.forEach(this::assign);
     seen = state;
     if (isNew || !claimed.isEmpty()) {
-      claiming.hurry();
-      startDue();
-      tickLater();
+      own.wake();
     }
   }
 
@@ -157,37 +159,11 @@ final class Archivers {
 
   private void assign(UUID collection, Optional<PeerId> peer) {
     if (peer.equals(Optional.of(node.self()))) {
-      own.computeIfAbsent(
-          collection, _ -> new CollectionArchiver(node, collection, permits, this::follow));
-    } else {
-      var former = own.remove(collection);
-      if (former != null) {
-        former.close();
-        handedOver.add(collection);
-      }
+      own.acquire(collection, () -> new CollectionArchiver(node, collection, permits, this::follow));
+    } else if (own.release(collection)) {
+      handedOver.add(collection);
     }
     claims.compute(collection, (_, _) -> peer.orElse(null));
-  }
-
-  private void startDue() {
-    if (!isStopped) {
-      claiming.startIfDue();
-      own.values().forEach(CollectionArchiver::tick);
-    }
-  }
-
-  private void tickLater() {
-    if (!isTicking && !isStopped && !(archived.isEmpty() && claims.isEmpty())) {
-      isTicking = true;
-      var pause = Collections.min(List.of(MAX_TICK, node.interval().dividedBy(4)));
-      node.scheduler().later(pause, this::tick);
-    }
-  }
-
-  private synchronized void tick() {
-    isTicking = false;
-    startDue();
-    tickLater();
   }
 
   private void claim() {

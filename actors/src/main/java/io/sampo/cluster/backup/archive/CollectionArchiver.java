@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.backup.incremental.ArchiverStatus;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CollectionChange;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * applies the retention, which can take hours, so rounds, inspections and vacuums run beside it.
  * Thread-safe.
  */
-final class CollectionArchiver {
+final class CollectionArchiver implements ClaimedJob.Worker {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionArchiver.class);
 
   /** Enough for a replica to start. A shard that is down delays a request by as much. */
@@ -99,8 +100,8 @@ final class CollectionArchiver {
             () -> LOG.warn("Cannot expire archive {} now: {}", collection, error));
   }
 
-  /** Starts the work that is due. Does not block. */
-  void tick() {
+  @Override
+  public void tick() {
     rounds.startIfDue();
     upkeep.startIfDue();
     inspections.startIfDue();
@@ -125,8 +126,8 @@ final class CollectionArchiver {
     }
   }
 
-  /** Stops all further work, because another peer has claimed the collection. */
-  void close() {
+  @Override
+  public void close() {
     isClosed = true;
   }
 

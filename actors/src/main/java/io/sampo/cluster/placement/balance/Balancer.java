@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.balance;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.settings.ClusterKeys;
@@ -100,29 +101,20 @@ public final class Balancer {
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
       ShardSplitter splitter,
-      LongSupplier nanoTime,
+      Scheduler scheduler,
       Executor executor) {}
 
   public Balancer(Dependencies dependencies) {
     this.dependencies = dependencies;
-    this.uptime = new PeerUptimeTracker(dependencies.nanoTime());
+    this.uptime = new PeerUptimeTracker(dependencies.scheduler()::nanoTime);
     this.last = dependencies.metadata().catalog().state();
-    this.loads = new ShardLoadMonitor(dependencies.uses(), dependencies.nanoTime());
+    this.loads = new ShardLoadMonitor(dependencies.uses(), dependencies.scheduler()::nanoTime);
     dependencies.metadata().catalog().listen(this::follow);
   }
 
   /** Starts tracking peer liveness periodically, until the process exits. */
   public void start() {
-    CompletableFuture.delayedExecutor(
-            PERIOD.toMillis(), TimeUnit.MILLISECONDS, dependencies.executor())
-        .execute(
-            () -> {
-              try {
-                publishAttributes(survey());
-              } finally {
-                start();
-              }
-            });
+    dependencies.scheduler().repeat(PERIOD, dependencies.executor(), () -> publishAttributes(survey()));
   }
 
   /** Records replication factor changes. Runs on the thread that applies the Raft log. */
@@ -207,7 +199,7 @@ public final class Balancer {
     var orders = factorCommands(now);
     List<BalanceStep> plan;
     synchronized (agenda) {
-      long nowNanos = dependencies.nanoTime().getAsLong();
+      long nowNanos = dependencies.scheduler().nanoTime();
       if (agenda.follow(now, nowNanos)) {
         orders.addAll(0, replicaTargetCommands(now));
         if (orders.isEmpty()) {
@@ -299,7 +291,7 @@ public final class Balancer {
                     sizes ->
                         dependencies
                             .splitter()
-                            .startNext(before, sizes, dependencies.nanoTime().getAsLong())));
+                            .startNext(before, sizes, dependencies.scheduler().nanoTime())));
   }
 
   private CatalogCommand command(BalanceStep step) {
@@ -432,7 +424,7 @@ public final class Balancer {
                       + " that are down first")));
     }
     var left = Objects.requireNonNullElse(timeout, DEFAULT_DRAIN_TIMEOUT);
-    long deadlineNanos = dependencies.nanoTime().getAsLong() + left.toNanos();
+    long deadlineNanos = dependencies.scheduler().nanoTime() + left.toNanos();
     var ordered =
         now.balancerState().draining().contains(peer)
             ? CompletableFuture.completedStage(true)
@@ -452,12 +444,11 @@ public final class Balancer {
 
   private void awaitRemoval(PeerId peer, long deadlineNanos, CompletableFuture<Boolean> removed) {
     boolean gone = isGone(peer);
-    if (gone || dependencies.nanoTime().getAsLong() - deadlineNanos >= 0) {
+    if (gone || dependencies.scheduler().nanoTime() - deadlineNanos >= 0) {
       removed.complete(gone);
       return;
     }
-    CompletableFuture.delayedExecutor(POLL.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(() -> awaitRemoval(peer, deadlineNanos, removed));
+    dependencies.scheduler().later(POLL, () -> awaitRemoval(peer, deadlineNanos, removed));
   }
 
   /** Cancels draining, so that the peer retains its replicas and can receive new ones. */

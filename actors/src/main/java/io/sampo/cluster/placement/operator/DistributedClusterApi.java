@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.operator;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.cluster.ClusterApi;
@@ -74,7 +75,7 @@ public final class DistributedClusterApi implements ClusterApi {
       Balancer balancer,
       Supplier<RaftVoterLiveness> voters,
       TransferProgressTracker transfers,
-      Supplier<Map<String, RaftSendFailureStats>> sendFailures) {}
+      Supplier<Map<String, RaftSendFailureStats>> sendFailures, Scheduler scheduler) {}
 
   public DistributedClusterApi(Dependencies dependencies) {
     this.dependencies = dependencies;
@@ -83,7 +84,7 @@ public final class DistributedClusterApi implements ClusterApi {
             dependencies.group(),
             dependencies.metadata(),
             dependencies.status(),
-            SystemScheduler.INSTANCE);
+            dependencies.scheduler());
   }
 
   @Override

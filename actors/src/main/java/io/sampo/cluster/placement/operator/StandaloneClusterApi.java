@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.operator;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.cluster.ClusterApi;
@@ -26,6 +27,7 @@ public final class StandaloneClusterApi implements ClusterApi {
   private final CollectionClusterInfoProvider report;
   private final CompletionStage<Void> loaded;
   private final BooleanSupplier appliesMetadata;
+  private final Scheduler scheduler;
 
   /**
    * Creates the API for a standalone node.
@@ -36,7 +38,8 @@ public final class StandaloneClusterApi implements ClusterApi {
   public StandaloneClusterApi(
       CollectionClusterInfoProvider report,
       CompletionStage<Void> loaded,
-      BooleanSupplier appliesMetadata) {
+      BooleanSupplier appliesMetadata, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.appliesMetadata = appliesMetadata;
     this.report = report;
     this.loaded = loaded;
@@ -112,10 +115,8 @@ public final class StandaloneClusterApi implements ClusterApi {
 
   @Override
   public CompletionStage<Boolean> ready(Duration longest) {
-    return loaded
-        .handle((_, failure) -> failure == null && appliesMetadata.getAsBoolean())
-        .toCompletableFuture()
-        .completeOnTimeout(false, longest.toMillis(), TimeUnit.MILLISECONDS);
+    var ready = loaded.thenApply(_ -> appliesMetadata.getAsBoolean());
+    return scheduler.within(longest, ready.toCompletableFuture()).exceptionally(_ -> false);
   }
 
   private static <T> CompletionStage<T> rejected() {

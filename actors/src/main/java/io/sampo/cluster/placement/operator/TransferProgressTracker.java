@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.operator;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.cluster.TransferProgress.Records;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -42,7 +43,7 @@ public final class TransferProgressTracker {
   private final RemoteShardClient others;
   private final PeerId self;
   private final ReplicaFileClient files;
-  private final LongSupplier nanoTime;
+  private final Scheduler scheduler;
   private final Map<Long, Long> startNanos = new ConcurrentHashMap<>();
 
   public TransferProgressTracker(
@@ -51,13 +52,13 @@ public final class TransferProgressTracker {
       RemoteShardClient others,
       ReplicaFileClient files,
       PeerId self,
-      LongSupplier nanoTime) {
+      Scheduler scheduler) {
     this.catalog = catalog;
     this.here = here;
     this.others = others;
     this.files = files;
     this.self = self;
-    this.nanoTime = nanoTime;
+    this.scheduler = scheduler;
     catalog.listenToCollections(this::follow);
     follow(catalog.state());
   }
@@ -67,7 +68,7 @@ public final class TransferProgressTracker {
     state
         .busyCollections()
         .forEach(entry -> entry.transfers().forEach(transfer -> going.add(transfer.number())));
-    going.forEach(number -> startNanos.putIfAbsent(number, nanoTime.getAsLong()));
+    going.forEach(number -> startNanos.putIfAbsent(number, scheduler.nanoTime()));
     startNanos.keySet().retainAll(going);
   }
 
@@ -100,7 +101,7 @@ public final class TransferProgressTracker {
     var to = new PeerId(transfer.to());
     var shard = new ShardId(transfer.shard());
     var state = entry.stateAt(to, new ShardId(transfer.target())).orElse(ReplicaState.DEAD);
-    long now = nanoTime.getAsLong();
+    long now = scheduler.nanoTime();
     var took = Duration.ofNanos(now - startNanos.getOrDefault(transfer.number(), now));
     if (transfer.method() == TransferMethod.SNAPSHOT) {
       return fileProgress(to, entry.replica(shard))
@@ -119,11 +120,7 @@ public final class TransferProgressTracker {
   /** Fetches the target's file progress, or empty if it does not respond. */
   private CompletionStage<Optional<FileTransferProgress>> fileProgress(
       PeerId target, ReplicaId replica) {
-    return files
-        .progress(target, replica, REQUEST_TIMEOUT)
-        .toCompletableFuture()
-        .copy()
-        .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+    return scheduler.within(REQUEST_TIMEOUT, files.progress(target, replica, REQUEST_TIMEOUT).toCompletableFuture().copy())
         .exceptionally(_ -> Optional.empty());
   }
 
@@ -135,11 +132,7 @@ public final class TransferProgressTracker {
               .filter(found -> found.damage().isEmpty())
               .map(found -> found.stats().info().points()));
     }
-    return others
-        .stats(peer, replica)
-        .toCompletableFuture()
-        .copy()
-        .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+    return scheduler.within(REQUEST_TIMEOUT, others.stats(peer, replica).toCompletableFuture().copy())
         .handle(
             (stats, failure) ->
                 failure == null ? Optional.of(stats.points()) : Optional.<Long>empty());

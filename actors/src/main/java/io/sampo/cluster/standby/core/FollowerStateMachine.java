@@ -1,5 +1,6 @@
 package io.sampo.cluster.standby.core;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.standby.core.FollowerAction.Backlog;
 import io.sampo.cluster.standby.core.FollowerAction.Batch;
@@ -58,8 +59,7 @@ public final class FollowerStateMachine {
    */
   private static final Duration RETENTION = Duration.ofMinutes(10);
 
-  private static final Duration MIN_PAUSE = Duration.ofMillis(50);
-  private static final int MAX_PAUSE_DOUBLINGS = 6;
+  private static final Backoff BACKOFF = Backoff.ofMillis(50, 3_200);
 
   private FollowerStateMachine() {}
 
@@ -76,7 +76,7 @@ public final class FollowerStateMachine {
   /** Returns the state after the outcome of the state's action. */
   public static FollowerState evolve(FollowerState state, FollowerEvent event, long nowMillis) {
     if (event instanceof FollowerEvent.Failed) {
-      var pause = MIN_PAUSE.multipliedBy(1L << Math.min(state.failures(), MAX_PAUSE_DOUBLINGS));
+      var pause = BACKOFF.after(state.failures() + 1);
       return state.withOutcome(state.failures() + 1, false).then(new Pause(pause));
     }
     return switch (state.action()) {

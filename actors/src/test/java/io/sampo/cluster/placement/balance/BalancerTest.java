@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.balance;
 
+import io.sampo.cluster.control.job.ClockedScheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -144,8 +145,8 @@ class BalancerTest {
             () -> CompletableFuture.completedStage(uses()),
             new ShardSplitter(
                 maxShardBytes, (_, split) -> CompletableFuture.completedStage(splits.add(split))),
-            () -> nanos,
-            Runnable::run));
+            new ClockedScheduler(() -> nanos),
+ Runnable::run));
   }
 
   /** Creates a collection with replication factor 2 and all replicas on peers 1 and 2. */

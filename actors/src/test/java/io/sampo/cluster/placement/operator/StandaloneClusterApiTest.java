@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.operator;
 
+import io.sampo.runtime.SystemScheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +42,7 @@ class StandaloneClusterApiTest {
           new CollectionClusterInfoProvider(
               catalog(), RegistryFixture.empty(), SELF, Runnable::run, Runnable::run),
           loaded.minimalCompletionStage(),
-          () -> applies);
+          () -> applies, SystemScheduler.INSTANCE);
 
   @Test
   void rejectsWhatNeedsACluster() {
@@ -88,7 +89,7 @@ class StandaloneClusterApiTest {
             new CollectionClusterInfoProvider(
                 catalog(), RegistryFixture.empty(), SELF, Runnable::run, Runnable::run),
             CompletableFuture.failedStage(new IllegalStateException("damaged")),
-            () -> applies);
+            () -> applies, SystemScheduler.INSTANCE);
     assertThat(broken.ready(Duration.ofMinutes(1)).toCompletableFuture().join()).isFalse();
   }
 

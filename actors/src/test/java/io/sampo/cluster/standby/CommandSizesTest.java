@@ -15,7 +15,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class SiteTest {
+class CommandSizesTest {
   @Test
   void splitsCommandsThatCannotBeCompressedIntoPartsThatFitTheRaftLog() {
     var random = new Random(1);
@@ -27,7 +27,7 @@ class SiteTest {
                         .set(new SwitchoverPoint(cursor(random, 600), n)))
             .toList();
 
-    var parts = Site.split(commands);
+    var parts = CommandSizes.split(commands);
 
     assertThat(parts.stream().flatMap(List::stream)).containsExactlyElementsOf(commands);
     assertThat(parts)
@@ -37,9 +37,9 @@ class SiteTest {
 
   @Test
   void storesALongCursorOnlyIfItCanBeCompressed() {
-    assertThat(Site.storable("A".repeat(400_000))).isNotNull();
-    assertThat(Site.storable("A".repeat(1_000_000))).isNull();
-    assertThat(Site.storable(cursor(new Random(1), RaftGroup.MAX_OPERATION_BYTES))).isNull();
+    assertThat(CommandSizes.storable("A".repeat(400_000))).isNotNull();
+    assertThat(CommandSizes.storable("A".repeat(1_000_000))).isNull();
+    assertThat(CommandSizes.storable(cursor(new Random(1), RaftGroup.MAX_OPERATION_BYTES))).isNull();
   }
 
   private static int packedBytes(List<CatalogCommand> part) {

@@ -1,0 +1,30 @@
+package io.sampo.cluster.standby;
+
+import io.sampo.runtime.Scheduler;
+import java.util.concurrent.CompletionStage;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
+import io.sampo.runtime.Futures;
+import io.sampo.storage.model.RejectedException;
+
+/** Blocking waits that fail only with a {@link RejectedException}. */
+final class StandbyWaits {
+  private StandbyWaits() {}
+
+  static void pause(Scheduler scheduler, Duration time) {
+    scheduler.waitFor(time);
+    if (Thread.currentThread().isInterrupted()) {
+      throw StandbyErrors.unavailable("this peer is stopping");
+    }
+  }
+
+  static <T> T await(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      var cause = Futures.cause(e);
+      throw cause instanceof RejectedException rejected ? rejected : StandbyErrors.unavailable(cause.toString());
+    }
+  }
+
+}
