@@ -1,8 +1,8 @@
 package io.sampo.runtime;
 
-import java.util.concurrent.CountDownLatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import org.slf4j.LoggerFactory;
 

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class SchedulerTest {
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -54,5 +55,16 @@ class SchedulerTest {
     }
 
     assertThat(runs[0]).isEqualTo(4);
+  }
+
+  @Test
+  @Timeout(10)
+  void anInterruptEndsAWaitAndStaysSet() {
+    SystemScheduler.INSTANCE.waitFor(Duration.ofMillis(1));
+    Thread.currentThread().interrupt();
+
+    SystemScheduler.INSTANCE.waitFor(Duration.ofHours(1));
+
+    assertThat(Thread.interrupted()).isTrue();
   }
 }

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup;
 
-import io.sampo.cluster.backup.restore.RestoreJob;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.RestoresApi;
@@ -22,6 +21,7 @@ import io.sampo.cluster.backup.incremental.ScheduledBackups;
 import io.sampo.cluster.backup.restore.CatalogRestoresApi;
 import io.sampo.cluster.backup.restore.LocalForkReplicas;
 import io.sampo.cluster.backup.restore.PartialSnapshotSynchronizer;
+import io.sampo.cluster.backup.restore.RestoreJob;
 import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.inference;
 
 import io.sampo.cluster.api.points.InferenceContext;
-import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -14,10 +14,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +86,8 @@ final class CallQueue {
     }
     // The caller continues on a thread of its own: neither on a worker, nor on the shared timer.
     var result =
-        scheduler.within(allowed, done)
+        scheduler
+            .within(allowed, done)
             .whenComplete((_, _) -> release(request))
             .<Void>handleAsync(
                 (_, failure) -> {

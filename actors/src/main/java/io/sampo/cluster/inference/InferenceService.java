@@ -2,7 +2,6 @@ package io.sampo.cluster.inference;
 
 import static io.sampo.storage.model.RejectedException.catching;
 
-import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.api.points.Query;
@@ -10,6 +9,7 @@ import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.api.points.VectorInput;
+import io.sampo.runtime.Scheduler;
 import io.sampo.storage.engine.VectorWriteValidator;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
@@ -34,7 +34,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the inputs of requests with the configured model servers. */

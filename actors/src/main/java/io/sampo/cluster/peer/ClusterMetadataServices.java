@@ -1,13 +1,9 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.data.remote.client.PeerReshardingClient;
-import io.sampo.cluster.placement.resharding.ReshardingJob;
-import io.sampo.cluster.placement.recovery.RecoveryScheduler;
-import io.sampo.cluster.control.coordinator.CollectionSupervisor;
-import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.upkeep.PeerUsage;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -17,6 +13,7 @@ import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.HeartbeatExchange;
 import io.sampo.cluster.control.formation.HeartbeatSender;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.LocalPeerRemovalDetector;
@@ -36,6 +33,7 @@ import io.sampo.cluster.data.remote.client.PatientFileClient;
 import io.sampo.cluster.data.remote.client.PeerFeedClient;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerReplicationClient;
+import io.sampo.cluster.data.remote.client.PeerReshardingClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
@@ -45,6 +43,8 @@ import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.placement.operator.DistributedClusterApi;
 import io.sampo.cluster.placement.operator.TransferProgressTracker;
+import io.sampo.cluster.placement.recovery.RecoveryScheduler;
+import io.sampo.cluster.placement.resharding.ReshardingJob;
 import io.sampo.cluster.raft.ConsensusException;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
@@ -72,8 +72,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * A node's metadata services in distributed mode: networked Raft, heartbeats, membership, and the
@@ -163,7 +161,8 @@ final class ClusterMetadataServices implements MetadataServices {
             settings.nanoTime(),
             settings.metrics().raft());
     this.control =
-        new ControlPlane<>(new ControlPlane.Dependencies(
+        new ControlPlane<>(
+            new ControlPlane.Dependencies(
                 setup.controlSystems(),
                 group,
                 new RaftBackedPekkoMembershipStore(group, metadata, log),
@@ -321,7 +320,15 @@ final class ClusterMetadataServices implements MetadataServices {
   public void start(CollectionSupervisor.Dependencies supervisors) {
     var launcher =
         new ControlPlaneActorLauncher(
-            metadata, log, remote, this::gateway, peers, supervisors, care::balance, readers, settings);
+            metadata,
+            log,
+            remote,
+            this::gateway,
+            peers,
+            supervisors,
+            care::balance,
+            readers,
+            settings);
     control.start(launcher::start);
   }
 
@@ -403,7 +410,8 @@ final class ClusterMetadataServices implements MetadataServices {
                     new PeerFileClient(remote),
                     self,
                     SystemScheduler.INSTANCE),
-                transport::failures, SystemScheduler.INSTANCE)));
+                transport::failures,
+                SystemScheduler.INSTANCE)));
   }
 
   /** Stops taking part in the cluster after this peer was removed. */

@@ -8,13 +8,10 @@ import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.data.remote.client.PeerReshardingClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
 import io.sampo.cluster.data.remote.client.PeerTransferClient;
 import io.sampo.cluster.placement.balance.BalancerActor;
-import io.sampo.cluster.placement.recovery.RecoveryScheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -52,8 +49,7 @@ record ControlPlaneActorLauncher(
             Coordinator.create(
                 peers::hasPassed,
                 Optional.of(
-                    new Coordinator.Helpers(
-                        transfers, settings.metrics().transfers(), region)),
+                    new Coordinator.Helpers(transfers, settings.metrics().transfers(), region)),
                 readers,
                 settings.maxCollections()),
             "coordinator"));

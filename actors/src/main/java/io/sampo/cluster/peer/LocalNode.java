@@ -1,11 +1,6 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.NodeApi;
-import io.sampo.runtime.SystemScheduler;
-import io.sampo.cluster.control.coordinator.CollectionSupervisor;
-import io.sampo.cluster.control.job.CollectionJob;
-import java.util.List;
-import java.util.ArrayList;
 import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.changes.ChangesApi;
@@ -26,6 +21,8 @@ import io.sampo.cluster.backup.SnapshotService;
 import io.sampo.cluster.backup.SnapshotSettings;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor;
+import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.data.feed.ChangeStream;
 import io.sampo.cluster.data.feed.ClusterFeed;
@@ -61,6 +58,8 @@ import io.sampo.storage.schema.OptimizersConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -211,7 +210,10 @@ public final class LocalNode {
         new LocalNode(system, new SharedNodeDependencies(settings, self, executors, plane), warm);
     plane.start(
         new CollectionSupervisor.Dependencies(
-            plane.metadata().catalog(), node.newJobs(), settings.nanoTime(), CollectionSupervisor.IDLE_TIMEOUT));
+            plane.metadata().catalog(),
+            node.newJobs(),
+            settings.nanoTime(),
+            CollectionSupervisor.IDLE_TIMEOUT));
     return plane
         .recovered()
         .thenCompose(_ -> journal(system, node.catalog()))
@@ -271,11 +273,10 @@ public final class LocalNode {
     IncarnationFence.start(catalog, data.registry(), context.self());
     data.openShards(loaded);
     loaded.whenComplete(
-        (_, _) ->
-            {
- snapshots.start();
- serving.complete(null);
-});
+        (_, _) -> {
+          snapshots.start();
+          serving.complete(null);
+        });
   }
 
   /**

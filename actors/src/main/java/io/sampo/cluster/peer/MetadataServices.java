@@ -1,11 +1,10 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.control.job.CollectionJob;
-import io.sampo.cluster.control.coordinator.CollectionSupervisor;
-import java.util.List;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.upkeep.PeerUsage;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -24,6 +23,7 @@ import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

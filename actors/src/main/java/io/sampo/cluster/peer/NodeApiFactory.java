@@ -164,7 +164,10 @@ final class NodeApiFactory {
         .orElseGet(
             () ->
                 new StandaloneClusterApi(
-                    report, loaded, ConsensusHealth.of(plane.group())::isHealthy, SystemScheduler.INSTANCE));
+                    report,
+                    loaded,
+                    ConsensusHealth.of(plane.group())::isHealthy,
+                    SystemScheduler.INSTANCE));
   }
 
   CollectionTelemetryCollector telemetry(

@@ -1,11 +1,11 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.control.coordinator.LocalSupervisors;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorClient;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
+import io.sampo.cluster.control.coordinator.LocalSupervisors;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
@@ -28,7 +28,6 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -70,7 +69,8 @@ record StandaloneMetadataServices(
         system.systemActorOf(
             Coordinator.create(
                 (moment, _) -> settings.clock().instant().isAfter(moment),
-Optional.empty(), ProtocolVersionCheck.alone(),
+                Optional.empty(),
+                ProtocolVersionCheck.alone(),
                 settings.maxCollections()),
             "coordinator",
             Props.empty());

@@ -1,13 +1,14 @@
 package io.sampo.cluster.standby;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.raft.RaftGroup;
-import java.util.List;
-import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CatalogCodec;
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps a standby's commands within the size of a Raft log entry. */
 final class CommandSizes {
@@ -47,5 +48,4 @@ final class CommandSizes {
         ? cursor
         : null;
   }
-
 }

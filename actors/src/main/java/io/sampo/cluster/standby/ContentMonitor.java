@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -71,7 +70,8 @@ final class ContentMonitor {
           try {
             listing.get().ifPresent(known -> visit(collection, follower, known));
           } catch (RejectedException e) {
-            LOG.debug("Cannot compare collection {} now: {}", collection, StandbyErrors.describe(e));
+            LOG.debug(
+                "Cannot compare collection {} now: {}", collection, StandbyErrors.describe(e));
           }
           site.scheduler().waitFor(INTERVAL);
         }

@@ -223,7 +223,8 @@ final class Follower implements Runnable {
   }
 
   private void commit(CatalogCommand command) {
-    StandbyWaits.await(site.metadata().execute(site.inTerm(collection, term, List.of(command)), null));
+    StandbyWaits.await(
+        site.metadata().execute(site.inTerm(collection, term, List.of(command)), null));
   }
 
   private FollowerEvent open() {
@@ -337,7 +338,8 @@ final class Follower implements Runnable {
   private FollowerEvent diverge(String reason) {
     var role =
         site.newRole(
-            site.link().orElseThrow(() -> StandbyErrors.unavailable("this cluster has been promoted")),
+            site.link()
+                .orElseThrow(() -> StandbyErrors.unavailable("this cluster has been promoted")),
             sourceId,
             StandbyRole.State.DIVERGED);
     commit(StandbyKey.role(collection).set(role));

@@ -1,7 +1,5 @@
 package io.sampo.cluster.standby;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
@@ -9,6 +7,7 @@ import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.data.feed.ChangeStream;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.standby.remote.Listing;
@@ -23,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,22 +1,19 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.control.job.RepeatedTask;
-import io.sampo.cluster.control.job.ClaimedJob;
-import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
+import io.sampo.cluster.control.job.ClaimedJob;
+import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.cluster.standby.remote.Remote;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link LinkDriver} while this peer leads Raft and the cluster is a standby. It has no timer in a cluster that is none. Thread-safe.
+ * Runs a {@link LinkDriver} while this peer leads Raft and the cluster is a standby. It has no
+ * timer in a cluster that is none. Thread-safe.
  */
 final class LinkRunner {
   private static final Logger LOG = LoggerFactory.getLogger(LinkRunner.class);

@@ -45,9 +45,11 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
       site.commitAll(null, new FollowedNames(link, names).store());
       LOG.info("Rejecting writes for a switchover to remote {}", link.remote());
     }
-    var link = site.link().orElseThrow(() -> StandbyErrors.unavailable("the switchover has just ended"));
+    var link =
+        site.link().orElseThrow(() -> StandbyErrors.unavailable("the switchover has just ended"));
     if (link.fence() == null) {
-      throw StandbyErrors.rejected("this cluster is itself a standby, of `%s`".formatted(link.remote()));
+      throw StandbyErrors.rejected(
+          "this cluster is itself a standby, of `%s`".formatted(link.remote()));
     }
     if (!link.fence().switchover().equals(request.switchover())) {
       throw StandbyErrors.unavailable("an earlier switchover has not ended here yet");

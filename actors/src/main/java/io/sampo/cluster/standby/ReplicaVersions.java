@@ -31,7 +31,8 @@ record ReplicaVersions(Site site) {
                     .find(id)
                     .orElseThrow(
                         () ->
-                            Site.unavailable("the replica of shard " + id.shard() + " is not open"))
+                            StandbyErrors.unavailable(
+                                "the replica of shard " + id.shard() + " is not open"))
                     .log())
             : replicas.client().fence(peer, id, site.state().index(), LEVEL_TIMEOUT));
   }
@@ -60,7 +61,8 @@ record ReplicaVersions(Site site) {
    */
   void checkSettled(CollectionEntry entry) {
     if (entry.resharding() != null || entry.movesPoints() || entry.runningRestore().isPresent()) {
-      throw StandbyErrors.rejected("collection `%s` is being resharded or restored".formatted(entry.name()));
+      throw StandbyErrors.rejected(
+          "collection `%s` is being resharded or restored".formatted(entry.name()));
     }
     entry
         .shards()

@@ -1,10 +1,6 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.runtime.Scheduler;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -13,14 +9,12 @@ import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.PeerBroadcastClient;
-import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.data.collection.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.write.StampedWriter;
-import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.standby.remote.Listing;
-import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.CommitVerifier;
 import io.sampo.storage.model.PeerId;
@@ -28,14 +22,10 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +91,8 @@ public record Site(
 
   /** Commits the commands in as few changes as their size allows. */
   void commitAll(@Nullable StandbyLink expected, List<CatalogCommand> commands) {
-    CommandSizes.split(commands).forEach(part -> commit(expected, part.toArray(CatalogCommand[]::new)));
+    CommandSizes.split(commands)
+        .forEach(part -> commit(expected, part.toArray(CatalogCommand[]::new)));
   }
 
   /** Wraps a follower's command, so that it is rejected once the follower is deposed. */
@@ -111,11 +102,11 @@ public record Site(
 
   /** Waits, for a limited time, until the live peers have this peer's metadata. */
   void awaitPropagation() {
-    StandbyWaits.await(peers.awaitCatalog(state().index(), PROPAGATION_TIMEOUT).exceptionally(_ -> null));
+    StandbyWaits.await(
+        peers.awaitCatalog(state().index(), PROPAGATION_TIMEOUT).exceptionally(_ -> null));
   }
 
   Duration elapsedSince(long startNanos) {
     return Duration.ofNanos(scheduler.nanoTime() - startNanos);
   }
-
 }

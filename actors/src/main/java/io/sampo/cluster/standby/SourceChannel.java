@@ -1,9 +1,9 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.standby.core.FollowerAction;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceRequest;
+import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 
 /** Creates the errors of standbys and sources, and describes them. */
 final class StandbyErrors {

@@ -284,7 +284,9 @@ public final class StandbyService implements StandbyApi {
           var role =
               StandbyRules.role(site.state(), entry.uuid())
                   .orElseThrow(
-                      () -> StandbyErrors.rejected("Collection `%s` has no source".formatted(entry.name())));
+                      () ->
+                          StandbyErrors.rejected(
+                              "Collection `%s` has no source".formatted(entry.name())));
           var source = run(() -> remote.call(new SourceRequest.GetDigest(role.source())));
           var own = new StoredPoints(site, entry.uuid(), null, Reservation.UNLIMITED).digest();
           var theirs = StandbyWaits.await(source);

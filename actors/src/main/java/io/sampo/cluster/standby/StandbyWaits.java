@@ -1,11 +1,11 @@
 package io.sampo.cluster.standby;
 
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
-import java.util.concurrent.CompletionStage;
+import io.sampo.storage.model.RejectedException;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
-import io.sampo.runtime.Futures;
-import io.sampo.storage.model.RejectedException;
+import java.util.concurrent.CompletionStage;
 
 /** Blocking waits that fail only with a {@link RejectedException}. */
 final class StandbyWaits {
@@ -20,11 +20,12 @@ final class StandbyWaits {
 
   static <T> T await(CompletionStage<T> stage) {
     try {
-      return stage.toCompletableFuture().join();
+      return Futures.join(stage);
     } catch (CompletionException e) {
       var cause = Futures.cause(e);
-      throw cause instanceof RejectedException rejected ? rejected : StandbyErrors.unavailable(cause.toString());
+      throw cause instanceof RejectedException rejected
+          ? rejected
+          : StandbyErrors.unavailable(cause.toString());
     }
   }
-
 }

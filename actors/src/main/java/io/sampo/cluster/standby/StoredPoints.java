@@ -149,7 +149,8 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
                 Gatherers.<ShardId, A>mapConcurrent(
                     ReplicaVersions.MAX_CONCURRENT_SHARDS,
                     shard ->
-                        StandbyWaits.await(reader(routes, shard).read(request.apply(shard), deadline))))
+                        StandbyWaits.await(
+                            reader(routes, shard).read(request.apply(shard), deadline))))
             .toList();
     if (routes().entry().ring() != routes.entry().ring()) {
       throw resharding(routes.entry());
@@ -194,6 +195,7 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
   }
 
   private static RejectedException resharding(CollectionEntry entry) {
-    return StandbyErrors.unavailable("the shards of collection `%s` are changing".formatted(entry.name()));
+    return StandbyErrors.unavailable(
+        "the shards of collection `%s` are changing".formatted(entry.name()));
   }
 }

@@ -128,7 +128,8 @@ record Takeover(
     for (var source : listing.collections()) {
       if (link.covers(source.name())
           && (source.follows() == null || !followers.containsKey(source.follows()))) {
-        throw StandbyErrors.rejected("collection `%s` is not being followed yet".formatted(source.name()));
+        throw StandbyErrors.rejected(
+            "collection `%s` is not being followed yet".formatted(source.name()));
       }
     }
   }

@@ -1,11 +1,11 @@
 package io.sampo.cluster.inference;
 
-import io.sampo.runtime.SystemScheduler;
-import io.sampo.cluster.control.job.ClockedScheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.points.InferenceContext;
+import io.sampo.cluster.control.job.ClockedScheduler;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -123,7 +123,7 @@ class CallQueueTest {
             List.of(call(() -> calls.add("first")), limited),
             Duration.ofSeconds(timeout),
             () -> mustWait,
-new ClockedScheduler(clock));
+            new ClockedScheduler(clock));
 
     run.work(new Semaphore(1));
 

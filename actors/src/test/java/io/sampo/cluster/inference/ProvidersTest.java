@@ -1,10 +1,10 @@
 package io.sampo.cluster.inference;
 
-import io.sampo.cluster.control.job.ClockedScheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.points.InferenceContext;
+import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.inference.ProviderMock.Failure;
 import io.sampo.cluster.inference.ProviderSettings.Role;
 import io.sampo.cluster.monitoring.telemetry.TestInstruments;

@@ -1,10 +1,10 @@
 package io.sampo.cluster.raft;
 
-import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;

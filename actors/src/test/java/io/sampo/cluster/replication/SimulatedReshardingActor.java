@@ -1,8 +1,8 @@
 package io.sampo.cluster.replication;
 
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.job.StagedJobDriver;
 import io.sampo.cluster.placement.resharding.ReshardingJob;
-import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
 import java.util.ArrayList;

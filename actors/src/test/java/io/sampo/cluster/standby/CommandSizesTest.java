@@ -39,7 +39,8 @@ class CommandSizesTest {
   void storesALongCursorOnlyIfItCanBeCompressed() {
     assertThat(CommandSizes.storable("A".repeat(400_000))).isNotNull();
     assertThat(CommandSizes.storable("A".repeat(1_000_000))).isNull();
-    assertThat(CommandSizes.storable(cursor(new Random(1), RaftGroup.MAX_OPERATION_BYTES))).isNull();
+    assertThat(CommandSizes.storable(cursor(new Random(1), RaftGroup.MAX_OPERATION_BYTES)))
+        .isNull();
   }
 
   private static int packedBytes(List<CatalogCommand> part) {

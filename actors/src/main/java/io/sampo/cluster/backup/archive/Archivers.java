@@ -1,9 +1,9 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
@@ -159,7 +159,8 @@ final class Archivers {
 
   private void assign(UUID collection, Optional<PeerId> peer) {
     if (peer.equals(Optional.of(node.self()))) {
-      own.acquire(collection, () -> new CollectionArchiver(node, collection, permits, this::follow));
+      own.acquire(
+          collection, () -> new CollectionArchiver(node, collection, permits, this::follow));
     } else if (own.release(collection)) {
       handedOver.add(collection);
     }

@@ -1,11 +1,11 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.backup.incremental.ArchiverStatus;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.storage.model.RejectedException;
 import java.time.Duration;

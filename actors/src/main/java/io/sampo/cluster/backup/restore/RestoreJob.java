@@ -1,24 +1,24 @@
 package io.sampo.cluster.backup.restore;
 
-import java.util.Objects;
-import io.sampo.cluster.control.job.StagedJob;
-import io.sampo.storage.model.Rejection;
-import java.util.Optional;
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.transfer.actor.TransferActor;
-import io.sampo.runtime.ErrorTextTruncator;
-import io.sampo.cluster.control.job.CollectionJob;
-import java.time.Duration;
-import org.slf4j.Logger;
 import io.sampo.cluster.control.catalog.RestoreStage;
-import java.util.UUID;
+import io.sampo.cluster.control.job.CollectionJob;
+import io.sampo.cluster.control.job.StagedJob;
+import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.Futures;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.transfer.actor.TransferActor;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import io.sampo.storage.model.RejectedException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Has each committed step of a collection's restore run, and repeats, hands over or fails it. */
@@ -43,7 +43,9 @@ public final class RestoreJob implements StagedJob<RestoreEntry> {
   public static CollectionJob supervised(RestoreClient client) {
     return host ->
         host.staged(
-            CollectionEntry::runningRestore, _ -> "restore", entry -> new RestoreJob(entry, client));
+            CollectionEntry::runningRestore,
+            _ -> "restore",
+            entry -> new RestoreJob(entry, client));
   }
 
   @Override

@@ -1,11 +1,11 @@
 package io.sampo.cluster.backup.schedule;
 
-import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.job.JobHost;
-import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule.GoodBackup;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule.LastRun;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.job.CollectionJob;
+import io.sampo.cluster.control.job.JobHost;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.replication.PerKeyTaskQueue;
 import java.util.Map;

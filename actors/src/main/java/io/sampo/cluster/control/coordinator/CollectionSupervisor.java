@@ -1,14 +1,13 @@
 package io.sampo.cluster.control.coordinator;
 
-import io.sampo.cluster.control.job.JobHost;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.job.CollectionJob;
+import io.sampo.cluster.control.job.JobHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -17,9 +16,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The Cluster Sharding entity that runs the {@link CollectionJob}s of one collection. It reads its peer's copy of the catalog and
- * proposes changes like any client, so it has no durable state. It passivates when the coordinator
- * stops waking it.
+ * The Cluster Sharding entity that runs the {@link CollectionJob}s of one collection. It reads its
+ * peer's copy of the catalog and proposes changes like any client, so it has no durable state. It
+ * passivates when the coordinator stops waking it.
  */
 public final class CollectionSupervisor {
   /**
@@ -54,10 +53,7 @@ public final class CollectionSupervisor {
    * @param idleTimeout time without a wake-up after which the supervisor passivates
    */
   public record Dependencies(
-      Catalog catalog,
-      List<CollectionJob> jobs,
-      LongSupplier nanoTime,
-      Duration idleTimeout) {}
+      Catalog catalog, List<CollectionJob> jobs, LongSupplier nanoTime, Duration idleTimeout) {}
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;

@@ -23,7 +23,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * <p>If a supervisor does not acknowledge, the coordinator runs a local substitute as a child
  * actor. This can happen if the catalog on the supervisor's peer lags, or if Cluster Sharding
  * routes to a region that is gone. Pekko may not notice the loss of a region, because untrusted
- * mode drops death watch messages. {@link LocalSupervisors} runs all supervisors that way. Used on its actor's thread only.
+ * mode drops death watch messages. {@link LocalSupervisors} runs all supervisors that way. Used on
+ * its actor's thread only.
  */
 final class CollectionSupervisorKeepAlive {
   /**

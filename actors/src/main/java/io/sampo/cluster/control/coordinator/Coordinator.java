@@ -105,12 +105,7 @@ public final class Coordinator
                       Behaviors.setup(
                           inner ->
                               new Coordinator(
-                                  inner,
-                                  timers,
-                                  clocks,
-                                  helpers,
-                                  readers,
-                                  maxCollections)));
+                                  inner, timers, clocks, helpers, readers, maxCollections)));
             });
     // Pekko does not restart a singleton that has stopped.
     return Behaviors.supervise(behavior).onFailure(RuntimeException.class, RESTART);
@@ -129,8 +124,7 @@ public final class Coordinator
     this.clocks = clocks;
     this.transfers = helpers.map(found -> new TransferActorManager<>(context, found.transfers()));
     this.supervisors =
-        helpers
-            .map(found -> new CollectionSupervisorKeepAlive(context, found.supervisors()));
+        helpers.map(found -> new CollectionSupervisorKeepAlive(context, found.supervisors()));
     this.metrics = helpers.map(Helpers::metrics);
     this.readers = readers;
     this.maxCollections = maxCollections;
@@ -179,8 +173,7 @@ public final class Coordinator
     context.getLog().info("Coordinator started on this peer at catalog index {}", state.index());
     history = new CommandHistory(state.outcomes());
     if (supervisors.isPresent()) {
-      timers.startTimerWithFixedDelay(
-          Tend.TEND, RECONCILE_INTERVAL);
+      timers.startTimerWithFixedDelay(Tend.TEND, RECONCILE_INTERVAL);
     }
   }
 

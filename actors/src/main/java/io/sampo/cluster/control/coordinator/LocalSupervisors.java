@@ -1,11 +1,11 @@
 package io.sampo.cluster.control.coordinator;
 
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.Behavior;
-import java.util.Optional;
 import java.time.Duration;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The parent of the supervisors on a standalone node, which has no Cluster Sharding. */
 public final class LocalSupervisors {

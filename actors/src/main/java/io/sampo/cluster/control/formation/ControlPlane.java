@@ -325,7 +325,11 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   private void act(
-      Incarnation<T> now, Action action, Map<MemberId, Heartbeat> heartbeats, long nanos, Supplier<Hosted<T>> systems) {
+      Incarnation<T> now,
+      Action action,
+      Map<MemberId, Heartbeat> heartbeats,
+      long nanos,
+      Supplier<Hosted<T>> systems) {
     switch (action) {
       case Action.Wait(var why) -> {
         if (!why.equals(waitingFor)) {

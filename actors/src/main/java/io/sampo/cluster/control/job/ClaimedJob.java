@@ -1,13 +1,13 @@
 package io.sampo.cluster.control.job;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.List;
+import io.sampo.runtime.Scheduler;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.Map;
-import io.sampo.runtime.Scheduler;
 
 /**
  * Hosts work that one peer owns at a time, and that needs no supervisor. Every peer repeats a task

@@ -1,11 +1,11 @@
 package io.sampo.cluster.control.job;
 
-import java.util.Optional;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import io.sampo.cluster.control.catalog.CatalogState;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Background work that the supervisor of a collection runs, on whichever peer hosts that. Its

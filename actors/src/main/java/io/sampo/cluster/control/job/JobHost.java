@@ -1,11 +1,11 @@
 package io.sampo.cluster.control.job;
 
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import java.util.Optional;
-import io.sampo.cluster.control.catalog.CollectionEntry;
-import java.util.function.Function;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** A collection's supervisor, as its jobs see it. Used on the supervisor's thread only. */
 public final class JobHost {

@@ -1,15 +1,15 @@
 package io.sampo.cluster.control.job;
 
-import java.util.Optional;
+import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import io.sampo.transfer.actor.TransferActor;
 
 /**
- * A job that moves through stages, each of which is committed before it runs. A new host repeats the
- * current stage from its start, so stages are idempotent. Each host has its own instance, which may
- * count failures, and calls it on one thread. No method blocks.
+ * A job that moves through stages, each of which is committed before it runs. A new host repeats
+ * the current stage from its start, so stages are idempotent. Each host has its own instance, which
+ * may count failures, and calls it on one thread. No method blocks.
  *
  * @param <E> what the catalog holds of the job
  */
@@ -39,8 +39,8 @@ public interface StagedJob<E> {
   Reaction onFailure(E entry, Throwable cause);
 
   /**
-   * Returns the pause after which a run that has succeeded is repeated, unless the catalog shows the
-   * next stage by then. Empty if every success commits the next stage.
+   * Returns the pause after which a run that has succeeded is repeated, unless the catalog shows
+   * the next stage by then. Empty if every success commits the next stage.
    */
   default Optional<Duration> repeatPause() {
     return Optional.empty();

@@ -1,12 +1,12 @@
 package io.sampo.cluster.control.job;
 
 import io.sampo.cluster.control.job.StagedJobDriver.Event;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.Behavior;
+import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import io.sampo.transfer.actor.TransferActor;
 
 /** The actor that hosts a {@link StagedJobDriver}. It has no durable state. */
 record StagedJobActor<E>(ActorContext<Event<E>> context, TimerScheduler<Event<E>> timers)

@@ -1,9 +1,9 @@
 package io.sampo.cluster.control.job;
 
-import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 import io.sampo.runtime.Futures;
 import io.sampo.transfer.actor.TransferActor;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Runs each stage of a {@link StagedJob} once the catalog has committed it, and carries out the

@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.balance;
 
-import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.settings.ClusterKeys;
@@ -16,6 +15,7 @@ import io.sampo.cluster.placement.balance.core.BalancePlanner;
 import io.sampo.cluster.placement.balance.core.BalanceStep;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.placement.balance.core.TransferThrottle;
+import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
@@ -38,10 +38,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -114,7 +112,9 @@ public final class Balancer {
 
   /** Starts tracking peer liveness periodically, until the process exits. */
   public void start() {
-    dependencies.scheduler().repeat(PERIOD, dependencies.executor(), () -> publishAttributes(survey()));
+    dependencies
+        .scheduler()
+        .repeat(PERIOD, dependencies.executor(), () -> publishAttributes(survey()));
   }
 
   /** Records replication factor changes. Runs on the thread that applies the Raft log. */

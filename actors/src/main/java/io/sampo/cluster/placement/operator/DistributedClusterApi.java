@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.operator;
 
-import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.cluster.ClusterApi;
@@ -30,7 +29,7 @@ import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.runtime.Futures;
-import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
@@ -75,7 +74,8 @@ public final class DistributedClusterApi implements ClusterApi {
       Balancer balancer,
       Supplier<RaftVoterLiveness> voters,
       TransferProgressTracker transfers,
-      Supplier<Map<String, RaftSendFailureStats>> sendFailures, Scheduler scheduler) {}
+      Supplier<Map<String, RaftSendFailureStats>> sendFailures,
+      Scheduler scheduler) {}
 
   public DistributedClusterApi(Dependencies dependencies) {
     this.dependencies = dependencies;

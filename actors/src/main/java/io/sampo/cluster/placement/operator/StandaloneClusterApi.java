@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.operator;
 
-import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.cluster.ClusterApi;
@@ -8,6 +7,7 @@ import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.ClusterTelemetry;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
+import io.sampo.runtime.Scheduler;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,8 @@ public final class StandaloneClusterApi implements ClusterApi {
   public StandaloneClusterApi(
       CollectionClusterInfoProvider report,
       CompletionStage<Void> loaded,
-      BooleanSupplier appliesMetadata, Scheduler scheduler) {
+      BooleanSupplier appliesMetadata,
+      Scheduler scheduler) {
     this.scheduler = scheduler;
     this.appliesMetadata = appliesMetadata;
     this.report = report;

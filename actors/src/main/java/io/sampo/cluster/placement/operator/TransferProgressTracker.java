@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.operator;
 
-import io.sampo.runtime.Scheduler;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.cluster.TransferProgress.Records;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -8,6 +7,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -24,8 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Reports transfer progress from any peer, by tracking start times and querying the source and
@@ -120,7 +118,10 @@ public final class TransferProgressTracker {
   /** Fetches the target's file progress, or empty if it does not respond. */
   private CompletionStage<Optional<FileTransferProgress>> fileProgress(
       PeerId target, ReplicaId replica) {
-    return scheduler.within(REQUEST_TIMEOUT, files.progress(target, replica, REQUEST_TIMEOUT).toCompletableFuture().copy())
+    return scheduler
+        .within(
+            REQUEST_TIMEOUT,
+            files.progress(target, replica, REQUEST_TIMEOUT).toCompletableFuture().copy())
         .exceptionally(_ -> Optional.empty());
   }
 
@@ -132,7 +133,8 @@ public final class TransferProgressTracker {
               .filter(found -> found.damage().isEmpty())
               .map(found -> found.stats().info().points()));
     }
-    return scheduler.within(REQUEST_TIMEOUT, others.stats(peer, replica).toCompletableFuture().copy())
+    return scheduler
+        .within(REQUEST_TIMEOUT, others.stats(peer, replica).toCompletableFuture().copy())
         .handle(
             (stats, failure) ->
                 failure == null ? Optional.of(stats.points()) : Optional.<Long>empty());

@@ -2,7 +2,6 @@ package io.sampo.cluster.placement.recovery;
 
 import io.sampo.runtime.Backoff;
 import io.sampo.storage.model.PeerId;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

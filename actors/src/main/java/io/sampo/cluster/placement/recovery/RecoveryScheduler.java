@@ -1,11 +1,11 @@
 package io.sampo.cluster.placement.recovery;
 
-import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;

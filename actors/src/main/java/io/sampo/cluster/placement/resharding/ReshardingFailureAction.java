@@ -1,7 +1,7 @@
 package io.sampo.cluster.placement.resharding;
 
-import io.sampo.runtime.Backoff;
 import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.runtime.Backoff;
 import java.time.Duration;
 
 /** The reaction to a failed resharding stage. */
@@ -43,7 +43,8 @@ sealed interface ReshardingFailureAction {
    */
   static ReshardingFailureAction of(ReshardingStage stage, int failures) {
     return switch (stage) {
-      case MIGRATING_POINTS -> failures < MAX_FAILURES ? new Retry(BACKOFF.after(failures)) : new Abort();
+      case MIGRATING_POINTS ->
+          failures < MAX_FAILURES ? new Retry(BACKOFF.after(failures)) : new Abort();
       case HANDING_OVER -> failures < MAX_FAILURES ? new ResumeMigration() : new Abort();
       case READ_HASH_RING_COMMITTED -> new Retry(SHORT_PAUSE);
       case WRITE_HASH_RING_COMMITTED -> new Retry(FORWARDING_PAUSE);

@@ -1,21 +1,21 @@
 package io.sampo.cluster.placement.resharding;
 
-import java.util.Objects;
-import io.sampo.cluster.control.job.StagedJob;
-import java.util.Optional;
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
-import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.transfer.actor.TransferActor;
-import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.cluster.control.job.CollectionJob;
+import io.sampo.cluster.control.job.StagedJob;
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
-import org.slf4j.Logger;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import io.sampo.cluster.data.resharding.ReshardingClusterClient;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the stages of one resharding, and retries or aborts it after a failure. */

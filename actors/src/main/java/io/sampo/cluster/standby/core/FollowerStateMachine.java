@@ -1,6 +1,5 @@
 package io.sampo.cluster.standby.core;
 
-import io.sampo.runtime.Backoff;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.standby.core.FollowerAction.Backlog;
 import io.sampo.cluster.standby.core.FollowerAction.Batch;
@@ -16,6 +15,7 @@ import io.sampo.cluster.standby.core.FollowerAction.Save;
 import io.sampo.cluster.standby.core.FollowerEvent.Changes;
 import io.sampo.cluster.standby.core.FollowerEvent.Opened;
 import io.sampo.cluster.standby.core.FollowerEvent.States;
+import io.sampo.runtime.Backoff;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardKey;

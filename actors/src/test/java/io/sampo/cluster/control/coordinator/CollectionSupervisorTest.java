@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.coordinator;
 
-import io.sampo.cluster.placement.resharding.ReshardingJob;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.after;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.entry;
@@ -19,6 +18,7 @@ import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
+import io.sampo.cluster.placement.resharding.ReshardingJob;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -199,7 +199,8 @@ class CollectionSupervisorTest {
               system,
               new CollectionSupervisor.Dependencies(
                   catalog,
-                  List.of(RecoveryScheduler.supervised(recovery), ReshardingJob.supervised(resharding)),
+                  List.of(
+                      RecoveryScheduler.supervised(recovery), ReshardingJob.supervised(resharding)),
                   recovery.nanoTime(),
                   idleTimeout));
       coordinator =

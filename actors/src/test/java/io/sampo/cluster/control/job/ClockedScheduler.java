@@ -1,11 +1,11 @@
 package io.sampo.cluster.control.job;
 
 import io.sampo.runtime.Scheduler;
-import java.util.function.LongSupplier;
-import java.time.Duration;
-import java.util.concurrent.Executor;
-import java.util.concurrent.CompletableFuture;
 import io.sampo.runtime.SystemScheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /** Runs tasks in real time, but reads the time from a test's clock. */
 public record ClockedScheduler(LongSupplier clock) implements Scheduler {

@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.balance;
 
-import io.sampo.cluster.control.job.ClockedScheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import io.sampo.cluster.control.catalog.Allocations;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
+import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.metadata.ClusterState;
@@ -146,7 +146,7 @@ class BalancerTest {
             new ShardSplitter(
                 maxShardBytes, (_, split) -> CompletableFuture.completedStage(splits.add(split))),
             new ClockedScheduler(() -> nanos),
- Runnable::run));
+            Runnable::run));
   }
 
   /** Creates a collection with replication factor 2 and all replicas on peers 1 and 2. */

@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.operator;
 
-import io.sampo.runtime.SystemScheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -42,7 +42,8 @@ class StandaloneClusterApiTest {
           new CollectionClusterInfoProvider(
               catalog(), RegistryFixture.empty(), SELF, Runnable::run, Runnable::run),
           loaded.minimalCompletionStage(),
-          () -> applies, SystemScheduler.INSTANCE);
+          () -> applies,
+          SystemScheduler.INSTANCE);
 
   @Test
   void rejectsWhatNeedsACluster() {
@@ -89,7 +90,8 @@ class StandaloneClusterApiTest {
             new CollectionClusterInfoProvider(
                 catalog(), RegistryFixture.empty(), SELF, Runnable::run, Runnable::run),
             CompletableFuture.failedStage(new IllegalStateException("damaged")),
-            () -> applies, SystemScheduler.INSTANCE);
+            () -> applies,
+            SystemScheduler.INSTANCE);
     assertThat(broken.ready(Duration.ofMinutes(1)).toCompletableFuture().join()).isFalse();
   }
 
