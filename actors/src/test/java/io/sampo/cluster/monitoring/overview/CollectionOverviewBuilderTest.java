@@ -83,10 +83,10 @@ class CollectionOverviewBuilderTest {
     var builder =
         new CollectionOverviewBuilder(
             CatalogFixtures.entry(TWO_SHARDS), Set.of(ONE), Map.of(ONE, report(5, 7)));
-    var reader = new Rights.PerCollection(Map.of("c", Rights.Level.READ));
+    var pointWriter = new Rights.PerCollection(Map.of("c", Rights.Level.POINTS));
 
     var whole = builder.build(Rights.ALL, List.of("a"), Map.of(), Duration.ZERO);
-    var restricted = builder.build(reader, List.of("a"), Map.of(), Duration.ZERO);
+    var restricted = builder.build(pointWriter, List.of("a"), Map.of(), Duration.ZERO);
 
     assertThat(whole.aliases()).containsExactly("a");
     assertThat(whole.shards().getLast().replicas())
