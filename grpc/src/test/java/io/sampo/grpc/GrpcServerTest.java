@@ -607,7 +607,9 @@ class GrpcServerTest {
                 new RemoteShard(
                     0, null, new PeerId(7), io.sampo.shard.model.ReplicaState.MANUAL_RECOVERY)),
             List.of(),
-            Map.of());
+            Map.of(),
+            null,
+            null);
     return (ClusterApi)
         Proxy.newProxyInstance(
             ClusterApi.class.getClassLoader(),

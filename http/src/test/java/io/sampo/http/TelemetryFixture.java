@@ -1,5 +1,6 @@
 package io.sampo.http;
 
+import io.sampo.cluster.api.backup.SnapshotCounts;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.TransferInfo;
@@ -192,7 +193,9 @@ public final class TelemetryFixture {
                 Optional.empty(),
                 List.of(remote()),
                 new TreeMap<>(Map.of(22L, ReplicaState.DEAD)))),
-        List.of(new TransferInfo(5, 0, null, 11, 33, true, TransferMethod.STREAM_RECORDS)));
+        List.of(new TransferInfo(5, 0, null, 11, 33, true, TransferMethod.STREAM_RECORDS)),
+        SnapshotCounts.NONE,
+        null);
   }
 
   private static CollectionConfig config() {

@@ -2,6 +2,7 @@ package io.sampo.node;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.ScheduleStatus;
+import io.sampo.cluster.api.backup.SnapshotCounts;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.cluster.TransferProgress;
@@ -133,7 +134,8 @@ final class FullScrape {
             Optional.empty(),
             List.of(),
             new TreeMap<>(Map.of(SELF.value(), ReplicaState.ACTIVE)));
-    return new CollectionTelemetry("c", config, Optional.empty(), List.of(shard), List.of());
+    return new CollectionTelemetry(
+        "c", config, Optional.empty(), List.of(shard), List.of(), SnapshotCounts.NONE, null);
   }
 
   private static ClusterStatus cluster() {

@@ -37,7 +37,6 @@ import io.sampo.cluster.monitoring.diagnostics.NodeHealthProbe;
 import io.sampo.cluster.monitoring.overview.PeerResources;
 import io.sampo.cluster.monitoring.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.monitoring.telemetry.CollectionTelemetryCollector;
-import io.sampo.cluster.monitoring.telemetry.CollectionTelemetryProvider;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.standby.Site;
 import io.sampo.cluster.standby.StandbyService;
@@ -351,10 +350,6 @@ public final class LocalNode {
     return changes;
   }
 
-  public InferenceApi inference() {
-    return inference;
-  }
-
   public JitWarmupDataSource warmup() {
     return new JitWarmupDataSource(context, data.registry(), apis.internalPoints());
   }
@@ -375,7 +370,7 @@ public final class LocalNode {
     return cluster;
   }
 
-  public CollectionTelemetryProvider telemetry() {
+  public CollectionTelemetryCollector telemetry() {
     return telemetry;
   }
 

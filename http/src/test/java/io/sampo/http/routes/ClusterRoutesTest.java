@@ -116,7 +116,9 @@ class ClusterRoutesTest {
             Map.of(
                 6L,
                 new TransferProgress(
-                    TransferProgress.Stage.SYNCING, Duration.ofMillis(1250), Optional.empty())));
+                    TransferProgress.Stage.SYNCING, Duration.ofMillis(1250), Optional.empty())),
+            null,
+            null);
 
     assertThat(get("/collections/c/cluster"))
         .isEqualTo(

@@ -1,11 +1,13 @@
 package io.sampo.node.cli;
 
+import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi.Replica;
 import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.admin.ReplicaPromotionClient;
+import io.sampo.node.cli.admin.RestClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,12 +48,13 @@ final class PromoteReplicaCommand extends ClientCommand {
     if (shard < 0) {
       throw CommandFailure.usage("SHARD is negative", "Use an id from 'sampo status --replicas'.");
     }
-    var client = new ReplicaPromotionClient(session.client(), collection, shard);
-    var replicas = client.replicas();
+    var path =
+        "/collections/%s/shards/%s/replicas".formatted(RestClient.segment(collection), shard);
+    var replicas = session.client().get(path, ReplicaPromotionApi.Replicas.class).replicas();
     table(replicas).forEach(session.terminal()::note);
     var chosen = choose(replicas);
     confirmation.require(session, consequences(replicas, chosen));
-    client.promote(chosen.peerId());
+    session.client().post(path + "/promote", Map.of("peer_id", chosen.peerId()));
     return session.succeed(
         new Result(collection, shard, chosen.peerId(), points(chosen)),
         "Shard %s of '%s' is now served by peer %s.".formatted(shard, collection, chosen.peerId()));

@@ -24,15 +24,6 @@ public record CollectionClusterInfo(
     Map<Long, TransferProgress> progress,
     @Nullable ReshardingInfo resharding,
     @Nullable ReshardingInfo rollback) {
-  public CollectionClusterInfo(
-      PeerId self,
-      int shardCount,
-      List<LocalShard> local,
-      List<RemoteShard> remote,
-      List<TransferInfo> transfers,
-      Map<Long, TransferProgress> progress) {
-    this(self, shardCount, local, remote, transfers, progress, null, null);
-  }
 
   public CollectionClusterInfo with(Map<Long, TransferProgress> told) {
     return new CollectionClusterInfo(

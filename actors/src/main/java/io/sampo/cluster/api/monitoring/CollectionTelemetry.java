@@ -41,15 +41,6 @@ public record CollectionTelemetry(
     transfers = List.copyOf(transfers);
   }
 
-  public CollectionTelemetry(
-      String name,
-      CollectionConfig config,
-      Optional<Duration> opening,
-      List<Shard> shards,
-      List<TransferInfo> transfers) {
-    this(name, config, opening, shards, transfers, SnapshotCounts.NONE, null);
-  }
-
   /**
    * The telemetry of one shard.
    *

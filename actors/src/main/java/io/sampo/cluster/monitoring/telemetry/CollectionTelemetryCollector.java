@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** Collects collection telemetry on this peer, with details for its local replicas. Thread-safe. */
-public final class CollectionTelemetryCollector implements CollectionTelemetryProvider {
+public final class CollectionTelemetryCollector {
   private final Dependencies dependencies;
 
   /**
@@ -51,17 +51,16 @@ public final class CollectionTelemetryCollector implements CollectionTelemetryPr
     this.dependencies = dependencies;
   }
 
-  @Override
   public int collectionCount() {
     return dependencies.catalog().state().collections().size();
   }
 
-  @Override
+  /** Returns true if a collection or alias with this name exists. */
   public boolean exists(String nameOrAlias) {
     return dependencies.catalog().state().resolve(nameOrAlias).isPresent();
   }
 
-  @Override
+  /** Returns the telemetry of all collections, sorted by name. */
   public CompletionStage<List<CollectionTelemetry>> collections() {
     return CompletableFuture.supplyAsync(this::read, dependencies.management());
   }

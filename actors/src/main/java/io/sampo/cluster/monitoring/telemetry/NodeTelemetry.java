@@ -42,7 +42,7 @@ public final class NodeTelemetry implements TelemetryApi {
    */
   public record Dependencies(
       StaticNodeInfo facts,
-      CollectionTelemetryProvider local,
+      CollectionTelemetryCollector local,
       ClusterApi cluster,
       ResponseMetricsRecorder rest,
       ResponseMetricsRecorder grpc,

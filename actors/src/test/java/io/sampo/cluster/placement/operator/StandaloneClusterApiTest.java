@@ -74,7 +74,9 @@ class StandaloneClusterApiTest {
                     new RemoteShard(0, null, new PeerId(9), ReplicaState.ACTIVE),
                     new RemoteShard(1, null, new PeerId(9), ReplicaState.PARTIAL)),
                 List.of(),
-                Map.of()));
+                Map.of(),
+                null,
+                null));
     assertThatThrownBy(() -> cluster.collection("nope").toCompletableFuture().join())
         .hasMessageEndingWith("Not found: Collection `nope` doesn't exist!");
   }
