@@ -1,10 +1,9 @@
 package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
-import io.sampo.cluster.backup.incremental.ArchiverStatus;
-import io.sampo.cluster.backup.incremental.BackupPeers;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.incremental.BackupRequest.StoredRange;
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +17,7 @@ import java.util.stream.Gatherers;
 
 /** Collects the ranges and the status of the archives from all peers. Methods block. */
 record ArchiveLister(
-    ArchiveContext node, Archivers archivers, ArchiverClient client, BackupPeers peers) {
+    ArchiveContext node, Archivers archivers, ArchiverClient client, PeerTasks peers) {
   /** Lists all stores. The range of an idle collection goes on beyond its last chunk. */
   ArchiveIndex index(List<BackupRequest.Archiving> active) {
     var byChain = new HashMap<UUID, List<StoredRange>>();

@@ -1,12 +1,12 @@
 package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
-import io.sampo.cluster.backup.incremental.BackupPeers;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
@@ -42,7 +42,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   private final ArchiveContext node;
   private final RestoreService restores;
-  private final BackupPeers peers;
+  private final PeerTasks peers;
   private final Archivers archivers;
   private final ArchiverClient client;
   private final ArchiveReader reader;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.BackupPeers;
 import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the peer that archives a collection in step with commands and with findings. */
-record ArchiverClient(ArchiveContext node, Archivers archivers, BackupPeers peers) {
+record ArchiverClient(ArchiveContext node, Archivers archivers, PeerTasks peers) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiverClient.class);
 
   /** How long a deletion or a shutdown waits for the last chunk. */

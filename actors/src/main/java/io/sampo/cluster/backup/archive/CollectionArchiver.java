@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.ArchiverStatus;
 import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;

@@ -9,6 +9,7 @@ import io.sampo.cluster.backup.snapshot.ReplicaFilePinner.PinnedShard;
 import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
@@ -63,7 +64,7 @@ record BackupCreator(
     ReplicaFilePinner pinner,
     BackupRepository repository,
     BackupSweeper sweeper,
-    BackupPeers peers,
+    PeerTasks peers,
     InstantSource clock,
     BooleanSupplier allPeersKnowFileIds) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCreator.class);
@@ -270,7 +271,7 @@ record BackupCreator(
                         .ask(peer, new BackupRequest.CatalogIndex())
                         .thenCompose(this::awaitCatalog))
             .toList();
-    BackupPeers.awaitAll(waits);
+    PeerTasks.awaitAll(waits);
   }
 
   private CompletionStage<Void> awaitCatalog(long index) {

@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.incremental;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sampo.cluster.backup.archive.ArchiverStatus;
 import io.sampo.cluster.backup.restore.ForkTask;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;

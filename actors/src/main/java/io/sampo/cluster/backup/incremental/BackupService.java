@@ -3,6 +3,7 @@ package io.sampo.cluster.backup.incremental;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.cluster.backup.restore.LocalForkReplicas;
+import io.sampo.cluster.backup.restore.PeerRestoreClient;
 import io.sampo.cluster.backup.restore.RestoreClient;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
@@ -11,6 +12,7 @@ import io.sampo.cluster.backup.schedule.BackupSchedules;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
@@ -112,7 +114,7 @@ public final class BackupService implements BackupsApi {
   private final LocalForkReplicas forks;
   private final BackupRepository repository;
   private final BackupSweeper sweeper;
-  private final BackupPeers peers;
+  private final PeerTasks peers;
   private final BackupStaging staging;
   private final BackupCreator creator;
   private final BaseIndex bases;
@@ -141,7 +143,7 @@ public final class BackupService implements BackupsApi {
     this.forks = forks;
     sweeper = new BackupSweeper(repository, SystemScheduler.INSTANCE, node.ids());
     peers =
-        new BackupPeers(
+        new PeerTasks(
             node.self(), node.cluster().queries(), node.cluster().members(), this::handle);
     staging = new BackupStaging(repository, peers, repository.temporary(), node.memory());
     creator =
@@ -233,7 +235,7 @@ public final class BackupService implements BackupsApi {
     archives = value;
   }
 
-  public BackupPeers peers() {
+  public PeerTasks peers() {
     return peers;
   }
 

@@ -6,6 +6,7 @@ import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreSource;
 import io.sampo.cluster.backup.restore.RestoreTarget;
 import io.sampo.cluster.backup.snapshot.SnapshotHeaderValidator;
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.RestoreEntry;
@@ -45,7 +46,7 @@ public final class BackupSource implements RestoreSource {
   private final UUID id;
   private final RestoreEntry.Source.Backup backup;
   private final BackupStaging staging;
-  private final BackupPeers peers;
+  private final PeerTasks peers;
   private final Optional<Catalog> catalog;
   private final Executor waits;
   private final @Nullable String target;
@@ -212,7 +213,7 @@ public final class BackupSource implements RestoreSource {
       stagedOn.put(shard, peer);
       downloads.add(stage(peer, shard));
     }
-    BackupPeers.awaitAll(downloads);
+    PeerTasks.awaitAll(downloads);
     return end;
   }
 

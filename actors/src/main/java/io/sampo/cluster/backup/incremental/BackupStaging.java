@@ -6,6 +6,7 @@ import io.sampo.cluster.backup.restore.ExtractedShardsDirectory;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TemporaryFiles;
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.engine.ImageSource;
 import io.sampo.storage.engine.ShardImage;
@@ -30,7 +31,7 @@ import java.util.function.Function;
 
 /** Downloads shards of a backup to this peer and validates them. Methods block. */
 record BackupStaging(
-    BackupRepository repository, BackupPeers peers, TemporaryFiles temporary, MemoryBudget memory) {
+    BackupRepository repository, PeerTasks peers, TemporaryFiles temporary, MemoryBudget memory) {
   private static final Disk DISK = LocalDisk.INSTANCE;
   private static final int CHUNK_BYTES = 256 << 10;
 

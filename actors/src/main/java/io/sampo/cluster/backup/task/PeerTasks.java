@@ -1,7 +1,8 @@
-package io.sampo.cluster.backup.incremental;
+package io.sampo.cluster.backup.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.wire.PeerRpcService;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Sends a {@link BackupRequest} to any peer, including this one, and passes its error on.
  * Thread-safe.
  */
-public final class BackupPeers {
+public final class PeerTasks {
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
   private static final PeerBroadcastClient.Type<JsonNode, JsonNode> TYPE =
       new PeerBroadcastClient.Type<>(PeerRpcService.BACKUP, JsonNode.class, JsonNode.class);
@@ -47,7 +48,7 @@ public final class BackupPeers {
   private final Function<BackupRequest<?>, CompletionStage<?>> handler;
 
   /** Creates the client; {@code handler} runs requests on this peer without blocking. */
-  BackupPeers(
+  PeerTasks(
       PeerId self,
       PeerBroadcastClient network,
       ClusterMembershipView members,

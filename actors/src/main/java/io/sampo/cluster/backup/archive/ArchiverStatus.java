@@ -1,4 +1,4 @@
-package io.sampo.cluster.backup.incremental;
+package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.storage.model.PeerId;

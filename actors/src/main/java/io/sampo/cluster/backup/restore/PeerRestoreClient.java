@@ -1,7 +1,7 @@
-package io.sampo.cluster.backup.incremental;
+package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.backup.restore.ForkTask;
-import io.sampo.cluster.backup.restore.RestoreClient;
+import io.sampo.cluster.backup.incremental.BackupRequest;
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -18,8 +18,8 @@ import java.util.function.Function;
  *
  * @param stores finds a live peer whose store has a backup
  */
-record PeerRestoreClient(
-    BackupPeers peers,
+public record PeerRestoreClient(
+    PeerTasks peers,
     Function<String, CompletionStage<Optional<PeerId>>> stores,
     MetadataCommandClient commands,
     ClusterMembershipView members)
