@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup;
 
+import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.RestoresApi;
@@ -12,29 +13,16 @@ import io.sampo.cluster.api.backup.SnapshotsApi.Download;
 import io.sampo.cluster.api.backup.SnapshotsApi.Stored;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
-import io.sampo.cluster.backup.archive.ArchiveContext;
-import io.sampo.cluster.backup.archive.ArchiveRepository;
-import io.sampo.cluster.backup.archive.ArchiveService;
-import io.sampo.cluster.backup.incremental.BackupRepository;
-import io.sampo.cluster.backup.incremental.BackupService;
-import io.sampo.cluster.backup.incremental.ScheduledBackups;
-import io.sampo.cluster.backup.restore.CatalogRestoresApi;
-import io.sampo.cluster.backup.restore.LocalForkReplicas;
 import io.sampo.cluster.backup.restore.PartialSnapshotSynchronizer;
-import io.sampo.cluster.backup.restore.RestoreJob;
 import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
-import io.sampo.cluster.backup.restore.SoleReplicaFiles;
 import io.sampo.cluster.backup.restore.StagedSnapshots;
-import io.sampo.cluster.backup.schedule.BackupScheduler;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
-import io.sampo.cluster.backup.store.FolderSnapshotStore;
 import io.sampo.cluster.backup.store.HttpSnapshotDownloader;
-import io.sampo.cluster.backup.store.S3SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotDirectory;
 import io.sampo.cluster.backup.store.SnapshotNames;
 import io.sampo.cluster.backup.store.SnapshotRecoveryUrlResolver;
@@ -42,27 +30,17 @@ import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.cluster.control.job.CollectionJob;
-import io.sampo.cluster.data.feed.OperationFeed;
-import io.sampo.cluster.data.write.StampedWriter;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.http.LenientUrlParser;
-import io.sampo.shard.hosting.ReplicaRegistry;
-import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.qdrant.QdrantStorageReader;
 import io.sampo.storage.snapshot.SnapshotWriter;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
-import io.sampo.transfer.files.LocalReplicaFileStore;
-import io.sampo.transfer.files.RemoteFileDownloader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
@@ -77,7 +55,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -88,7 +65,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements the snapshot API for this peer, on a local folder or an S3 bucket. */
-public final class SnapshotService implements SnapshotsApi {
+final class SnapshotService implements SnapshotsApi {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
   private static final RestoreOptions SNAPSHOT_PRIORITY =
       new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null);
@@ -98,29 +75,22 @@ public final class SnapshotService implements SnapshotsApi {
   /**
    * The collaborators of the snapshot service.
    *
-   * @param files access to the files of local replicas
-   * @param others access to the files of other peers; empty on a single node
-   * @param restores what the steps of restores need
    * @param counts metrics for running and finished snapshots
    * @param shortTasks the executor for short tasks such as listing
    * @param longTasks the executor for long tasks that copy whole snapshots
    */
-  public record Dependencies(
+  record Dependencies(
       SnapshotSettings settings,
       PeerId self,
       Catalog catalog,
-      ReplicaRegistry replicas,
-      RestoreService.Dependencies restores,
-      LocalReplicaFileStore files,
-      Optional<RemoteFileDownloader> others,
-      ReplicaClient otherReplicas,
-      BackupService.ClusterAccess cluster,
-      OperationFeed feed,
-      StampedWriter stamped,
-      MemoryBudget memory,
+      SnapshotStore store,
+      TemporaryFiles temporary,
+      SnapshotCreator creator,
+      ReplicaFilePinner pinner,
+      StagedSnapshots staged,
+      RestoreService restores,
       SnapshotOperationCounters counts,
       InstantSource clock,
-      Supplier<UUID> ids,
       Executor shortTasks,
       Executor longTasks) {}
 
@@ -128,161 +98,42 @@ public final class SnapshotService implements SnapshotsApi {
   private final TemporaryFiles temporary;
   private final SnapshotStore store;
   private final SnapshotNames names;
-  private final SnapshotCreator creator;
-  private final StagedSnapshots staged;
-  private final RestoreService restores;
   private final HttpSnapshotDownloader download;
   private final PartialSnapshotSynchronizer partial;
-  private final BackupService backups;
-  private final ArchiveService archives;
+  private final BackupsApi backups;
+  private final RestoresApi restores;
+  private final ArchivesApi archives;
 
   /** Names reserved for snapshots that are being added to the store. */
   private final Set<String> claimed = new HashSet<>();
 
-  private SnapshotService(Dependencies dependencies, Path frozen) {
+  SnapshotService(
+      Dependencies dependencies, BackupsApi backups, RestoresApi restores, ArchivesApi archives) {
     this.dependencies = dependencies;
-    this.temporary =
-        new TemporaryFiles(
-            dependencies.settings().folder().resolve("tmp").resolve("unfinished"),
-            dependencies.self(),
-            dependencies.ids());
-    var connector = dependencies.settings().connector();
-    var bucket =
-        dependencies.settings().bucket().map(settings -> S3SnapshotStore.open(settings, connector));
-    this.store =
-        bucket
-            .<SnapshotStore>map(here -> here)
-            .orElseGet(() -> FolderSnapshotStore.open(dependencies.settings().folder()));
-    this.names = new SnapshotNames(dependencies.self(), bucket.isPresent());
-    this.download = new HttpSnapshotDownloader(connector, DOWNLOAD_TIMEOUT);
-    this.creator = new SnapshotCreator(dependencies.catalog(), dependencies.replicas(), frozen);
-    var replicaFiles =
-        new SoleReplicaFiles(
-            dependencies.self(),
-            dependencies.catalog(),
-            dependencies.files(),
-            dependencies.restores().incarnations(),
-            dependencies.ids());
-    this.staged =
-        new StagedSnapshots(
-            new TemporaryFiles(
-                temporary.root().resolveSibling("restores"),
-                dependencies.self(),
-                dependencies.ids()),
-            dependencies.catalog(),
-            replicaFiles,
-            dependencies.memory());
-    this.restores = new RestoreService(dependencies.restores(), staged, this::reopen);
-    var holds =
-        new ReplicaFilePinner(
-            dependencies.self(),
-            dependencies.replicas(),
-            dependencies.others(),
-            dependencies.cluster().members()::isAlive,
-            frozen,
-            dependencies.ids());
-    this.partial =
+    this.backups = backups;
+    this.restores = restores;
+    this.archives = archives;
+    temporary = dependencies.temporary();
+    store = dependencies.store();
+    names = new SnapshotNames(dependencies.self(), dependencies.settings().bucket().isPresent());
+    download = new HttpSnapshotDownloader(dependencies.settings().connector(), DOWNLOAD_TIMEOUT);
+    partial =
         new PartialSnapshotSynchronizer(
             dependencies.catalog(),
-            holds,
+            dependencies.pinner(),
             download,
             temporary::folder,
             (shard, archive, own) -> restore(shard, archive, SNAPSHOT_PRIORITY, own));
-    this.backups =
-        new BackupService(
-            new BackupService.Dependencies(
-                dependencies.self(),
-                dependencies.catalog(),
-                dependencies.replicas(),
-                dependencies.cluster(),
-                dependencies.memory(),
-                dependencies.clock(),
-                dependencies.ids(),
-                dependencies.shortTasks(),
-                dependencies.longTasks()),
-            new BackupRepository(store, temporary, dependencies.memory()),
-            holds,
-            replicaFiles,
-            new LocalForkReplicas(
-                dependencies.restores(),
-                replicaFiles,
-                dependencies.otherReplicas(),
-                dependencies.shortTasks()),
-            () -> restores);
-    this.archives = openArchives();
-  }
-
-  private ArchiveService openArchives() {
-    return ArchiveService.open(
-        new ArchiveContext(
-            dependencies.self(),
-            dependencies.catalog(),
-            dependencies.cluster().gateway(),
-            dependencies.cluster().members(),
-            dependencies.feed(),
-            dependencies.stamped(),
-            new ArchiveRepository(store, dependencies.memory(), this::roomForArchives),
-            backups,
-            dependencies.settings().config().get(StorageKeys.ARCHIVE_INTERVAL),
-            dependencies.clock(),
-            SystemScheduler.INSTANCE,
-            dependencies.ids(),
-            dependencies.shortTasks()),
-        restores);
-  }
-
-  private long roomForArchives() {
-    var settings = dependencies.settings();
-    return settings.bucket().isPresent()
-        ? Long.MAX_VALUE
-        : settings.archiveRoom().applyAsLong(temporary.folder());
   }
 
   @Override
-  public ArchiveService archives() {
+  public ArchivesApi archives() {
     return archives;
-  }
-
-  private RestoreSource reopen(RestoreEntry.Job job) {
-    return switch (job.source()) {
-      case RestoreEntry.Source.Backup backup -> backups.open(job.id(), backup);
-      case RestoreEntry.Source.Archive archive -> archives.open(job.id(), archive);
-      case RestoreEntry.Source.Fork fork ->
-          throw new IllegalArgumentException(fork + " is not read");
-      case RestoreEntry.Source.Snapshot() -> staged.reopen(job.id());
-    };
-  }
-
-  /** Opens the service and deletes temporary files left by a previous run. */
-  public static SnapshotService open(Dependencies dependencies) {
-    var snapshots = new SnapshotService(dependencies, dependencies.files().frozen());
-    snapshots.temporary.deleteLeftovers(dependencies.cluster().members().known());
-    snapshots.backups.serve();
-    return snapshots;
-  }
-
-  /** Starts running steps of restores, and archiving. */
-  public void start() {
-    restores.start(backups.restoreClient());
-    if (dependencies.restores().opensShards()) {
-      archives.start();
-    }
-  }
-
-  /** Creates the job that drives restores. */
-  public CollectionJob newRestoreJob() {
-    return RestoreJob.supervised(backups.restoreClient());
   }
 
   @Override
   public RestoresApi restores() {
-    return new CatalogRestoresApi(
-        dependencies.catalog(), dependencies.cluster().gateway(), dependencies.cluster().members());
-  }
-
-  /** Creates the runner of the backup schedules. A node has one. */
-  public CollectionJob newScheduler() {
-    return new BackupScheduler(backups.schedules(), new ScheduledBackups(backups));
+    return restores;
   }
 
   @Override
@@ -378,7 +229,7 @@ public final class SnapshotService implements SnapshotsApi {
           var state = dependencies.catalog().state();
           return temporaryDownload(
               SnapshotCollectionResolver.known(state, shard),
-              file -> creator.writePartial(shard, known, file));
+              file -> dependencies.creator().writePartial(shard, known, file));
         },
         dependencies.longTasks());
   }
@@ -395,7 +246,7 @@ public final class SnapshotService implements SnapshotsApi {
   }
 
   private SnapshotWriter.WrittenSnapshot written(SnapshotScope scope, Path file) {
-    return counted(scope, () -> creator.write(scope, file));
+    return counted(scope, () -> dependencies.creator().write(scope, file));
   }
 
   private <T> T counted(SnapshotScope scope, Supplier<T> make) {
@@ -406,7 +257,7 @@ public final class SnapshotService implements SnapshotsApi {
     var shelf = new SnapshotDirectory(store, SnapshotNames.folder(scope));
     if (dependencies.settings().config().get(StorageKeys.SNAPSHOTS_STORAGE)
         == StorageKeys.SnapshotStorage.LINKS) {
-      var unpacked = counted(scope, () -> creator.link(scope, file));
+      var unpacked = counted(scope, () -> dependencies.creator().link(scope, file));
       return named(shelf, scope, name -> shelf.add(unpacked, name));
     }
     var written = written(scope, file);
@@ -507,7 +358,11 @@ public final class SnapshotService implements SnapshotsApi {
   private void restoreFile(Path file, SnapshotScope scope, RestoreOptions recovery) {
     if (QdrantStorageReader.isSnapshot(file)) {
       runRestore(
-          scope, () -> staged.readQdrant(scope, file, file.startsWith(temporary.root()), recovery));
+          scope,
+          () ->
+              dependencies
+                  .staged()
+                  .readQdrant(scope, file, file.startsWith(temporary.root()), recovery));
     } else {
       restore(scope, UnpackedSnapshot.open(file), recovery);
     }
@@ -546,7 +401,7 @@ public final class SnapshotService implements SnapshotsApi {
       RestoreOptions recovery,
       Supplier<PinnedReplicaFiles> own) {
     try (archive) {
-      runRestore(scope, () -> staged.extract(scope, archive, recovery, own));
+      runRestore(scope, () -> dependencies.staged().extract(scope, archive, recovery, own));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -554,7 +409,7 @@ public final class SnapshotService implements SnapshotsApi {
 
   /** Stages a snapshot and waits for its restore, which the metrics count meanwhile. */
   private void runRestore(SnapshotScope scope, Supplier<RestoreSource> stage) {
-    Runnable work = () -> restores.restore(stage.get());
+    Runnable work = () -> dependencies.restores().restore(stage.get());
     scope
         .named()
         .ifPresentOrElse(name -> dependencies.counts().restoring(knownName(name), work), work);

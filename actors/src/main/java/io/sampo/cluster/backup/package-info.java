@@ -1,6 +1,6 @@
 /**
- * Implements the snapshot and backup APIs with the classes of its subpackages. It reaches replicas
- * through their handles and is independent of REST and gRPC.
+ * Snapshots, backups, restores, forks and archives. It reaches replicas through their handles, and
+ * knows no other feature, REST or gRPC. Start with {@link io.sampo.cluster.backup.BackupAssembly}.
  */
 @NullMarked
 package io.sampo.cluster.backup;

@@ -3,6 +3,7 @@ package io.sampo.cluster.peer;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.upkeep.PeerUsage;
+import io.sampo.cluster.backup.BackupFoundation;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
@@ -19,7 +20,6 @@ import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.LocalPeerRemovalDetector;
 import io.sampo.cluster.control.membership.MembershipChangePlanner;
 import io.sampo.cluster.control.membership.MembershipService;
-import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.membership.ReadinessCheck;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -49,6 +49,8 @@ import io.sampo.cluster.raft.ConsensusException;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.cluster.wire.PeerClient;
+import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.SystemScheduler;
@@ -101,6 +103,11 @@ final class ClusterMetadataServices implements MetadataServices {
   private final ClusterProtocolVersionCheck readers;
   private final TransferRateLimiter throttle;
   private final ClusterMembershipView peers;
+  private final PeerDirectory directory;
+
+  /** Its messages are small and urgent, so they are decoded on the thread that receives them. */
+  private final PeerClient controlCalls;
+
   private final PeerShardRequestClient remote;
   private final RecoveryAndBalancerWiring care;
   private volatile boolean removed;
@@ -143,6 +150,13 @@ final class ClusterMetadataServices implements MetadataServices {
     this.peers =
         new HeartbeatMembershipView(
             self, group, metadata, liveness, () -> removed, settings.clock(), settings.nanoTime());
+    this.directory =
+        new PeerDirectory(
+            self,
+            peers::known,
+            peers::isAlive,
+            peer -> metadata.state().peers().of(peer).map(PeerRegistry.Peer::uri));
+    this.controlCalls = PeerClient.over(network, directory, Runnable::run);
     this.remote = new PeerShardRequestClient(network, metadata, calls);
     this.care =
         new RecoveryAndBalancerWiring(
@@ -153,13 +167,10 @@ final class ClusterMetadataServices implements MetadataServices {
             peers,
             command -> gateway().execute(command, PROPOSAL_TIMEOUT));
     network.onMessage(PeerRpcService.RAFT, group::receive);
-    network.onRequest(PeerRpcService.PROPOSE, body -> RaftProposalForwarder.serve(group, body));
+    RaftProposalForwarder.serve(controlCalls, group);
     this.log =
         new RaftProposalClient(
-            group,
-            (leader, operation, limit) -> propose(network, leader, operation, limit),
-            settings.nanoTime(),
-            settings.metrics().raft());
+            group, this::propose, settings.nanoTime(), settings.metrics().raft());
     this.control =
         new ControlPlane<>(
             new ControlPlane.Dependencies(
@@ -174,7 +185,7 @@ final class ClusterMetadataServices implements MetadataServices {
         new MetadataCommandClient(
             group,
             RelayingCoordinatorClient.start(
-                network,
+                controlCalls,
                 this::coordinate,
                 control::isIn,
                 () -> control.relayPeer().flatMap(registered::address)),
@@ -210,7 +221,7 @@ final class ClusterMetadataServices implements MetadataServices {
                 log,
                 gateway,
                 metadata,
-                network,
+                controlCalls,
                 cluster,
                 new MembershipChangePlanner(
                     settings.get(ClusterKeys.MAX_VOTERS),
@@ -284,7 +295,9 @@ final class ClusterMetadataServices implements MetadataServices {
   @Override
   public Supplier<CompletionStage<Map<PeerId, PeerUsage>>> share(
       NodeQuotaEnforcer own, Executor executor) {
-    var exchange = new PeerQuotaUsageService(network, metadata, peers);
+    var exchange =
+        new PeerQuotaUsageService(
+            controlCalls, metadata.catalog(), peers, SystemScheduler.INSTANCE);
     exchange.serve(own, executor);
     return exchange::askAll;
   }
@@ -333,8 +346,8 @@ final class ClusterMetadataServices implements MetadataServices {
   }
 
   @Override
-  public PeerBroadcastClient queries(PeerId self, Executor executor) {
-    return new NetworkPeerBroadcastClient(network, metadata, peers, self, executor);
+  public PeerClient newPeerClient(PeerId self, Executor executor) {
+    return PeerClient.over(network, directory, executor);
   }
 
   @Override
@@ -379,7 +392,7 @@ final class ClusterMetadataServices implements MetadataServices {
                 group,
                 metadata,
                 replicas,
-                network,
+                controlCalls,
                 self,
                 setup.version(),
                 settings.clock(),
@@ -411,6 +424,7 @@ final class ClusterMetadataServices implements MetadataServices {
                     self,
                     SystemScheduler.INSTANCE),
                 transport::failures,
+                BackupFoundation::ownsKey,
                 SystemScheduler.INSTANCE)));
   }
 
@@ -459,10 +473,10 @@ final class ClusterMetadataServices implements MetadataServices {
   }
 
   private CompletionStage<RaftGroup.Applied> propose(
-      PeerNetwork network, MemberId leader, byte[] operation, Duration limit) {
+      MemberId leader, byte[] operation, Duration limit) {
     return registered
         .address(leader)
-        .map(at -> RaftProposalForwarder.ask(network, at, operation, limit))
+        .map(at -> RaftProposalForwarder.ask(controlCalls, at, operation, limit))
         .orElseGet(
             () ->
                 CompletableFuture.failedFuture(

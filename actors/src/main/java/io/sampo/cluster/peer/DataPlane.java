@@ -97,7 +97,9 @@ final class DataPlane {
     executors = node.executors();
     plane = node.plane();
     catalog = node.catalog();
-    retention = new HistoryRetention(catalog::state, settings.clock());
+    retention =
+        new HistoryRetention(
+            catalog::state, node.backups().archivers()::unarchivedSince, settings.clock());
     JournalExtension.install(system, retention::sinceMillis, settings.metrics().journal());
     schemas = new CatalogSchemas(catalog, this::mayCompareVectors, SystemScheduler.INSTANCE);
     registry = new ReplicaRegistry(SystemScheduler.INSTANCE, settings.memory(), schemas);
@@ -304,10 +306,6 @@ final class DataPlane {
 
   ExpiredPointDeleter expiredPoints() {
     return expiredPoints;
-  }
-
-  HistoryRetention retention() {
-    return retention;
   }
 
   RecallSampler recall() {

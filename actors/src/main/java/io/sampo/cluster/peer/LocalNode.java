@@ -16,8 +16,8 @@ import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
+import io.sampo.cluster.backup.BackupAssembly;
 import io.sampo.cluster.backup.SnapshotOperationCounters;
-import io.sampo.cluster.backup.SnapshotService;
 import io.sampo.cluster.backup.SnapshotSettings;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
@@ -26,7 +26,8 @@ import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.data.feed.ChangeStream;
 import io.sampo.cluster.data.feed.ClusterFeed;
-import io.sampo.cluster.data.feed.FeedPeer;
+import io.sampo.cluster.data.feed.FeedArchive;
+import io.sampo.cluster.data.feed.LocalFeed;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.RaftStateFileWriter;
@@ -41,6 +42,7 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.standby.Site;
 import io.sampo.cluster.standby.StandbyService;
 import io.sampo.cluster.standby.remote.Remote;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
@@ -152,11 +154,12 @@ public final class LocalNode {
   private final QuotaAndIssueServices upkeep;
   private final InferenceApi inference;
   private final CollectionAndPointApis apis;
+  private final LocalFeed localFeed;
   private final ClusterFeed feed;
   private final ChangeStream changes;
   private final ClusterApi cluster;
   private final CollectionTelemetryCollector telemetry;
-  private final SnapshotService snapshots;
+  private final BackupAssembly backups;
   private final ShardIncarnations incarnations;
   private final NodeHealthProbe health;
 
@@ -169,20 +172,20 @@ public final class LocalNode {
     upkeep = factory.upkeep();
     inference = factory.inference();
     apis = factory.collectionsAndPoints(upkeep, inference);
-    var localFeed = factory.localFeed(system, apis);
-    feed = factory.feed(localFeed);
+    localFeed = factory.localFeed(system, apis);
+    feed = factory.feed(localFeed, context.backups().archiveReader());
     changes =
         new ChangeStream(context.catalog(), feed, apis.admission(), context.executors().gathers());
-    servePeers(moving, localFeed);
+    servePeers(moving);
     cluster = factory.cluster(loaded.thenCompose(_ -> warm));
     openings = new CollectionLoadTimes(context.settings().nanoTime());
     var counts = new SnapshotOperationCounters();
     telemetry = factory.telemetry(openings, counts);
     var positions = factory.positions();
     incarnations = factory.incarnations(apis.routes(), positions);
-    snapshots = factory.snapshots(apis, feed, incarnations, counts);
+    backups = factory.backups(apis, feed, incarnations, counts);
 
-    health = factory.health(cluster, positions, snapshots);
+    health = factory.health(cluster, positions, backups.snapshots());
   }
 
   /**
@@ -206,7 +209,7 @@ public final class LocalNode {
     settings.metrics().watch(executors, settings.memory());
     var plane = MetadataBootstrap.start(system, settings, self, DISK, executors.joins());
     var node =
-        new LocalNode(system, new SharedNodeDependencies(settings, self, executors, plane), warm);
+        new LocalNode(system, SharedNodeDependencies.open(settings, self, executors, plane), warm);
     plane.start(
         new CollectionSupervisor.Dependencies(
             plane.metadata().catalog(),
@@ -227,12 +230,12 @@ public final class LocalNode {
   /** Creates the jobs of the collection supervisors, in the order in which they are advanced. */
   private List<CollectionJob> newJobs() {
     var jobs = new ArrayList<>(context.plane().newPlacementJobs());
-    jobs.add(snapshots.newRestoreJob().after(serving));
-    jobs.add(snapshots.newScheduler().after(serving));
+    jobs.add(backups.newRestoreJob().after(serving));
+    jobs.add(backups.newScheduler().after(serving));
     return List.copyOf(jobs);
   }
 
-  private void servePeers(ReshardingMergeThrottle moving, FeedPeer localFeed) {
+  private void servePeers(ReshardingMergeThrottle moving) {
     var executors = context.executors();
     context
         .plane()
@@ -273,7 +276,7 @@ public final class LocalNode {
     data.openShards(loaded);
     loaded.whenComplete(
         (_, _) -> {
-          snapshots.start();
+          backups.start();
           serving.complete(null);
         });
   }
@@ -311,6 +314,16 @@ public final class LocalNode {
   /** Shows {@code guard} each change of collections before this peer knows it. For tests. */
   void guardCatalog(Consumer<CatalogState> guard) {
     context.catalog().guardCollections(guard);
+  }
+
+  /** Creates a change stream that reads old operations from another archive. For tests. */
+  ChangesApi changesFrom(FeedArchive archive) {
+    var other = new NodeApiFactory(context, data).feed(localFeed, archive);
+    return new ChangeStream(context.catalog(), other, apis.admission(), executors().gathers());
+  }
+
+  PeerClient calls() {
+    return context.calls();
   }
 
   MetadataServices metadataPlane() {
@@ -355,7 +368,7 @@ public final class LocalNode {
   }
 
   public SnapshotsApi snapshots() {
-    return snapshots;
+    return backups.snapshots();
   }
 
   public ReplicaPromotionApi promotions() {
@@ -392,7 +405,7 @@ public final class LocalNode {
         inference,
         cluster,
         incarnations,
-        snapshots,
+        backups.snapshots(),
         upkeep,
         new NodeApiFactory(context, data).diagnostics(audit, logging),
         overview,
@@ -418,7 +431,7 @@ public final class LocalNode {
             new Site(
                 self(),
                 context.catalog(),
-                plane.gateway(),
+                context.commands(),
                 plane.peers(),
                 () -> plane.group().view().leader().map(MemberId::peer),
                 apis.routes(),
@@ -426,7 +439,7 @@ public final class LocalNode {
                 apis.stamped(),
                 feed,
                 data.replication().verifier(),
-                plane.queries(self(), executors().gathers()),
+                context.calls(),
                 settings.clock(),
                 SystemScheduler.INSTANCE,
                 settings.uuids(),
@@ -449,8 +462,7 @@ public final class LocalNode {
   /** Flushes and closes all shards. Call it before terminating the actor system. */
   public CompletionStage<Void> stop() {
     stopping.complete(null);
-    return snapshots
-        .archives()
+    return backups
         .stop()
         .thenCompose(_ -> data.stop())
         .thenCompose(_ -> context.plane().stop())

@@ -19,6 +19,8 @@ import io.sampo.cluster.raft.RaftStartMode;
 import io.sampo.cluster.raft.RaftStoreInitializer;
 import io.sampo.cluster.raft.RaftTransport;
 import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerClient;
+import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
@@ -237,7 +239,7 @@ final class MetadataBootstrap {
    */
   private Optional<RaftStartMode> joinIfNeeded(
       DistributedModeSettings setup, PeerAddress bootstrap, PeerNetwork network) {
-    var joining = new JoinClient(network, settings.nanoTime());
+    var joining = joinClient(network);
     var held = held();
     var removed = held.filter(before -> wasRemoved(before.self(), bootstrap, joining));
     if (removed.isPresent()) {
@@ -327,7 +329,7 @@ final class MetadataBootstrap {
       return; // only the version changed; the next join updates it, and nothing depends on it
     }
     try {
-      new JoinClient(network, settings.nanoTime())
+      joinClient(network)
           .join(
               self,
               setup.uri(),
@@ -354,5 +356,10 @@ final class MetadataBootstrap {
     public boolean isReachable(MemberId member) {
       return false;
     }
+  }
+
+  private JoinClient joinClient(PeerNetwork network) {
+    return new JoinClient(
+        PeerClient.over(network, PeerDirectory.empty(self), Runnable::run), settings.nanoTime());
   }
 }

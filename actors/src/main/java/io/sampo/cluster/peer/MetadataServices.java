@@ -6,7 +6,6 @@ import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
-import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.routing.RemoteShardClient;
@@ -16,6 +15,7 @@ import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
@@ -89,9 +89,9 @@ interface MetadataServices {
    */
   default void observePeers(Consumer<PeerLivenessSnapshot> observer) {}
 
-  /** Returns the client that broadcasts diagnostic requests to the other peers. */
-  default PeerBroadcastClient queries(PeerId self, Executor executor) {
-    return PeerBroadcastClient.STANDALONE;
+  /** Creates the client for the calls of features; {@code executor} decodes their messages. */
+  default PeerClient newPeerClient(PeerId self, Executor executor) {
+    return PeerClient.alone(self);
   }
 
   /** Creates the jobs that recover and reshard replicas, which a standalone node lacks. */

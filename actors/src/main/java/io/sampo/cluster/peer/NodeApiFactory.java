@@ -11,15 +11,17 @@ import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.backup.BackupAssembly;
+import io.sampo.cluster.backup.BackupFoundation;
 import io.sampo.cluster.backup.SnapshotOperationCounters;
-import io.sampo.cluster.backup.SnapshotService;
-import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.data.feed.CatalogBarrier;
 import io.sampo.cluster.data.feed.ClusterFeed;
+import io.sampo.cluster.data.feed.FeedArchive;
 import io.sampo.cluster.data.feed.FeedPeers;
 import io.sampo.cluster.data.feed.LocalFeed;
 import io.sampo.cluster.data.feed.OperationFeed;
@@ -46,6 +48,7 @@ import io.sampo.cluster.monitoring.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.monitoring.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.placement.balance.SameZonePeerPredicate;
 import io.sampo.cluster.placement.operator.StandaloneClusterApi;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +63,9 @@ final class NodeApiFactory {
   private final NodeExecutors executors;
   private final MetadataServices plane;
   private final Catalog catalog;
+  private final MetadataCommandClient commands;
+  private final PeerClient calls;
+  private final BackupFoundation backups;
   private final DataPlane data;
 
   NodeApiFactory(SharedNodeDependencies node, DataPlane data) {
@@ -68,6 +74,9 @@ final class NodeApiFactory {
     executors = node.executors();
     plane = node.plane();
     catalog = node.catalog();
+    commands = node.commands();
+    calls = node.calls();
+    backups = node.backups();
     this.data = data;
   }
 
@@ -80,7 +89,7 @@ final class NodeApiFactory {
                 settings.get(StorageKeys.QUOTA_MEMORY_PERCENT).orElse(null),
                 settings.get(StorageKeys.QUOTA_DISK_PERCENT).orElse(null),
                 settings.get(StorageKeys.QUOTA_MARGIN_PERCENT).orElse(null)),
-            new CatalogQuotaStore(catalog, plane.gateway()),
+            new CatalogQuotaStore(catalog, commands),
             settings.usage(),
             settings.nanoTime());
     return new QuotaAndIssueServices(
@@ -114,7 +123,7 @@ final class NodeApiFactory {
         new CollectionAndPointApis.Dependencies(
             catalog,
             data.registry(),
-            plane.gateway(),
+            commands,
             plane.peers(),
             new SameZonePeerPredicate(catalog, self),
             plane.replicas(),
@@ -145,12 +154,12 @@ final class NodeApiFactory {
         executors.gathers());
   }
 
-  ClusterFeed feed(LocalFeed local) {
+  ClusterFeed feed(LocalFeed local, FeedArchive archive) {
     return new ClusterFeed(
         catalog,
-        new CatalogBarrier(catalog, plane.gateway()),
+        new CatalogBarrier(catalog, commands),
         new FeedPeers(self, plane.peers(), peer -> peer.equals(self) ? local : plane.feedOf(peer)),
-        data.retention(),
+        archive,
         () -> plane.peers().bounded(settings.clock().instant()),
         executors.gathers());
   }
@@ -189,13 +198,13 @@ final class NodeApiFactory {
         self,
         catalog::state,
         data.registry(),
-        plane.queries(self, executors.gathers()),
+        calls,
         () -> plane.peers().bounded(settings.clock().instant()),
         executors.management());
   }
 
   ShardIncarnations incarnations(RoutingTable routes, ReplicaLagTracker positions) {
-    return new ShardIncarnations(self, catalog, plane.gateway(), routes, plane.peers(), positions);
+    return new ShardIncarnations(self, catalog, commands, routes, plane.peers(), positions);
   }
 
   NodeHealthProbe health(ClusterApi cluster, ReplicaLagTracker lag, SnapshotsApi snapshots) {
@@ -214,13 +223,12 @@ final class NodeApiFactory {
   }
 
   DiagnosticsApi diagnostics(AuditLog audit, RuntimeLoggingConfigurator logging) {
-    var peers = plane.queries(self, executors.gathers());
     // Memory reports and audit searches can take seconds, so each gets its own thread. They limit
     // their concurrency themselves.
     Executor ownThread = task -> Thread.ofPlatform().daemon().name("sampo-diagnostics").start(task);
     return new NodeDiagnostics(
-        new MemoryReporter(catalog, data.registry(), peers, ownThread),
-        new AuditSearch(audit, peers, ownThread),
+        new MemoryReporter(catalog, data.registry(), calls, ownThread),
+        new AuditSearch(audit, calls, ownThread),
         data.recall(),
         logging);
   }
@@ -241,7 +249,7 @@ final class NodeApiFactory {
             cluster,
             plane.peers(),
             plane::coordinatorHost,
-            plane.queries(self, executors.gathers()),
+            calls,
             events,
             requests,
             resources,
@@ -250,21 +258,18 @@ final class NodeApiFactory {
             executors.management()));
   }
 
-  SnapshotService snapshots(
+  BackupAssembly backups(
       CollectionAndPointApis apis,
       OperationFeed feed,
       ShardIncarnations incarnations,
       SnapshotOperationCounters counts) {
-    return SnapshotService.open(
-        new SnapshotService.Dependencies(
-            settings.snapshots(),
-            self,
-            catalog,
-            data.registry(),
+    return BackupAssembly.open(
+        backups,
+        new BackupAssembly.Dependencies(
             new RestoreService.Dependencies(
                 self,
                 catalog,
-                plane.gateway(),
+                commands,
                 plane.peers(),
                 data.registry(),
                 apis.collections(),
@@ -277,15 +282,11 @@ final class NodeApiFactory {
                     settings.uuids(),
                     data.repairs()::add),
                 settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
+                SystemScheduler.INSTANCE,
                 executors.restores()),
             data.files(),
             plane.files(),
             plane.client(self, executors.gathers()),
-            new BackupService.ClusterAccess(
-                plane.gateway(),
-                plane.peers(),
-                plane.queries(self, executors.gathers()),
-                executors.backups()),
             feed,
             apis.stamped(),
             settings.memory(),
@@ -293,6 +294,7 @@ final class NodeApiFactory {
             settings.clock(),
             settings.uuids(),
             executors.gathers(),
+            executors.backups(),
             executors.copies()));
   }
 }

@@ -8,12 +8,12 @@ import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.data.collection.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.cluster.standby.remote.Listing;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.CommitVerifier;
@@ -46,7 +46,7 @@ public record Site(
     StampedWriter stamped,
     OperationFeed feed,
     CommitVerifier replicas,
-    PeerBroadcastClient queries,
+    PeerClient queries,
     InstantSource clock,
     Scheduler scheduler,
     Supplier<UUID> ids,

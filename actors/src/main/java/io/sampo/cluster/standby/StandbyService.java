@@ -9,11 +9,11 @@ import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Promotion;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
-import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceCodec;
 import io.sampo.cluster.standby.remote.SourceRequest;
+import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.model.RejectedException;
@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 public final class StandbyService implements StandbyApi {
   private static final Logger LOG = LoggerFactory.getLogger(StandbyService.class);
 
-  private static final PeerBroadcastClient.Type<Boolean, LinkStatus> STATUS =
-      new PeerBroadcastClient.Type<>(PeerRpcService.STANDBY, Boolean.class, LinkStatus.class);
+  private static final PeerCall<Boolean, LinkStatus> STATUS =
+      PeerCall.json(PeerRpcService.STANDBY, Boolean.class, LinkStatus.class);
 
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
 

@@ -33,7 +33,7 @@ public enum PeerRpcService {
   OVERVIEW(14, Lane.BULK),
   /** A request for a peer's recent request rates and latencies. */
   REQUEST_HISTORY(15, Lane.BULK),
-  /** A request for a peer's part in a backup or restore. */
+  /** A request for a peer's part in a backup, restore, fork or archive. */
   BACKUP(16, Lane.BULK),
   /** A request for the state of a standby's followers. */
   STANDBY(20, Lane.BULK);

@@ -58,8 +58,7 @@ final class ServiceRegistry {
    */
   private Responses respondUnregistered(PeerRpcService asked, PeerAddress from, byte[] body) {
     if (!asked.isWatched()) {
-      return Responses.once(
-          CompletableFuture.failedFuture(new IllegalStateException(asked + " is not served yet")));
+      return Responses.once(CompletableFuture.failedFuture(notServed(asked)));
     }
     var responses =
         early
@@ -70,6 +69,10 @@ final class ServiceRegistry {
         asked.isTwoPhase()
             ? Optional.of(responses.thenCompose(all -> all.last().orElseThrow()))
             : Optional.empty());
+  }
+
+  static IllegalStateException notServed(PeerRpcService service) {
+    return new IllegalStateException(service + " is not served yet");
   }
 
   /** Calls a handler. An exception becomes an error response, so the connection survives. */

@@ -1,4 +1,7 @@
-/** Connections and RPC between peers. Message bodies are opaque bytes in this package. */
+/**
+ * Connections and calls between peers. It knows no metadata and no message of a feature. Start with
+ * {@link io.sampo.cluster.wire.PeerClient}.
+ */
 @NullMarked
 package io.sampo.cluster.wire;
 

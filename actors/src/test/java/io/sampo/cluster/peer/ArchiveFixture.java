@@ -9,6 +9,7 @@ import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.points.UpdateFixtures;
+import io.sampo.cluster.backup.archive.ArchiveCalls;
 import io.sampo.cluster.backup.store.FolderSnapshotStore;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.monitoring.telemetry.TestInstruments;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -169,6 +171,16 @@ abstract class ArchiveFixture {
 
   TestNode peer(PeerId id) {
     return peers.stream().filter(peer -> peer.id().equals(id)).findAny().orElseThrow();
+  }
+
+  /** Has the peer archive its collection's writes up to a moment. */
+  static void flushArchive(TestNode peer, UUID collection, long untilMillis) {
+    var request = new ArchiveCalls.Flush(collection, untilMillis);
+    peer.node()
+        .calls()
+        .ask(peer.id(), ArchiveCalls.FLUSH, request, TestNode.PATIENCE)
+        .toCompletableFuture()
+        .join();
   }
 
   static ArchivesApi archives(TestNode peer) {

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.cluster.ClusterStatus;
-import io.sampo.cluster.backup.incremental.BackupRequest;
-import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.model.PeerId;
@@ -88,9 +86,7 @@ class ArchiveOutageTest extends ArchiveFixture {
     write(archiving, "c", 0, 10, 1);
     var alone = state(archiving);
 
-    get(
-        ((BackupService.Archives) archives(archiving))
-            .handle(new BackupRequest.Flush(entry(archiving).uuid(), 0)));
+    flushArchive(archiving, entry(archiving).uuid(), 0);
     assertThat(ranges(archiving).getFirst().to().toEpochMilli())
         .isLessThanOrEqualTo(alone.millis());
     assertThat(hasError(archiving, "does not reach a majority")).isTrue();

@@ -11,8 +11,6 @@ import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
-import io.sampo.cluster.backup.incremental.BackupRequest;
-import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.store.S3SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TestBucket;
@@ -150,10 +148,10 @@ class ArchivesTest extends ArchiveFixture {
     archive(node, 3600);
     write(node, "c", 40, 80, 2);
     delete(node, 7);
-    var flush = new BackupRequest.Flush(entry(node).uuid(), 0);
+    var collection = entry(node).uuid();
     for (int chunk = 0; chunk < 1010; chunk++) {
       clockOffsetMillis.incrementAndGet();
-      get(((BackupService.Archives) archives(node)).handle(flush));
+      flushArchive(node, collection, 0);
     }
     write(node, "c", 70, 90, 3);
     delete(node, 45);
@@ -213,9 +211,7 @@ class ArchivesTest extends ArchiveFixture {
       var wanted = new NewShardKey(new ShardKey.Name("k" + key), 2, 1 + key / 2 % 2, null, null);
       get(peers.get(key % 2).node().collections().createShardKey("c", wanted, null));
       long now = clock.millis();
-      get(
-          ((BackupService.Archives) archives(archiving))
-              .handle(new BackupRequest.Flush(entry(archiving).uuid(), now)));
+      flushArchive(archiving, entry(archiving).uuid(), now);
 
       var status = get(archives(archiving).status());
       assertThat(ranges(archiving))

@@ -66,6 +66,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +88,7 @@ class ChangesTest {
   private @Nullable String cursor;
   private Rights rights = Rights.ALL;
   private int limit = 37;
+  private Function<LocalNode, ChangesApi> changes = LocalNode::changes;
   private long version;
   private volatile Duration clockAhead = Duration.ZERO;
 
@@ -183,7 +185,7 @@ class ChangesTest {
     var request =
         new ChangesApi.Request(
             cursor, start, limit, timeout, PayloadSelector.ALL, VectorSelector.ALL, null);
-    return peer.node().changes().read("c", request, rights, Reservation.UNLIMITED);
+    return changes.apply(peer.node()).read("c", request, rights, Reservation.UNLIMITED);
   }
 
   private ChangesApi.Page apply(ChangesApi.Page page) {
@@ -488,13 +490,11 @@ class ChangesTest {
     Polling.await(() -> feed.read(before, 1 << 20, Duration.ZERO) instanceof Gap);
     assertRejected("Gone: operations of shard 0 are no longer retained");
 
-    for (var peer : peers) {
-      peer.node()
-          .feed()
-          .useArchive(
-              (_, _, known, _, _) ->
-                  archived.stream().filter(operation -> !known.has(operation.stamp())).toList());
-    }
+    changes =
+        node ->
+            node.changesFrom(
+                (_, _, known, _, _) ->
+                    archived.stream().filter(operation -> !known.has(operation.stamp())).toList());
     drain();
     assertCopyIsEqual();
   }

@@ -2,6 +2,7 @@ package io.sampo.cluster.wire;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +78,11 @@ public final class TestPeer implements AutoCloseable {
 
   public PeerNetwork network() {
     return network;
+  }
+
+  /** Returns a new client that calls others by their address. */
+  public PeerClient client() {
+    return PeerClient.over(network, PeerDirectory.empty(new PeerId(1)), Runnable::run);
   }
 
   public PeerAddress address() {

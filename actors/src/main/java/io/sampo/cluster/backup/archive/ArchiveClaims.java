@@ -66,6 +66,15 @@ public final class ArchiveClaims {
     return claims;
   }
 
+  static Optional<PeerId> holder(CatalogState state, UUID collection) {
+    try {
+      return Optional.ofNullable(state.keys().get(PREFIX + collection))
+          .map(peer -> new PeerId(Long.parseLong(peer)));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty(); // a client of an earlier release has stored it
+    }
+  }
+
   public static boolean isHeld(CatalogState state, UUID collection, PeerId peer) {
     return Long.toString(peer.value()).equals(state.keys().get(PREFIX + collection));
   }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.BackupService;
+import io.sampo.cluster.backup.incremental.LocalBackups;
+import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -37,25 +38,28 @@ public record ArchiveContext(
     OperationFeed feed,
     StampedWriter writer,
     ArchiveRepository repository,
-    BackupService backups,
+    LocalBackups backups,
+    PeerTasks peers,
     Duration interval,
     InstantSource clock,
     Scheduler scheduler,
     Supplier<UUID> ids,
     Executor tasks) {
 
-  /** Returns the time on the clock that stamps writes. */
+  private ArchiveCatalog archives() {
+    return new ArchiveCatalog(catalog, members, clock);
+  }
+
   long nowMillis() {
-    return members.bounded(clock.instant()).toEpochMilli();
+    return archives().nowMillis();
   }
 
   ArchivePolicy policy() {
     return new ArchivePolicy(interval);
   }
 
-  /** Returns the collection if it exists and has {@code sampo_changes}. */
   Optional<CollectionEntry> archived(UUID collection) {
-    return catalog.state().collection(collection).filter(ArchiveClaims::isArchived);
+    return archives().archived(collection);
   }
 
   /**
@@ -83,20 +87,16 @@ public record ArchiveContext(
         : "sampo_changes was switched off";
   }
 
-  /** Returns the session that this cluster has begun last. */
   Optional<ArchiveSession> session(UUID collection) {
-    return ArchiveClaims.session(catalog.state(), collection);
+    return archives().session(collection);
   }
 
   Optional<ArchiveClaims.Vacuum> lastVacuum(UUID collection) {
     return ArchiveClaims.vacuum(catalog.state(), collection);
   }
 
-  /** Returns true if a copy of this cluster has the chain, or had it before they parted. */
   boolean isForeign(Chain chain) {
-    return session(chain.collection())
-        .filter(own -> chain.isForeignTo(own) || chain.hasRivalOf(own))
-        .isPresent();
+    return archives().isForeign(chain);
   }
 
   /** Returns false while a peer may run release 0.3.0. */

@@ -1,8 +1,7 @@
 package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
-import io.sampo.cluster.backup.incremental.BackupRequest;
-import io.sampo.cluster.backup.incremental.BackupRequest.StoredRange;
+import io.sampo.cluster.backup.archive.ArchiveCalls.StoredRange;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import java.util.ArrayList;
@@ -19,10 +18,12 @@ import java.util.stream.Gatherers;
 record ArchiveLister(
     ArchiveContext node, Archivers archivers, ArchiverClient client, PeerTasks peers) {
   /** Lists all stores. The range of an idle collection goes on beyond its last chunk. */
-  ArchiveIndex index(List<BackupRequest.Archiving> active) {
+  ArchiveIndex index(List<ArchiveCalls.Archiving> active) {
     var byChain = new HashMap<UUID, List<StoredRange>>();
     addAll(storedRanges(Set.of()), byChain);
-    var responses = peers.askOthers(new BackupRequest.ListRanges(Set.copyOf(byChain.keySet())));
+    var responses =
+        peers.askOthers(
+            ArchiveCalls.LIST_RANGES, new ArchiveCalls.ListRanges(Set.copyOf(byChain.keySet())));
     responses.byPeer().values().forEach(listing -> addAll(listing.ranges(), byChain));
     for (var archiving : active) {
       var ranges = byChain.get(archiving.chain());
@@ -46,7 +47,7 @@ record ArchiveLister(
   }
 
   /** Goes on to the archiver's newest moment, unless the store lacks chunks that it has written. */
-  private StoredRange extend(StoredRange last, BackupRequest.Archiving archiving) {
+  private StoredRange extend(StoredRange last, ArchiveCalls.Archiving archiving) {
     if (last.fromMillis() == Long.MAX_VALUE || last.toMillis() >= archiving.newestMillis()) {
       return last;
     }
@@ -73,10 +74,14 @@ record ArchiveLister(
             .map(base -> node.repository().chunks().line(chain, base.chunk(), Long.MAX_VALUE)));
   }
 
-  List<BackupRequest.Archiving> archiving() {
+  List<ArchiveCalls.Archiving> archiving() {
     var all = new ArrayList<>(archivers.describe());
     if (all.size() < archivers.collections().size()) {
-      for (var listing : peers.askOthers(new BackupRequest.ListArchiving()).byPeer().values()) {
+      for (var listing :
+          peers
+              .askOthers(ArchiveCalls.LIST_ARCHIVING, new ArchiveCalls.ListArchiving())
+              .byPeer()
+              .values()) {
         all.addAll(listing.collections());
       }
     }

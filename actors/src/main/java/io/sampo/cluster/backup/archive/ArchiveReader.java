@@ -28,26 +28,29 @@ final class ArchiveReader implements FeedArchive {
   private record Query(
       ShardLog log, VersionVector known, VersionVector wanted, long maxBytes, long horizonMillis) {}
 
-  private final ArchiveContext node;
+  private final ArchiveCatalog archives;
+  private final ArchiveRepository repository;
 
   /** The chunk in which the last read of a shard ended. The next one usually starts there. */
   private final Map<Place, Long> hints = new ConcurrentHashMap<>();
 
-  ArchiveReader(ArchiveContext node) {
-    this.node = node;
+  ArchiveReader(ArchiveCatalog archives, ArchiveRepository repository) {
+    this.archives = archives;
+    this.repository = repository;
   }
 
   @Override
   public List<FeedOperation> read(
       UUID collection, ShardLog log, VersionVector known, VersionVector wanted, long maxBytes) {
     var retention =
-        node.archived(collection).flatMap(entry -> entry.config().settings().changeRetention());
+        archives.archived(collection).flatMap(entry -> entry.config().settings().changeRetention());
     if (retention.isPresent()) {
-      for (var chain : node.repository().chainsOf(collection).reversed()) {
-        if (node.isForeign(chain)) {
+      for (var chain : repository.chainsOf(collection).reversed()) {
+        if (archives.isForeign(chain)) {
           continue; // a copy of this cluster gives the same stamps to other operations
         }
-        long horizon = ArchivePolicy.horizon(chain.retainedFor(retention.get()), node.nowMillis());
+        long horizon =
+            ArchivePolicy.horizon(chain.retainedFor(retention.get()), archives.nowMillis());
         var found = read(chain, new Query(log, known, wanted, maxBytes, horizon));
         if (!found.isEmpty()) {
           return found;
@@ -70,7 +73,7 @@ final class ArchiveReader implements FeedArchive {
     long from = chain.firstChunk();
     long to = Long.MAX_VALUE;
     for (var base : chain.bases().reversed()) {
-      var chunks = node.repository().chunks().iterate(chain, base.chunk());
+      var chunks = repository.chunks().iterate(chain, base.chunk());
       if (chunks.hasNext() && isKnown(chunks.next(), query)) {
         from = base.chunk();
         break;
@@ -84,7 +87,7 @@ final class ArchiveReader implements FeedArchive {
   /** A base may keep older chunks, but readers get what retain_sec promises and no more. */
   private List<StoredChunk> list(Chain chain, long from, long to, Query query) {
     var chunks = new ArrayList<StoredChunk>();
-    for (var all = node.repository().chunks().iterate(chain, from); all.hasNext(); ) {
+    for (var all = repository.chunks().iterate(chain, from); all.hasNext(); ) {
       var chunk = all.next();
       if (chunk.name().number() > to) {
         break;
@@ -132,8 +135,8 @@ final class ArchiveReader implements FeedArchive {
   }
 
   private List<FeedOperation> operations(StoredChunk chunk, ShardLog log) {
-    try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
-      return node.repository().chunks().read(chunk, reserved).sections().stream()
+    try (var reserved = repository.memory().open(MemoryBudget.Use.REQUEST)) {
+      return repository.chunks().read(chunk, reserved).sections().stream()
           .filter(section -> section.log().equals(log))
           .flatMap(section -> section.operations().stream())
           .toList();
@@ -157,7 +160,7 @@ final class ArchiveReader implements FeedArchive {
 
   /** Returns true if the reader has all operations of the shard up to the chunk's end. */
   private boolean isKnown(StoredChunk chunk, Query query) {
-    var cursor = FeedCursor.decode(node.repository().chunks().readHeader(chunk).cursor());
+    var cursor = FeedCursor.decode(repository.chunks().readHeader(chunk).cursor());
     var position = cursor.positions().get(query.log());
     return position == null ? isCreatedAfter(query.log(), cursor) : query.known().covers(position);
   }

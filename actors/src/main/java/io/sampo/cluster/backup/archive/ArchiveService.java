@@ -1,75 +1,88 @@
 package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
-import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.cluster.data.feed.FeedOperation;
-import io.sampo.cluster.data.feed.ShardLog;
-import io.sampo.runtime.Futures;
-import io.sampo.shard.codec.VersionVectorCodec;
-import io.sampo.shard.model.VersionVector;
-import io.sampo.storage.io.StorageException;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.snapshot.BadSnapshotException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import javax.net.ssl.SSLEngineResult.Status;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Routes each request for an archive to the peer that writes or stores it, and runs this peer's
  * part of it.
  */
 public final class ArchiveService implements ArchivesApi, BackupService.Archives {
-  private static final Logger LOG = LoggerFactory.getLogger(ArchiveService.class);
-
   /** A later moment is in the future on every peer's clock, or nearly so. */
   private static final long MAX_SKEW_MILLIS = 1_000;
 
-  /** Operations in one response to another peer. */
-  private static final long MAX_RESPONSE_BYTES = 1L << 20;
-
   private final ArchiveContext node;
-  private final RestoreService restores;
   private final PeerTasks peers;
   private final Archivers archivers;
-  private final ArchiverClient client;
-  private final ArchiveReader reader;
   private final ArchiveLister lister;
   private final MomentRestorer restorer;
   private final ArchiveVerifier verifier;
 
-  private ArchiveService(ArchiveContext node, RestoreService restores) {
+  public ArchiveService(ArchiveContext node, RunningArchivers running, ArchiverClient client) {
     this.node = node;
-    this.restores = restores;
-    peers = node.backups().peers();
-    archivers = new Archivers(node);
-    client = new ArchiverClient(node, archivers, peers);
-    reader = new ArchiveReader(node);
+    peers = node.peers();
+    archivers = new Archivers(node, running);
     lister = new ArchiveLister(node, archivers, client, peers);
-    restorer = new MomentRestorer(node, restores, lister, client);
+    restorer = new MomentRestorer(node, lister, client);
     verifier = new ArchiveVerifier(node, archivers, client, lister);
   }
 
-  /** Creates the service, and connects it to backups, metadata changes and the feed. */
-  public static ArchiveService open(ArchiveContext node, RestoreService restores) {
-    var service = new ArchiveService(node, restores);
-    node.backups().useArchives(service);
-    node.commands().intercept(service.client::around);
-    node.feed().holdHistory(service.archivers::unarchivedSince);
-    node.feed().useArchive(service::read);
-    return service;
+  /**
+   * Starts serving the calls of archives.
+   *
+   * @param vacuum rewrites a replica without its deleted data; false if this peer does not have it
+   */
+  public void serve(RestoreService restores, Function<ReplicaId, CompletionStage<Boolean>> vacuum) {
+    var tasks = node.tasks();
+    peers.serve(
+        ArchiveCalls.LIST_RANGES,
+        tasks,
+        list -> new ArchiveCalls.Ranges(lister.storedRanges(list.known())));
+    peers.serve(
+        ArchiveCalls.LIST_ARCHIVING,
+        tasks,
+        _ -> new ArchiveCalls.ArchivingList(archivers.describe()));
+    peers.serve(
+        ArchiveCalls.HAS_CHAIN,
+        tasks,
+        has -> node.repository().find(has.collection(), has.chain()).isPresent());
+    peers.serve(
+        ArchiveCalls.HAS_BASE,
+        tasks,
+        has -> archivers.find(has.collection()).filter(CollectionArchiver::hasBase).isPresent());
+    peers.serveAction(
+        ArchiveCalls.INSPECT,
+        tasks,
+        inspect -> archivers.find(inspect.collection()).ifPresent(CollectionArchiver::inspect));
+    peers.serve(
+        ArchiveCalls.FLUSH, tasks, flush -> flushHere(flush.collection(), flush.untilMillis()));
+    peers.serve(
+        ArchiveCalls.DELETE_CHAIN,
+        tasks,
+        delete -> deleteHere(delete.collection(), delete.chain()));
+    peers.serveAction(
+        ArchiveCalls.RESTORE_MOMENT,
+        tasks,
+        moment -> restores.restore(ArchiveSource.plan(node, moment, verifier)));
+    peers
+        .client()
+        .serve(
+            ArchiveCalls.VACUUM,
+            replica -> vacuum.apply(new ReplicaId(replica.collection(), replica.shard())));
   }
 
   /** Starts archiving, once this peer has opened its shards. */
@@ -86,7 +99,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   /** Opens the source of a restore that this peer takes up. Blocks. */
   public RestoreSource open(UUID job, RestoreEntry.Source.Archive source) {
-    return new ArchiveSource(node, job, source, () -> verifier.inspect(source.collection()));
+    return new ArchiveSource(node, job, source, verifier);
   }
 
   @Override
@@ -124,7 +137,10 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
               node.session(index.ranges().getFirst().collection()).map(ArchiveSession::owner));
           for (var range : index.ranges()) {
             peers
-                .ask(range.peer(), new BackupRequest.DeleteChain(range.collection(), range.chain()))
+                .ask(
+                    range.peer(),
+                    ArchiveCalls.DELETE_CHAIN,
+                    new ArchiveCalls.DeleteChain(range.collection(), range.chain()))
                 .join();
           }
           return true;
@@ -156,35 +172,6 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     return true;
   }
 
-  /** Reads from this peer's store, and otherwise from that of the peer that archives. */
-  private List<FeedOperation> read(
-      UUID collection, ShardLog log, VersionVector known, VersionVector wanted, long maxBytes) {
-    try {
-      var found = reader.read(collection, log, known, wanted, maxBytes);
-      var peer = archivers.peerOf(collection).filter(other -> !other.equals(node.self()));
-      if (!found.isEmpty() || peer.isEmpty()) {
-        return found;
-      }
-      var request =
-          new BackupRequest.ReadOperations(
-              collection,
-              log,
-              VersionVectorCodec.write(known),
-              VersionVectorCodec.write(wanted),
-              Math.min(maxBytes, MAX_RESPONSE_BYTES));
-      return ChunkCodec.read(peers.ask(peer.get(), request).join()).operations().toList();
-    } catch (BadSnapshotException | RejectedException | StorageException | CompletionException e) {
-      var cause = Futures.cause(e);
-      if (cause instanceof RejectedException rejected
-          && rejected.rejection() instanceof Rejection.BadInput) {
-        LOG.warn("Cannot read archived operations: {}", cause.getMessage());
-        return List.of();
-      }
-      throw new RejectedException(
-          new Rejection.ShardUnavailable("the archive cannot be read: " + cause.getMessage()));
-    }
-  }
-
   @Override
   public boolean needs(UUID collection, String backup) {
     return node.repository().list(collection).bases().contains(backup);
@@ -200,36 +187,6 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     verifier.inspectBases();
   }
 
-  @Override
-  public CompletionStage<?> handle(BackupRequest.OfArchive<?> request) {
-    return node.async(
-        () ->
-            switch (request) {
-              case BackupRequest.ListRanges(var known) ->
-                  new BackupRequest.Ranges(lister.storedRanges(known));
-              case BackupRequest.ListArchiving() ->
-                  new BackupRequest.ArchivingList(archivers.describe());
-              case BackupRequest.HasChain(var collection, var chain) ->
-                  node.repository().find(collection, chain).isPresent();
-              case BackupRequest.HasBase(var collection) ->
-                  archivers.find(collection).filter(CollectionArchiver::hasBase).isPresent();
-              case BackupRequest.Inspect(var collection) -> {
-                archivers.find(collection).ifPresent(CollectionArchiver::inspect);
-                yield true;
-              }
-              case BackupRequest.Flush(var collection, var until) -> flushHere(collection, until);
-              case BackupRequest.DeleteChain(var collection, var chain) ->
-                  deleteHere(collection, chain);
-              case BackupRequest.RestoreMoment restore -> {
-                restores.restore(
-                    ArchiveSource.plan(
-                        node, restore, () -> verifier.inspect(restore.collection())));
-                yield true;
-              }
-              case BackupRequest.ReadOperations read -> readHere(read);
-            });
-  }
-
   private boolean flushHere(UUID collection, long untilMillis) {
     long aheadMillis = untilMillis - node.nowMillis();
     if (aheadMillis > 0 && aheadMillis <= MAX_SKEW_MILLIS) {
@@ -238,17 +195,5 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     var archiver = archivers.find(collection);
     archiver.ifPresent(own -> own.flushUntil(untilMillis));
     return archiver.isPresent();
-  }
-
-  private byte[] readHere(BackupRequest.ReadOperations request) {
-    var operations =
-        reader.read(
-            request.collection(),
-            request.log(),
-            VersionVectorCodec.read(request.known()),
-            VersionVectorCodec.read(request.wanted()),
-            request.maxBytes());
-    return ChunkCodec.write(
-        new Chunk("", List.of(), List.of(new Chunk.Section(request.log(), operations))));
   }
 }

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.incremental.BackupSource;
 import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreSource;
@@ -75,15 +74,18 @@ final class ArchiveSource implements RestoreSource {
   /** The lowest shard of each key. A key that is created again gets higher ones. */
   private final Map<ShardKey, Integer> firstShards = new HashMap<>();
 
-  /** Opens the source; {@code onDamage} runs before the error for a damaged chunk. */
+  /** Opens the source; {@code verifier} records damage before its error is thrown. */
   ArchiveSource(
-      ArchiveContext node, UUID job, RestoreEntry.Source.Archive origin, Runnable onDamage) {
-    this.onDamage = onDamage;
+      ArchiveContext node, UUID job, RestoreEntry.Source.Archive origin, ArchiveVerifier verifier) {
+    onDamage = () -> verifier.inspect(origin.collection());
     this.node = node;
     this.origin = origin;
     var chain = chain(node, origin.collection(), origin.chain());
+    var backup = new RestoreEntry.Source.Backup(origin.backup(), List.of());
     base =
-        reporting(onDamage, () -> node.backups().openBase(job, origin.backup(), origin.target()));
+        reporting(
+            onDamage,
+            () -> node.backups().open(job, backup, origin.target(), verifier::inspectBases));
     basePlan = base.plans().getFirst();
     inBase = base.versionVectors();
     var ofBase = basePlan.content();
@@ -153,7 +155,7 @@ final class ArchiveSource implements RestoreSource {
 
   /** Selects the base and the chunks for a request, and makes the checks that need no download. */
   static ArchiveSource plan(
-      ArchiveContext node, BackupRequest.RestoreMoment request, Runnable onDamage) {
+      ArchiveContext node, ArchiveCalls.RestoreMoment request, ArchiveVerifier verifier) {
     var chain = chain(node, request.collection(), request.chain());
     var base =
         chain
@@ -173,9 +175,9 @@ final class ArchiveSource implements RestoreSource {
             base.index(),
             base.chunk(),
             reporting(
-                onDamage,
+                () -> verifier.inspect(request.collection()),
                 () -> ReplayPlan.lastChunk(node.repository(), chain, base, request.atMillis())));
-    var source = new ArchiveSource(node, node.ids().get(), origin, onDamage);
+    var source = new ArchiveSource(node, node.ids().get(), origin, verifier);
     source.base.check();
     try {
       SnapshotHeaderValidator.check(

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
@@ -23,7 +22,7 @@ record ArchiveVerifier(
           long storedMillis =
               active.stream()
                   .filter(archiving -> chain.id().equals(archiving.chain()))
-                  .mapToLong(BackupRequest.Archiving::storedMillis)
+                  .mapToLong(ArchiveCalls.Archiving::storedMillis)
                   .max()
                   .orElse(0);
           var verified =

@@ -1,9 +1,10 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.schema.CollectionDiff;
 import java.time.Duration;
@@ -11,12 +12,15 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the peer that archives a collection in step with commands and with findings. */
-record ArchiverClient(ArchiveContext node, Archivers archivers, PeerTasks peers) {
+public record ArchiverClient(
+    ArchiveCatalog archives, MetadataCommandClient commands, PeerTasks peers, Executor tasks)
+    implements MetadataCommandClient.Interceptor {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiverClient.class);
 
   /** How long a deletion or a shutdown waits for the last chunk. */
@@ -34,7 +38,9 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, PeerTasks peers)
   private static final Duration BASE_POLL = Duration.ofMillis(20);
 
   /** Sends a metadata command, and waits for the archiver where that is needed. */
-  CompletionStage<Boolean> around(CatalogCommand command, Supplier<CompletionStage<Boolean>> send) {
+  @Override
+  public CompletionStage<Boolean> around(
+      CatalogCommand command, Supplier<CompletionStage<Boolean>> send) {
     if (command instanceof CatalogCommand.DeleteCollection(var name)) {
       return flushBefore(name, send);
     }
@@ -75,15 +81,15 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, PeerTasks peers)
   /** The catalog has no times, and an archiver may learn a change much later. */
   private CompletionStage<Boolean> announceBefore(
       String name, boolean isMetadata, Supplier<CompletionStage<Boolean>> send) {
-    var entry = archived(name).filter(_ -> node.isUpgraded()).orElse(null);
+    var entry = archived(name).filter(_ -> isUpgraded()).orElse(null);
     if (entry == null) {
       return send.get();
     }
     // A moment in the same millisecond may precede the request.
     var announcement =
         ArchiveClaims.announce(
-            node.catalog().state(), entry.uuid(), node.nowMillis() + 1, isMetadata);
-    return node.commands()
+            archives.catalog().state(), entry.uuid(), archives.nowMillis() + 1, isMetadata);
+    return commands
         .execute(announcement, ANNOUNCEMENT_TIMEOUT)
         .exceptionally(_ -> false)
         .thenCompose(_ -> send.get());
@@ -92,16 +98,21 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, PeerTasks peers)
   /** Has the archiver examine its files. Never fails: it then does so within the hour. */
   CompletableFuture<Boolean> inspect(UUID collection) {
     var inspected =
-        archivers
-            .peerOf(collection)
-            .filter(peer -> peer.equals(node.self()) || (peers.canAsk(peer) && node.isUpgraded()))
-            .map(peer -> peers.ask(peer, new BackupRequest.Inspect(collection)))
+        archives
+            .archiverOf(collection)
+            .filter(peer -> peer.equals(peers.self()) || (peers.canAsk(peer) && isUpgraded()))
+            .map(
+                peer -> peers.ask(peer, ArchiveCalls.INSPECT, new ArchiveCalls.Inspect(collection)))
             .orElseGet(() -> CompletableFuture.completedFuture(false));
-    return node.scheduler().within(INSPECTION_TIMEOUT, inspected).exceptionally(_ -> false);
+    return peers.scheduler().within(INSPECTION_TIMEOUT, inspected).exceptionally(_ -> false);
+  }
+
+  private boolean isUpgraded() {
+    return commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
   }
 
   private Optional<CollectionEntry> archived(String name) {
-    return node.catalog().state().resolve(name).filter(ArchiveClaims::isArchived);
+    return archives.catalog().state().resolve(name).filter(ArchiveClaims::isArchived);
   }
 
   /** The last writes to a collection or shard key cannot be read after its deletion. */
@@ -110,7 +121,7 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, PeerTasks peers)
     return archived(name)
         .<CompletionStage<Boolean>>map(
             entry ->
-                flush(entry, node.nowMillis(), LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
+                flush(entry, archives.nowMillis(), LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
         .orElseGet(send);
   }
 
@@ -125,23 +136,28 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, PeerTasks peers)
             result ->
                 archived(name)
                     .map(
-                        entry -> node.async(() -> awaitBase(entry.uuid())).handle((_, _) -> result))
+                        entry ->
+                            CompletableFuture.supplyAsync(() -> awaitBase(entry.uuid()), tasks)
+                                .handle((_, _) -> result))
                     .orElseGet(() -> CompletableFuture.completedFuture(result)));
   }
 
   /** Gives up soon, because the base of a large collection takes long. */
   private boolean awaitBase(UUID collection) {
-    long start = node.scheduler().nanoTime();
-    while (node.scheduler().nanoTime() - start < FIRST_BASE_TIMEOUT.toNanos()) {
-      var peer = archivers.peerOf(collection);
+    long start = peers.scheduler().nanoTime();
+    while (peers.scheduler().nanoTime() - start < FIRST_BASE_TIMEOUT.toNanos()) {
+      var peer = archives.archiverOf(collection);
       if (peer.isPresent()
-          && node.scheduler()
+          && peers
+              .scheduler()
               .within(
-                  FIRST_BASE_TIMEOUT, peers.ask(peer.get(), new BackupRequest.HasBase(collection)))
+                  FIRST_BASE_TIMEOUT,
+                  peers.ask(
+                      peer.get(), ArchiveCalls.HAS_BASE, new ArchiveCalls.HasBase(collection)))
               .join()) {
         return true;
       }
-      node.scheduler().pause(BASE_POLL).join();
+      peers.scheduler().pause(BASE_POLL).join();
     }
     return false;
   }
@@ -149,12 +165,18 @@ record ArchiverClient(ArchiveContext node, Archivers archivers, PeerTasks peers)
   /** Never fails: the range then ends earlier. */
   CompletableFuture<Boolean> flush(CollectionEntry entry, long untilMillis, Duration limit) {
     var flushed =
-        archivers
-            .peerOf(entry.uuid())
+        archives
+            .archiverOf(entry.uuid())
             .filter(peers::canAsk)
-            .map(peer -> peers.ask(peer, new BackupRequest.Flush(entry.uuid(), untilMillis)))
+            .map(
+                peer ->
+                    peers.ask(
+                        peer,
+                        ArchiveCalls.FLUSH,
+                        new ArchiveCalls.Flush(entry.uuid(), untilMillis)))
             .orElseGet(() -> CompletableFuture.completedFuture(false));
-    return node.scheduler()
+    return peers
+        .scheduler()
         .within(limit, flushed)
         .exceptionally(
             failure -> {

@@ -1,14 +1,11 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.control.job.RepeatedTask;
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,10 +34,8 @@ final class Archivers {
   /** The upkeep pauses between searches for chains that this peer wrote before a takeover. */
   private static final int PAUSES_PER_SEARCH = 60;
 
-  /** The intervals for which a peer keeps the operations that another one archives. */
-  private static final int HELD_INTERVALS = 3;
-
   private final ArchiveContext node;
+  private final RunningArchivers running;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT_ROUNDS, true);
   private final ClaimedJob<UUID, CollectionArchiver> own;
   private final Set<UUID> archived = ConcurrentHashMap.newKeySet();
@@ -51,7 +46,6 @@ final class Archivers {
   /** The collections that may have chains which only this peer's store has. */
   private final Set<UUID> handedOver = ConcurrentHashMap.newKeySet();
 
-  private volatile boolean isStarted;
   private CatalogState seen = CatalogState.EMPTY;
 
   /** When each peer was first seen down. Only the claiming task uses it and the next fields. */
@@ -60,7 +54,8 @@ final class Archivers {
   private long searchDueNanos;
   private boolean hasSearchedStore;
 
-  Archivers(ArchiveContext node) {
+  Archivers(ArchiveContext node, RunningArchivers running) {
+    this.running = running;
     this.node = node;
     claiming =
         node.repeat(
@@ -79,7 +74,7 @@ final class Archivers {
   void start() {
     node.catalog().listen(_ -> follow());
     follow();
-    isStarted = true;
+    running.markStarted();
   }
 
   /** Stores what is pending, and ends all work. */
@@ -109,22 +104,10 @@ final class Archivers {
         .toList();
   }
 
-  List<BackupRequest.Archiving> describe() {
+  List<ArchiveCalls.Archiving> describe() {
     return collections().stream()
         .flatMap(entry -> find(entry.uuid()).map(archiver -> archiver.describe(entry)).stream())
         .toList();
-  }
-
-  /** Returns the time from which a replica's operations may not be archived yet. */
-  Optional<Instant> unarchivedSince(ReplicaId replica) {
-    if (node.archived(replica.collection()).isEmpty()) {
-      return Optional.empty();
-    }
-    var recent =
-        Instant.ofEpochMilli(node.nowMillis()).minus(node.interval().multipliedBy(HELD_INTERVALS));
-    return find(replica.collection())
-        .map(CollectionArchiver::unarchivedSince)
-        .or(() -> Optional.of(isStarted ? recent : Instant.EPOCH));
   }
 
   private synchronized void follow() {
@@ -160,8 +143,12 @@ final class Archivers {
   private void assign(UUID collection, Optional<PeerId> peer) {
     if (peer.equals(Optional.of(node.self()))) {
       own.acquire(
-          collection, () -> new CollectionArchiver(node, collection, permits, this::follow));
+          collection,
+          () ->
+              running.add(
+                  collection, new CollectionArchiver(node, collection, permits, this::follow)));
     } else if (own.release(collection)) {
+      running.remove(collection);
       handedOver.add(collection);
     }
     claims.compute(collection, (_, _) -> peer.orElse(null));
@@ -234,9 +221,11 @@ final class Archivers {
     for (var chain : node.repository().chainsOf(collection)) {
       if (chain.peer().equals(node.self())) {
         var isShared =
-            node.backups()
-                .peers()
-                .ask(archiver, new BackupRequest.HasChain(collection, chain.id()))
+            node.peers()
+                .ask(
+                    archiver,
+                    ArchiveCalls.HAS_CHAIN,
+                    new ArchiveCalls.HasChain(collection, chain.id()))
                 .handle((has, _) -> Optional.ofNullable(has))
                 .join();
         hasMore |= !isShared.orElse(false);

@@ -1,6 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.BackupRequest.StoredRange;
+import io.sampo.cluster.backup.archive.ArchiveCalls.StoredRange;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.List;

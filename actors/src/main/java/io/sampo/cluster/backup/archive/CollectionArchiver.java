@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
@@ -349,7 +348,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   }
 
   /** Describes the archive of the collection, which has {@code sampo_changes}. */
-  BackupRequest.Archiving describe(CollectionEntry entry) {
+  ArchiveCalls.Archiving describe(CollectionEntry entry) {
     var chain = open;
     long newest = chain == null ? coveredMillis : chain.restorableMillis().orElse(coveredMillis);
     var damage = watch.damage();
@@ -361,7 +360,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
             .or(inspections::error)
             .or(vacuums::error)
             .or(() -> damage);
-    return new BackupRequest.Archiving(
+    return new ArchiveCalls.Archiving(
         collection,
         chain == null ? null : chain.writer().id(),
         newest,

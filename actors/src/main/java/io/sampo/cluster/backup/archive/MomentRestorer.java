@@ -4,10 +4,8 @@ import io.sampo.cluster.api.backup.ArchivesApi.Restored;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.moment.Moment;
 import io.sampo.cluster.api.moment.MomentParser;
-import io.sampo.cluster.backup.incremental.BackupRequest;
-import io.sampo.cluster.backup.incremental.BackupRequest.StoredRange;
+import io.sampo.cluster.backup.archive.ArchiveCalls.StoredRange;
 import io.sampo.cluster.backup.restore.RestorePlan;
-import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -20,8 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the range with a requested moment, and has a peer whose store has it restore that. */
-record MomentRestorer(
-    ArchiveContext node, RestoreService restores, ArchiveLister lister, ArchiverClient client) {
+record MomentRestorer(ArchiveContext node, ArchiveLister lister, ArchiverClient client) {
   /** How long a restore waits for the writes up to its moment. */
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
 
@@ -31,9 +28,8 @@ record MomentRestorer(
     return node.async(() -> select(source, moment, name))
         .thenCompose(
             selected ->
-                node.backups()
-                    .peers()
-                    .ask(selected.range().peer(), selected.request())
+                node.peers()
+                    .ask(selected.range().peer(), ArchiveCalls.RESTORE_MOMENT, selected.request())
                     .thenApply(
                         _ ->
                             new Restored(
@@ -72,7 +68,7 @@ record MomentRestorer(
     RestorePlan.checkTarget(new SnapshotScope.OfCollection(name), state);
   }
 
-  private record Selection(StoredRange range, BackupRequest.RestoreMoment request) {}
+  private record Selection(StoredRange range, ArchiveCalls.RestoreMoment request) {}
 
   private Selection select(@Nullable String source, OptionalLong moment, String target) {
     var all = lister.index(lister.archiving());
@@ -89,8 +85,7 @@ record MomentRestorer(
     long atMillis = moment.isPresent() ? moment.getAsLong() : index.latest();
     var range = index.at(atMillis);
     return new Selection(
-        range,
-        new BackupRequest.RestoreMoment(range.collection(), range.chain(), atMillis, target));
+        range, new ArchiveCalls.RestoreMoment(range.collection(), range.chain(), atMillis, target));
   }
 
   /** An alias may have taken the name of a deleted collection, which it meant at the moment. */

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PeerId;
@@ -119,9 +118,11 @@ final class VacuumRunner {
 
   /** Returns the error, if there is one. */
   private Optional<String> vacuum(Replica replica, Set<Replica> done) {
-    return node.backups()
-        .peers()
-        .ask(replica.peer(), new BackupRequest.Vacuum(collection, replica.shard()))
+    return node.peers()
+        .ask(
+            replica.peer(),
+            ArchiveCalls.VACUUM,
+            new ArchiveCalls.Vacuum(collection, replica.shard()))
         .handle(
             (isHosted, failure) -> {
               if (failure == null && isHosted) {

@@ -14,8 +14,8 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
+import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Futures;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
@@ -72,7 +72,7 @@ record BackupCreator(
   /** With backoff, the attempts to pin the shards take about six seconds in total. */
   private static final int MAX_PIN_ATTEMPTS = 7;
 
-  private static final Duration PIN_BACKOFF = Duration.ofMillis(50);
+  private static final Backoff PIN_BACKOFF = Backoff.ofMillis(100, 3_200);
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(5);
 
   private record Pinned(Collection<CollectionEntry> entries, List<ListedShard> shards, Keys keys) {}
@@ -202,7 +202,7 @@ record BackupCreator(
           throw e;
         }
       }
-      SystemScheduler.INSTANCE.pause(PIN_BACKOFF.multipliedBy(1L << attempt)).join();
+      peers.scheduler().pause(PIN_BACKOFF.after(attempt)).join();
       entries = named.isEmpty() ? remaining(entries) : entries(named);
     }
   }
@@ -268,7 +268,7 @@ record BackupCreator(
             .map(
                 peer ->
                     peers
-                        .ask(peer, new BackupRequest.CatalogIndex())
+                        .ask(peer, BackupCalls.CATALOG_INDEX, new BackupCalls.CatalogIndex())
                         .thenCompose(this::awaitCatalog))
             .toList();
     PeerTasks.awaitAll(waits);
@@ -355,7 +355,10 @@ record BackupCreator(
       remote(shard)
           .map(
               owner ->
-                  peers.ask(owner.peer(), new BackupRequest.Upload(pending, owner.hold(), keys)))
+                  peers.ask(
+                      owner.peer(),
+                      BackupCalls.UPLOAD,
+                      new BackupCalls.Upload(pending, owner.hold(), keys)))
           .ifPresentOrElse(
               byOwner -> uploads.addLast(new ShardUpload(shard.files(), files, byOwner)),
               () ->
@@ -377,7 +380,7 @@ record BackupCreator(
   /**
    * Stores this peer's files for a backup that another peer creates, if both have the same store.
    */
-  boolean upload(BackupRequest.Upload request) {
+  boolean upload(BackupCalls.Upload request) {
     if (!sweeper.isPending(request.pending())) {
       return false;
     }

@@ -1,7 +1,7 @@
 package io.sampo.cluster.backup.incremental;
 
 import io.sampo.cluster.api.backup.SnapshotScope;
-import io.sampo.cluster.backup.incremental.BackupRequest.StoredShard;
+import io.sampo.cluster.backup.incremental.BackupCalls.StoredShard;
 import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreSource;
 import io.sampo.cluster.backup.restore.RestoreTarget;
@@ -253,7 +253,8 @@ public final class BackupSource implements RestoreSource {
     return peers
         .ask(
             holder,
-            new BackupRequest.Install(
+            BackupCalls.INSTALL,
+            new BackupCalls.Install(
                 stored, target.collection(), target.shard(), catalogIndex, plan.keepsKeys()))
         .join();
   }
@@ -293,7 +294,7 @@ public final class BackupSource implements RestoreSource {
 
   private CompletableFuture<Void> stage(PeerId peer, StoredShard shard) {
     return peers
-        .ask(peer, new BackupRequest.Stage(shard, catalog.isPresent()))
+        .ask(peer, BackupCalls.STAGE, new BackupCalls.Stage(shard, catalog.isPresent()))
         .handleAsync(
             (damaged, failure) -> {
               if (failure != null) {
@@ -320,6 +321,6 @@ public final class BackupSource implements RestoreSource {
   @Override
   public void close() {
     staging.discard(id);
-    peers.askOthers(new BackupRequest.Discard(id));
+    peers.askOthers(BackupCalls.DISCARD, new BackupCalls.Discard(id));
   }
 }

@@ -1,13 +1,12 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.cluster.backup.incremental.BackupRequest.DamagedFiles;
-import io.sampo.cluster.backup.incremental.BackupRequest.StoredShard;
+import io.sampo.cluster.backup.incremental.BackupCalls.DamagedFiles;
+import io.sampo.cluster.backup.incremental.BackupCalls.StoredShard;
 import io.sampo.cluster.backup.restore.ExtractedShardsDirectory;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.backup.task.PeerTasks;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.engine.ImageSource;
 import io.sampo.storage.engine.ShardImage;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
@@ -56,8 +55,9 @@ record BackupStaging(
     }
     var operation = shard.operation();
     if (retain && !DISK.exists(temporary.of(operation))) {
-      SystemScheduler.INSTANCE.later(
-          STAGING_TIMEOUT, Thread::startVirtualThread, () -> discard(operation));
+      peers
+          .scheduler()
+          .later(STAGING_TIMEOUT, Thread::startVirtualThread, () -> discard(operation));
     }
     try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
       var extracted = new ExtractedShardsDirectory(temporary.of(operation), reserved);
@@ -109,9 +109,10 @@ record BackupStaging(
                 : open(name, rest.offsetBytes(), rest.lengthBytes());
           }
           var request =
-              new BackupRequest.ReadChunk(
+              new BackupCalls.ReadChunk(
                   shard.pool(), UUID.fromString(key), rest.offsetBytes(), CHUNK_BYTES);
-          return new ByteArrayInputStream(peers.ask(shard.source(), request).join());
+          return new ByteArrayInputStream(
+              peers.ask(shard.source(), BackupCalls.READ_CHUNK, request).join());
         });
   }
 
@@ -125,7 +126,7 @@ record BackupStaging(
   }
 
   /** Reads a chunk for another peer. It is shorter than requested at the end of the file. */
-  byte[] read(BackupRequest.ReadChunk chunk) {
+  byte[] read(BackupCalls.ReadChunk chunk) {
     var name = BackupRepository.dataFile(chunk.pool(), chunk.key().toString());
     try (var in = open(name, chunk.offsetBytes(), Math.min(chunk.lengthBytes(), CHUNK_BYTES))) {
       return in.readAllBytes();

@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.incremental;
 
 import io.sampo.cluster.backup.store.SnapshotStore.Removal;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
+import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -39,7 +40,7 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
   /** Consecutive leases that may delete nothing. With backoff they span two minutes. */
   private static final int MAX_ATTEMPTS = 10;
 
-  private static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
+  private static final Backoff BACKOFF = Backoff.ofMillis(250, 64_000);
 
   /** The age at which a pending backup counts as abandoned. Its pinned files expire then too. */
   private static final Duration PENDING_TIMEOUT = Duration.ofDays(1);
@@ -109,7 +110,7 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
       if (sweep.unneeded().size() < before) {
         failures = 0;
       } else if (++failures < MAX_ATTEMPTS) {
-        scheduler.pause(FIRST_BACKOFF.multipliedBy(1L << (failures - 1))).join();
+        scheduler.pause(BACKOFF.after(failures)).join();
       } else {
         throw new RejectedException(
             new Rejection.Internal(

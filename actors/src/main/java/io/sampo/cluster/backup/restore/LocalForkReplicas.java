@@ -25,7 +25,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Fills this peer's replicas of forks from its replicas of their sources. Sealed files are linked,
@@ -58,7 +57,7 @@ public final class LocalForkReplicas {
   }
 
   /** Runs a task for all its shards in parallel. */
-  public CompletionStage<ForkTask.Result> run(ForkTask task) {
+  CompletionStage<ForkTask.Result> run(ForkTask task) {
     var errors = new ConcurrentHashMap<ShardId, Rejection>();
     return node.catalog()
         .await(task.since(), TIMEOUT)
@@ -113,10 +112,8 @@ public final class LocalForkReplicas {
   }
 
   private void link(ForkTask task, ReplicaId source, ReplicaId id) {
-    node.points()
-        .awaitLocalReplica(id)
-        .toCompletableFuture()
-        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+    node.scheduler()
+        .within(TIMEOUT, node.points().awaitLocalReplica(id).toCompletableFuture())
         .join();
     var replica =
         node.replicas()

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.backup.incremental.BackupRequest;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.RestoreEntry;
@@ -27,7 +26,7 @@ public record PeerRestoreClient(
 
   @Override
   public CompletionStage<?> runStep(PeerId peer, UUID collection, long since) {
-    return peers.ask(peer, new BackupRequest.RunStep(collection, since));
+    return peers.ask(peer, RestoreCalls.RUN_STEP, new RestoreCalls.RunStep(collection, since));
   }
 
   @Override
@@ -43,7 +42,7 @@ public record PeerRestoreClient(
 
   @Override
   public CompletionStage<ForkTask.Result> runForkTask(PeerId peer, ForkTask task) {
-    return peers.ask(peer, new BackupRequest.Fork(task));
+    return peers.ask(peer, RestoreCalls.FORK, new RestoreCalls.Fork(task));
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.sampo.cluster.backup.restore;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
-import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
@@ -12,7 +12,12 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /** One attempt at a step of a restore, on the peer that has the source. */
-record RestoreRun(Catalog catalog, UUID collection, RestoreEntry restore, RestoreSource source) {
+record RestoreRun(
+    Catalog catalog,
+    UUID collection,
+    RestoreEntry restore,
+    RestoreSource source,
+    Scheduler scheduler) {
   private static final Duration POLL = Duration.ofMillis(20);
 
   RestorePlan plan() {
@@ -37,7 +42,6 @@ record RestoreRun(Catalog catalog, UUID collection, RestoreEntry restore, Restor
 
   /** Blocks until the condition holds, and returns false if it does not in time. */
   boolean await(Duration limit, Predicate<CollectionEntry> condition) {
-    var scheduler = SystemScheduler.INSTANCE;
     long start = scheduler.nanoTime();
     while (!condition.test(entry())) {
       if (scheduler.nanoTime() - start > limit.toNanos()

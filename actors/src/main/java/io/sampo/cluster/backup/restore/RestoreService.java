@@ -13,7 +13,9 @@ import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
-import io.sampo.runtime.SystemScheduler;
+import io.sampo.cluster.wire.PeerClient;
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -68,6 +70,7 @@ public final class RestoreService {
       ShardIncarnations incarnations,
       EngineFactory engines,
       boolean opensShards,
+      Scheduler scheduler,
       Executor steps) {
 
     boolean commit(CatalogCommand command) {
@@ -76,6 +79,7 @@ public final class RestoreService {
   }
 
   private final Dependencies node;
+  private final RestoreClient client;
   private final Function<RestoreEntry.Job, RestoreSource> reopen;
   private final StagedSnapshots snapshots;
   private final Map<UUID, RestoreSource> sources = new ConcurrentHashMap<>();
@@ -86,28 +90,35 @@ public final class RestoreService {
   /** Orders the steps of each job, and the release of its source. */
   private final PerKeyTaskQueue<UUID> turns = new PerKeyTaskQueue<>();
 
-  /** Set once this peer has opened its shards. */
-  private volatile @Nullable RestoreClient client;
+  /** True once this peer has opened its shards. */
+  private volatile boolean isStarted;
 
   /** Creates the service; {@code reopen} opens the source of a job that this peer takes up. */
   public RestoreService(
       Dependencies node,
+      RestoreClient client,
       StagedSnapshots snapshots,
       Function<RestoreEntry.Job, RestoreSource> reopen) {
     this.node = node;
+    this.client = client;
     this.snapshots = snapshots;
     this.reopen = reopen;
   }
 
-  /** Accepts steps from now on, and starts deleting the sources that no restore needs. */
-  public void start(RestoreClient peers) {
-    client = peers;
-    SystemScheduler.INSTANCE.repeat(SWEEP_INTERVAL, node.steps(), this::sweep);
+  /** Starts serving the calls of restores and forks. */
+  public void serve(PeerClient peers, LocalForkReplicas forks) {
+    peers.serve(
+        RestoreCalls.RUN_STEP,
+        step -> runStep(step.collection(), step.since()).thenApply(_ -> true));
+    peers.serve(RestoreCalls.FORK, fork -> forks.run(fork.task()));
+    peers.serve(
+        RestoreCalls.IS_RESTORING, _ -> CompletableFuture.completedStage(!awaited.isEmpty()));
   }
 
-  /** Returns true if a caller on this peer is waiting for a restore. */
-  public boolean isBusy() {
-    return !awaited.isEmpty();
+  /** Accepts steps from now on, and starts deleting the sources that no restore needs. */
+  public void start() {
+    isStarted = true;
+    node.scheduler().repeat(SWEEP_INTERVAL, node.steps(), this::sweep);
   }
 
   /** Restores all collections of the source, which it closes when the restore ends. Blocks. */
@@ -210,7 +221,7 @@ public final class RestoreService {
             other.filter(last -> last.stage().isRunning() || !other.equals(before)).isPresent();
         if (!queues(source)
             || !lostTurn
-            || !(e.getCause() instanceof RejectedException error)
+            || !(Futures.cause(e) instanceof RejectedException error)
             || error.rejection().isTransient()) {
           throw e;
         }
@@ -247,9 +258,8 @@ public final class RestoreService {
    * Runs the step that began at catalog index {@code since} and commits the next, unless it is
    * over.
    */
-  public CompletionStage<Void> runStep(UUID collection, long since) {
-    var peers = client;
-    if (peers == null || !node.opensShards()) {
+  private CompletionStage<Void> runStep(UUID collection, long since) {
+    if (!isStarted || !node.opensShards()) {
       return CompletableFuture.failedStage(
           new RejectedException(
               new Rejection.ShardUnavailable(
@@ -266,7 +276,7 @@ public final class RestoreService {
                                 restore.job().id(),
                                 () ->
                                     current(collection, since)
-                                        .ifPresent(now -> run(collection, now, peers))))
+                                        .ifPresent(now -> run(collection, now))))
                     .orElseGet(() -> CompletableFuture.completedStage(null)));
   }
 
@@ -278,7 +288,7 @@ public final class RestoreService {
         .filter(restore -> restore.since() == since);
   }
 
-  private void run(UUID collection, RestoreEntry restore, RestoreClient peers) {
+  private void run(UUID collection, RestoreEntry restore) {
     if (restore.fork().isEmpty()) {
       runFromSource(collection, restore);
     } else {
@@ -287,7 +297,7 @@ public final class RestoreService {
           .collection(collection)
           .ifPresent(
               entry ->
-                  node.commit(new ForkStepRunner(node.catalog(), peers, entry, restore).next()));
+                  node.commit(new ForkStepRunner(node.catalog(), client, entry, restore).next()));
     }
   }
 
@@ -298,7 +308,7 @@ public final class RestoreService {
       source = reopen.apply(job);
       sources.put(job.id(), source);
     }
-    var run = new RestoreRun(node.catalog(), collection, restore, source);
+    var run = new RestoreRun(node.catalog(), collection, restore, source, node.scheduler());
     var next = new RestoreStepRunner(node, run).next();
     var advance = new CatalogCommand.AdvanceRestore(collection, restore.since(), next, null);
     boolean isFinished = next.stage() == RestoreStage.FINISHED;

@@ -49,7 +49,7 @@ public final class MetadataCommandClient {
   private final LongSupplier nanoTime;
   private final Supplier<UUID> ids;
   private final Scheduler scheduler;
-  private volatile Interceptor interceptor = (_, send) -> send.get();
+  private final Interceptor interceptor;
 
   /** Adds work before or after certain commands. It has to limit its own time. */
   public interface Interceptor {
@@ -76,6 +76,20 @@ public final class MetadataCommandClient {
     this.nanoTime = nanoTime;
     this.ids = ids;
     this.scheduler = scheduler;
+    interceptor = (_, send) -> send.get();
+  }
+
+  private MetadataCommandClient(MetadataCommandClient plain, Interceptor interceptor) {
+    group = plain.group;
+    coordinator = plain.coordinator;
+    readers = plain.readers;
+    catalog = plain.catalog;
+    self = plain.self;
+    clock = plain.clock;
+    nanoTime = plain.nanoTime;
+    ids = plain.ids;
+    scheduler = plain.scheduler;
+    this.interceptor = interceptor;
   }
 
   /**
@@ -94,8 +108,9 @@ public final class MetadataCommandClient {
     return interceptor.around(command, () -> submit(command, allowed));
   }
 
-  public void intercept(Interceptor value) {
-    interceptor = value;
+  /** Returns a client that sends each command through {@code around}. */
+  public MetadataCommandClient with(Interceptor around) {
+    return new MetadataCommandClient(this, around);
   }
 
   private CompletionStage<Boolean> submit(CatalogCommand command, Duration allowed) {

@@ -2,7 +2,9 @@ package io.sampo.cluster.control.coordinator;
 
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
 import io.sampo.cluster.wire.PeerAddress;
-import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerClient;
+import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRpcService;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,18 +22,24 @@ public final class RelayingCoordinatorClient implements CoordinatorClient {
   /** Timeout for a request that this peer forwards to the coordinator for another peer. */
   private static final Duration RELAY_TIMEOUT = Duration.ofMillis(400);
 
-  private final PeerNetwork network;
+  private static final PeerCall<CoordinatorRequest, Response> RELAY =
+      PeerCall.of(
+          PeerRpcService.COORDINATE,
+          PeerCodec.<CoordinatorRequest>of(CoordinatorCodec::write, CoordinatorCodec::request),
+          PeerCodec.<Response>of(CoordinatorCodec::write, CoordinatorCodec::respond));
+
+  private final PeerClient peers;
   private final CoordinatorClient inside;
   private final BooleanSupplier isIn;
   private final Supplier<Optional<PeerAddress>> through;
   private volatile boolean prefersRelay;
 
   private RelayingCoordinatorClient(
-      PeerNetwork network,
+      PeerClient peers,
       CoordinatorClient inside,
       BooleanSupplier isIn,
       Supplier<Optional<PeerAddress>> through) {
-    this.network = network;
+    this.peers = peers;
     this.inside = inside;
     this.isIn = isIn;
     this.through = through;
@@ -45,36 +53,26 @@ public final class RelayingCoordinatorClient implements CoordinatorClient {
    * @param through supplies the address of another member, if one is known
    */
   public static RelayingCoordinatorClient start(
-      PeerNetwork network,
+      PeerClient peers,
       CoordinatorClient inside,
       BooleanSupplier isIn,
       Supplier<Optional<PeerAddress>> through) {
-    network.onRequest(
-        PeerRpcService.COORDINATE,
-        body ->
-            inside
-                .ask(CoordinatorCodec.request(body), RELAY_TIMEOUT)
-                .thenApply(CoordinatorCodec::write));
-    return new RelayingCoordinatorClient(network, inside, isIn, through);
+    peers.serve(RELAY, request -> inside.ask(request, RELAY_TIMEOUT));
+    return new RelayingCoordinatorClient(peers, inside, isIn, through);
   }
 
   @Override
   public CompletionStage<Response> ask(CoordinatorRequest request, Duration limit) {
     boolean round = prefersRelay;
     var peer = round || !isIn.getAsBoolean() ? through.get() : Optional.<PeerAddress>empty();
-    return (peer.isPresent() ? ask(peer.get(), request, limit) : inside.ask(request, limit))
+    return (peer.isPresent()
+            ? peers.ask(peer.get(), RELAY, request, limit)
+            : inside.ask(request, limit))
         .whenComplete(
             (_, failure) -> {
               if (failure != null) {
                 prefersRelay = !round;
               }
             });
-  }
-
-  private CompletionStage<Response> ask(
-      PeerAddress peer, CoordinatorRequest request, Duration limit) {
-    return network
-        .ask(peer, PeerRpcService.COORDINATE, CoordinatorCodec.write(request), limit)
-        .thenApply(CoordinatorCodec::respond);
   }
 }

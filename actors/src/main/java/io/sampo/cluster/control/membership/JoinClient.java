@@ -2,14 +2,12 @@ package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
-import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerAddress;
-import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerProtocolVersions;
-import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Collection;
@@ -48,7 +46,7 @@ public final class JoinClient {
    */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
 
-  private final PeerNetwork network;
+  private final PeerClient peers;
   private final LongSupplier nanoTime;
 
   /**
@@ -73,8 +71,8 @@ public final class JoinClient {
     }
   }
 
-  public JoinClient(PeerNetwork network, LongSupplier nanoTime) {
-    this.network = network;
+  public JoinClient(PeerClient peers, LongSupplier nanoTime) {
+    this.peers = peers;
     this.nanoTime = nanoTime;
   }
 
@@ -94,15 +92,14 @@ public final class JoinClient {
       Collection<PeerAddress> at,
       Duration limit)
       throws JoinFailedException {
-    var body =
-        MembershipMessages.write(
-            new JoinRequest(
-                self.value(),
-                uri,
-                version,
-                member == null ? null : member.value(),
-                token,
-                PeerProtocolVersions.CURRENT));
+    var request =
+        new JoinRequest(
+            self.value(),
+            uri,
+            version,
+            member == null ? null : member.value(),
+            token,
+            PeerProtocolVersions.CURRENT);
     long deadlineNanos = nanoTime.getAsLong() + limit.toNanos();
     var last = at.isEmpty() ? "nobody is known" : "no response from " + at;
     var firstReply = new CompletableFuture<JoinReply>();
@@ -113,7 +110,11 @@ public final class JoinClient {
           break;
         }
         try {
-          var attempt = ask(address, body).thenAccept(firstReply::complete);
+          var attempt =
+              peers
+                  .ask(address, MembershipMessages.JOIN, request, REQUEST_TIMEOUT)
+                  .thenAccept(firstReply::complete)
+                  .toCompletableFuture();
           CompletableFuture.anyOf(firstReply, attempt)
               .get(Math.min(left.toNanos(), RETRY_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
           var reply = firstReply.join();
@@ -149,16 +150,15 @@ public final class JoinClient {
    * peer responds.
    */
   public boolean wasRemoved(MemberId member, Collection<PeerAddress> at) {
-    var body = MembershipMessages.write(new StatusRequest(member.value(), 0));
+    var request = new StatusRequest(member.value(), 0);
     var removed = new CompletableFuture<Boolean>();
     var asked =
         at.stream()
-            .map(address -> network.ask(address, PeerRpcService.STATUS, body, STATUS_TIMEOUT))
+            .map(address -> peers.ask(address, MembershipMessages.STATUS, request, STATUS_TIMEOUT))
             .map(
                 response ->
                     response.thenAccept(
-                        bytes -> {
-                          var report = MembershipMessages.read(bytes, StatusReport.class);
+                        report -> {
                           if (report.showsRemovalOf(member)) {
                             removed.complete(true);
                           } else if (report.knowsAsker() && report.leader() != null) {
@@ -169,13 +169,6 @@ public final class JoinClient {
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(asked).whenComplete((_, _) -> removed.complete(false));
     return removed.join();
-  }
-
-  private CompletableFuture<JoinReply> ask(PeerAddress address, byte[] body) {
-    return network
-        .ask(address, PeerRpcService.JOIN, body, REQUEST_TIMEOUT)
-        .thenApply(reply -> MembershipMessages.read(reply, JoinReply.class))
-        .toCompletableFuture();
   }
 
   private static void pause() throws JoinFailedException {

@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerCodec;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.model.VersionVectorSummary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +21,17 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipMessages {
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
+  static final PeerCall<JoinRequest, JoinReply> JOIN =
+      PeerCall.of(PeerRpcService.JOIN, codec(JoinRequest.class), codec(JoinReply.class));
+
+  static final PeerCall<StatusRequest, StatusReport> STATUS =
+      PeerCall.of(PeerRpcService.STATUS, codec(StatusRequest.class), codec(StatusReport.class));
+
   private MembershipMessages() {}
+
+  private static <T> PeerCodec<T> codec(Class<T> type) {
+    return PeerCodec.of(MembershipMessages::write, body -> read(body, type));
+  }
 
   /**
    * A request to join the cluster or to update the peer's address.

@@ -13,8 +13,7 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.MembershipChange;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerAddress;
-import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Map;
@@ -78,7 +77,7 @@ public final class MembershipService implements AutoCloseable {
       RaftProposalClient log,
       MetadataCommandClient gateway,
       ClusterStateHolder metadata,
-      PeerNetwork network,
+      PeerClient client,
       UUID cluster,
       MembershipChangePlanner planner,
       Predicate<PeerId> alive,
@@ -97,7 +96,7 @@ public final class MembershipService implements AutoCloseable {
   private MembershipService(Dependencies dependencies, Executor joins) {
     this.dependencies = dependencies;
     this.joins = joins;
-    dependencies.network().onRequest(PeerRpcService.JOIN, this::onJoin);
+    dependencies.client().serve(MembershipMessages.JOIN, this::onJoin);
     this.thread = Thread.ofPlatform().daemon().name("sampo-membership").start(this::run);
   }
 
@@ -145,16 +144,13 @@ public final class MembershipService implements AutoCloseable {
   }
 
   /** Handles a join request on the leader, or forwards it there. */
-  private CompletionStage<byte[]> onJoin(byte[] body) {
+  private CompletionStage<JoinReply> onJoin(JoinRequest request) {
     var view = dependencies.group().view();
-    var request = MembershipMessages.read(body, JoinRequest.class);
     if (view.leads()) {
       var reply =
           pendingJoins.computeIfAbsent(
               request, _ -> CompletableFuture.supplyAsync(() -> join(request), joins));
-      return reply
-          .whenComplete((_, _) -> pendingJoins.remove(request, reply))
-          .thenApply(MembershipMessages::write);
+      return reply.whenComplete((_, _) -> pendingJoins.remove(request, reply));
     }
     return view.leader()
         .filter(leader -> !leader.equals(view.self()))
@@ -162,8 +158,8 @@ public final class MembershipService implements AutoCloseable {
         .map(
             uri ->
                 dependencies
-                    .network()
-                    .ask(PeerAddress.of(uri), PeerRpcService.JOIN, body, JOIN_TIMEOUT))
+                    .client()
+                    .ask(PeerAddress.of(uri), MembershipMessages.JOIN, request, JOIN_TIMEOUT))
         .orElseGet(
             () -> CompletableFuture.failedFuture(new IllegalStateException("no leader is known")));
   }

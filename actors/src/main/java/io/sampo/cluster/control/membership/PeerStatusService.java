@@ -13,8 +13,7 @@ import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.cluster.raft.RaftMemberStatus.Role;
 import io.sampo.cluster.wire.PeerAddress;
-import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
@@ -56,7 +55,7 @@ public final class PeerStatusService {
       RaftGroup group,
       ClusterStateHolder metadata,
       ReplicaRegistry replicas,
-      PeerNetwork network,
+      PeerClient client,
       PeerId self,
       String version,
       InstantSource clock,
@@ -67,15 +66,12 @@ public final class PeerStatusService {
   public static PeerStatusService start(Dependencies dependencies) {
     var service = new PeerStatusService(dependencies);
     dependencies
-        .network()
-        .onRequest(
-            PeerRpcService.STATUS,
-            body ->
+        .client()
+        .serve(
+            MembershipMessages.STATUS,
+            request ->
                 CompletableFuture.supplyAsync(
-                    () ->
-                        MembershipMessages.write(
-                            service.respond(MembershipMessages.read(body, StatusRequest.class))),
-                    dependencies.management()));
+                    () -> service.respond(request), dependencies.management()));
     return service;
   }
 
@@ -85,19 +81,13 @@ public final class PeerStatusService {
 
   /** Fetches the status of one peer. */
   CompletionStage<StatusReport> ask(PeerAddress peer, int detailsLevel, Duration limit) {
-    return ask(peer, request(detailsLevel, false), limit);
+    return dependencies
+        .client()
+        .ask(peer, MembershipMessages.STATUS, request(detailsLevel, false), limit);
   }
 
   private StatusRequest request(int detailsLevel, boolean loadsOnly) {
     return new StatusRequest(dependencies.group().view().self().value(), detailsLevel, loadsOnly);
-  }
-
-  private CompletionStage<StatusReport> ask(
-      PeerAddress peer, StatusRequest request, Duration limit) {
-    return dependencies
-        .network()
-        .ask(peer, PeerRpcService.STATUS, MembershipMessages.write(request), limit)
-        .thenApply(body -> MembershipMessages.read(body, StatusReport.class));
   }
 
   /** Fetches the status of all peers. A peer that times out maps to empty. */
@@ -108,25 +98,20 @@ public final class PeerStatusService {
 
   private CompletionStage<SortedMap<Long, Optional<StatusReport>>> ask(
       Predicate<Long> peers, StatusRequest request, Duration limit) {
-    var asked = new TreeMap<Long, CompletableFuture<Optional<StatusReport>>>();
-    for (var peer : dependencies.metadata().state().peers().known().entrySet()) {
-      if (peers.test(peer.getKey())) {
-        asked.put(
-            peer.getKey(),
-            peer.getKey() == dependencies.self().value()
-                ? CompletableFuture.supplyAsync(
-                    () -> Optional.of(respond(request)), dependencies.management())
-                : ask(PeerAddress.of(peer.getValue().uri()), request, limit)
-                    .<Optional<StatusReport>>thenApply(Optional::of)
-                    .exceptionally(_ -> Optional.empty())
-                    .toCompletableFuture());
-      }
-    }
-    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+    var asked =
+        dependencies.metadata().state().peers().known().keySet().stream()
+            .filter(peers)
+            .map(PeerId::new)
+            .toList();
+    return dependencies
+        .client()
+        .askAll(asked, MembershipMessages.STATUS, request, limit)
         .thenApply(
-            _ -> {
+            responses -> {
               var reports = new TreeMap<Long, Optional<StatusReport>>();
-              asked.forEach((peer, report) -> reports.put(peer, report.join()));
+              for (var peer : asked) {
+                reports.put(peer.value(), Optional.ofNullable(responses.byPeer().get(peer)));
+              }
               return reports;
             });
   }

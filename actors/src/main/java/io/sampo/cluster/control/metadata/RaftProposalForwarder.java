@@ -4,12 +4,16 @@ import io.sampo.cluster.raft.ConsensusException;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerAddress;
-import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerClient;
+import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
+import io.sampo.storage.model.PeerId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -19,47 +23,58 @@ import java.util.concurrent.CompletionStage;
 public final class RaftProposalForwarder {
   private static final byte DONE = 0;
 
+  private static final PeerCall<byte[], RaftGroup.Applied> PROPOSE =
+      PeerCall.of(
+          PeerRpcService.PROPOSE,
+          PeerCodec.<byte[]>of(operation -> operation, body -> body),
+          new ResponseCodec());
+
   private RaftProposalForwarder() {}
 
-  /** Proposes a forwarded operation on the leader and encodes the response. */
-  public static CompletionStage<byte[]> serve(RaftGroup group, byte[] operation) {
-    return group
-        .propose(operation)
-        .handle(
-            (applied, failure) -> {
-              if (failure == null) {
-                var response = RaftLogEntryCodec.write((RaftApplyResult) applied.answer());
-                return ByteBuffer.allocate(1 + Long.BYTES + response.length)
-                    .put(DONE)
-                    .putLong(applied.index())
-                    .put(response)
-                    .array();
-              }
-              var cause = Futures.cause(failure);
-              var kind =
-                  cause instanceof ConsensusException consensus ? consensus.kind() : Kind.UNKNOWN;
-              return new byte[] {code(kind)};
+  /** Starts proposing the operations that other peers forward. */
+  public static void serve(PeerClient peers, RaftGroup group) {
+    peers.serve(PROPOSE, group::propose);
+  }
+
+  /** Sends an operation to the leader. Fails with a {@link ConsensusException}. */
+  public static CompletionStage<RaftGroup.Applied> ask(
+      PeerClient peers, PeerAddress leader, byte[] operation, Duration limit) {
+    return peers
+        .ask(leader, PROPOSE, operation, limit)
+        .exceptionally(
+            failure -> {
+              throw Futures.cause(failure) instanceof ConsensusException rejected
+                  ? new ConsensusException(rejected.kind(), "refused by " + leader)
+                  : new ConsensusException(Kind.UNKNOWN, "no answer of " + leader);
             });
   }
 
-  /** Sends an operation to the leader and decodes the response. */
-  public static CompletionStage<RaftGroup.Applied> ask(
-      PeerNetwork network, PeerAddress leader, byte[] operation, Duration limit) {
-    return network
-        .ask(leader, PeerRpcService.PROPOSE, operation, limit)
-        .handle(
-            (body, failure) -> {
-              if (failure != null) {
-                throw new ConsensusException(Kind.UNKNOWN, "no answer of " + leader);
-              }
-              if (body[0] != DONE) {
-                throw new ConsensusException(kind(body[0]), "refused by " + leader);
-              }
-              var in = ByteBuffer.wrap(body, 1, body.length - 1);
-              long index = in.getLong();
-              var response = Arrays.copyOfRange(body, 1 + Long.BYTES, body.length);
-              return new RaftGroup.Applied(index, RaftLogEntryCodec.readResponse(response));
-            });
+  private static final class ResponseCodec implements PeerCodec<RaftGroup.Applied> {
+    @Override
+    public byte[] write(RaftGroup.Applied applied) {
+      var result = RaftLogEntryCodec.write((RaftApplyResult) applied.answer());
+      return ByteBuffer.allocate(1 + Long.BYTES + result.length)
+          .put(DONE)
+          .putLong(applied.index())
+          .put(result)
+          .array();
+    }
+
+    @Override
+    public Optional<byte[]> writeFailure(PeerId self, Throwable cause) {
+      var kind = cause instanceof ConsensusException consensus ? consensus.kind() : Kind.UNKNOWN;
+      return Optional.of(new byte[] {code(kind)});
+    }
+
+    @Override
+    public RaftGroup.Applied read(byte[] body) {
+      if (body[0] != DONE) {
+        throw new ConsensusException(kind(body[0]), "refused");
+      }
+      var result = Arrays.copyOfRange(body, 1 + Long.BYTES, body.length);
+      return new RaftGroup.Applied(
+          ByteBuffer.wrap(body).getLong(1), RaftLogEntryCodec.readResponse(result));
+    }
   }
 
   private static byte code(Kind kind) {

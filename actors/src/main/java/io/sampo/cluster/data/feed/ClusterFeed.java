@@ -3,7 +3,6 @@ package io.sampo.cluster.data.feed;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -11,7 +10,6 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.operation.OperationSizeEstimator;
 import io.sampo.storage.shard.Deadline;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,7 +40,6 @@ public final class ClusterFeed implements OperationFeed {
   private final FeedPeers peers;
   private final HistoryFetcher fetcher;
   private final FeedWaiter waiter;
-  private final HistoryRetention retention;
   private final Executor executor;
 
   /** Creates the feed; {@code executor} runs tasks that block. */
@@ -50,15 +47,14 @@ public final class ClusterFeed implements OperationFeed {
       Catalog catalog,
       CatalogBarrier barrier,
       FeedPeers peers,
-      HistoryRetention retention,
+      FeedArchive archive,
       InstantSource clock,
       Executor executor) {
     this.catalog = catalog;
     this.barrier = barrier;
     this.peers = peers;
-    this.fetcher = new HistoryFetcher(peers, clock);
+    this.fetcher = new HistoryFetcher(peers, archive, clock);
     this.waiter = new FeedWaiter(peers);
-    this.retention = retention;
     this.executor = executor;
   }
 
@@ -208,16 +204,6 @@ public final class ClusterFeed implements OperationFeed {
         from.positions().keySet().stream()
             .filter(log -> log.incarnation() > 0 && !plan.cursor().positions().containsKey(log));
     return Stream.concat(ahead.stream(), restored).findFirst().map(Gap::ofLostWrites);
-  }
-
-  @Override
-  public void useArchive(FeedArchive archive) {
-    fetcher.use(archive);
-  }
-
-  @Override
-  public void holdHistory(Function<ReplicaId, Optional<Instant>> since) {
-    retention.hold(since);
   }
 
   FeedPeers peers() {

@@ -7,8 +7,6 @@ import java.util.UUID;
 /** A store of operations that are older than the WALs. Calls block. */
 @FunctionalInterface
 public interface FeedArchive {
-  FeedArchive NONE = (_, _, _, _, _) -> List.of();
-
   /**
    * Returns about {@code maxBytes} of the operations that are in {@code wanted} and not in {@code
    * known}, oldest first, or none if it lacks the next ones. Throws if it cannot tell.

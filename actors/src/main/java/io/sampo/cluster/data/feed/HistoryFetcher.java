@@ -21,20 +21,16 @@ final class HistoryFetcher {
   private static final int MAX_HOLDERS = 4096;
 
   private final FeedPeers peers;
+  private final FeedArchive archive;
   private final InstantSource clock;
 
   /** The peer that last had old operations of a replica. It spares the others a futile search. */
   private final Map<ReplicaId, PeerId> holders = new ConcurrentHashMap<>();
 
-  private volatile FeedArchive archive = FeedArchive.NONE;
-
-  HistoryFetcher(FeedPeers peers, InstantSource clock) {
+  HistoryFetcher(FeedPeers peers, FeedArchive archive, InstantSource clock) {
     this.peers = peers;
+    this.archive = archive;
     this.clock = clock;
-  }
-
-  void use(FeedArchive given) {
-    archive = given;
   }
 
   /** Reads at least one operation of a log in which the round's cursor is behind. */

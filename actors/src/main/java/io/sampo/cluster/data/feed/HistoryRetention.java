@@ -4,9 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.shard.model.ReplicaId;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -18,19 +16,22 @@ import java.util.stream.Stream;
 public final class HistoryRetention {
   private final Supplier<CatalogState> catalog;
   private final InstantSource clock;
-  private final List<Function<ReplicaId, Optional<Instant>>> holds = new CopyOnWriteArrayList<>();
+  private final Function<ReplicaId, Optional<Instant>> unarchivedSince;
   private volatile boolean isComplete;
 
-  public HistoryRetention(Supplier<CatalogState> catalog, InstantSource clock) {
+  /**
+   * Creates the retention; {@code unarchivedSince} runs on the WAL's thread, and must not block.
+   */
+  public HistoryRetention(
+      Supplier<CatalogState> catalog,
+      Function<ReplicaId, Optional<Instant>> unarchivedSince,
+      InstantSource clock) {
+    this.unarchivedSince = unarchivedSince;
     this.catalog = catalog;
     this.clock = clock;
   }
 
-  void hold(Function<ReplicaId, Optional<Instant>> since) {
-    holds.add(since);
-  }
-
-  /** Notes that the catalog is loaded and all holds are added, so that other history may go. */
+  /** Notes that the catalog is loaded, so that other history may go. */
   public void markComplete() {
     isComplete = true;
   }
@@ -41,11 +42,7 @@ public final class HistoryRetention {
       return 0;
     }
     return ReplicaId.ofPersistenceId(persistenceId).stream()
-        .flatMap(
-            id ->
-                Stream.concat(
-                    bySetting(id).stream(),
-                    holds.stream().flatMap(hold -> hold.apply(id).stream())))
+        .flatMap(id -> Stream.concat(bySetting(id).stream(), unarchivedSince.apply(id).stream()))
         .mapToLong(Instant::toEpochMilli)
         .min()
         .orElse(Long.MAX_VALUE);

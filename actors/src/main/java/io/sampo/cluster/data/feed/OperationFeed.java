@@ -1,14 +1,11 @@
 package io.sampo.cluster.data.feed;
 
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardKey;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,13 +34,4 @@ public interface OperationFeed {
 
   /** Reads about {@code maxBytes} of what the cursor lacks, and waits while it lacks nothing. */
   FeedResult read(FeedCursor cursor, long maxBytes, Duration wait);
-
-  /** Sets the source of operations that no WAL has any more. */
-  void useArchive(FeedArchive archive);
-
-  /**
-   * Has this peer retain what each replica has logged since the given time, if it has the space.
-   * The function runs on the WAL's thread, and must not block.
-   */
-  void holdHistory(Function<ReplicaId, Optional<Instant>> since);
 }

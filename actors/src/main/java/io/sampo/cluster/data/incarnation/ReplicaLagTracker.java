@@ -3,7 +3,8 @@ package io.sampo.cluster.data.incarnation;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.membership.PeerBroadcastClient;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -35,16 +36,15 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaLagTracker {
   private static final Duration LOCAL_TIMEOUT = Duration.ofMillis(500);
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
-  private static final PeerBroadcastClient.Type<Request, Positions> QUERY =
-      new PeerBroadcastClient.Type<>(
-          PeerRpcService.REPLICA_POSITIONS, Request.class, Positions.class);
+  private static final PeerCall<Request, Positions> QUERY =
+      PeerCall.json(PeerRpcService.REPLICA_POSITIONS, Request.class, Positions.class);
 
   private static final Duration INSPECTION_TIMEOUT = Duration.ofSeconds(5);
 
   private final PeerId self;
   private final Supplier<CatalogState> catalog;
   private final ReplicaRegistry replicas;
-  private final PeerBroadcastClient peers;
+  private final PeerClient peers;
   private final Supplier<Instant> now;
   private final Executor executor;
   private Map<RemoteReplica, Long> lastKnown = Map.of();
@@ -73,7 +73,7 @@ public final class ReplicaLagTracker {
       PeerId self,
       Supplier<CatalogState> catalog,
       ReplicaRegistry replicas,
-      PeerBroadcastClient peers,
+      PeerClient peers,
       Supplier<Instant> now,
       Executor executor) {
     this.self = self;

@@ -4,7 +4,8 @@ import io.sampo.cluster.api.access.AuditEntry;
 import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.access.AuditQuery;
 import io.sampo.cluster.api.cluster.ClusterWideResult;
-import io.sampo.cluster.control.membership.PeerBroadcastClient;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.shard.Deadline;
 import java.time.Duration;
@@ -24,11 +25,11 @@ public final class AuditSearch {
   private static final int MAX_CONCURRENT_SEARCHES = 2;
 
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
-  private static final PeerBroadcastClient.Type<Request, Response> QUERY =
-      new PeerBroadcastClient.Type<>(PeerRpcService.AUDIT_SEARCH, Request.class, Response.class);
+  private static final PeerCall<Request, Response> QUERY =
+      PeerCall.json(PeerRpcService.AUDIT_SEARCH, Request.class, Response.class);
 
   private final AuditLog log;
-  private final PeerBroadcastClient peers;
+  private final PeerClient peers;
   private final Executor executor;
   private final ConcurrentTaskLimiter limit =
       new ConcurrentTaskLimiter("audit log searches", MAX_CONCURRENT_SEARCHES);
@@ -37,7 +38,7 @@ public final class AuditSearch {
 
   record Response(List<AuditEntry> entries) {}
 
-  public AuditSearch(AuditLog log, PeerBroadcastClient peers, Executor executor) {
+  public AuditSearch(AuditLog log, PeerClient peers, Executor executor) {
     this.log = log;
     this.peers = peers;
     this.executor = executor;
@@ -62,7 +63,7 @@ public final class AuditSearch {
   }
 
   private static ClusterWideResult<AuditEntry> merge(
-      AuditQuery query, Response local, PeerBroadcastClient.Responses<Response> remote) {
+      AuditQuery query, Response local, PeerClient.Responses<Response> remote) {
     var newestFirst =
         Stream.concat(Stream.of(local), remote.byPeer().values().stream())
             .flatMap(response -> response.entries().stream())

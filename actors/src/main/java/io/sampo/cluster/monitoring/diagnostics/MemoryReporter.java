@@ -3,7 +3,8 @@ package io.sampo.cluster.monitoring.diagnostics;
 import io.sampo.cluster.api.cluster.ClusterWideResult;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.membership.PeerBroadcastClient;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.model.RejectedException;
@@ -27,12 +28,12 @@ public final class MemoryReporter {
    */
   private static final int MAX_CONCURRENT_REPORTS = 4;
 
-  private static final PeerBroadcastClient.Type<Request, Response> QUERY =
-      new PeerBroadcastClient.Type<>(PeerRpcService.MEMORY_REPORT, Request.class, Response.class);
+  private static final PeerCall<Request, Response> QUERY =
+      PeerCall.json(PeerRpcService.MEMORY_REPORT, Request.class, Response.class);
 
   private final Catalog catalog;
   private final ReplicaRegistry replicas;
-  private final PeerBroadcastClient peers;
+  private final PeerClient peers;
   private final Executor executor;
   private final ConcurrentTaskLimiter limit =
       new ConcurrentTaskLimiter("memory reports", MAX_CONCURRENT_REPORTS);
@@ -42,7 +43,7 @@ public final class MemoryReporter {
   record Response(List<ShardComponentMemoryUsage> components) {}
 
   public MemoryReporter(
-      Catalog catalog, ReplicaRegistry replicas, PeerBroadcastClient peers, Executor executor) {
+      Catalog catalog, ReplicaRegistry replicas, PeerClient peers, Executor executor) {
     this.catalog = catalog;
     this.replicas = replicas;
     this.peers = peers;
@@ -66,7 +67,7 @@ public final class MemoryReporter {
   }
 
   private static ClusterWideResult<ShardComponentMemoryUsage> merge(
-      CollectionEntry entry, Response local, PeerBroadcastClient.Responses<Response> remote) {
+      CollectionEntry entry, Response local, PeerClient.Responses<Response> remote) {
     var all = Stream.concat(Stream.of(local), remote.byPeer().values().stream());
     return new ClusterWideResult<>(
         ShardComponentMemoryUsage.sum(all.flatMap(response -> response.components().stream())),

@@ -13,9 +13,10 @@ import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.membership.BalancerState;
-import io.sampo.cluster.control.membership.PeerBroadcastClient;
 import io.sampo.cluster.data.routing.PeerReadLatencyReport;
 import io.sampo.cluster.monitoring.diagnostics.SingleFlight;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaSet;
@@ -43,12 +44,10 @@ import java.util.stream.Stream;
  */
 public final class ClusterOverviewService implements ClusterOverviewApi {
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
-  private static final PeerBroadcastClient.Type<ReportRequest, PeerStatsReport> REPORT =
-      new PeerBroadcastClient.Type<>(
-          PeerRpcService.OVERVIEW, ReportRequest.class, PeerStatsReport.class);
-  private static final PeerBroadcastClient.Type<HistoryRequest, HistoryResponse> HISTORY =
-      new PeerBroadcastClient.Type<>(
-          PeerRpcService.REQUEST_HISTORY, HistoryRequest.class, HistoryResponse.class);
+  private static final PeerCall<ReportRequest, PeerStatsReport> REPORT =
+      PeerCall.json(PeerRpcService.OVERVIEW, ReportRequest.class, PeerStatsReport.class);
+  private static final PeerCall<HistoryRequest, HistoryResponse> HISTORY =
+      PeerCall.json(PeerRpcService.REQUEST_HISTORY, HistoryRequest.class, HistoryResponse.class);
 
   private final Dependencies dependencies;
   private final LocalReplicaStatsCollector local;
@@ -79,7 +78,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
       ClusterApi cluster,
       ClusterMembershipView peers,
       Supplier<Optional<PeerId>> coordinator,
-      PeerBroadcastClient queries,
+      PeerClient queries,
       ClusterEventLog events,
       RequestHistory requests,
       Supplier<PeerResources> resources,
@@ -159,8 +158,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
   }
 
   private Survey assemble(
-      PeerBroadcastClient.Responses<PeerStatsReport> remote,
-      Map<Long, TransferProgress> transfers) {
+      PeerClient.Responses<PeerStatsReport> remote, Map<Long, TransferProgress> transfers) {
     var reports = new HashMap<>(remote.byPeer());
     reports.put(dependencies.self(), localReport());
     return new Survey(

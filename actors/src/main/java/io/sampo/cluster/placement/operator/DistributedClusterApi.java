@@ -13,8 +13,6 @@ import io.sampo.cluster.api.cluster.ClusterTelemetry.Replica;
 import io.sampo.cluster.api.cluster.ClusterTelemetry.Shard;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.cluster.RaftSendFailureStats;
-import io.sampo.cluster.backup.archive.ArchiveClaims;
-import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -48,6 +46,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +61,12 @@ public final class DistributedClusterApi implements ClusterApi {
   private final Dependencies dependencies;
   private final VoterRemovalWaiter voterRemoval;
 
-  /** The cluster API's collaborators; {@code sendFailures} has Raft failures by peer URI. */
+  /**
+   * The cluster API's collaborators.
+   *
+   * @param sendFailures has Raft failures by peer URI
+   * @param isFeatureKey selects the metadata keys in which other features store their state
+   */
   public record Dependencies(
       PeerId self,
       RaftGroup group,
@@ -75,6 +79,7 @@ public final class DistributedClusterApi implements ClusterApi {
       Supplier<RaftVoterLiveness> voters,
       TransferProgressTracker transfers,
       Supplier<Map<String, RaftSendFailureStats>> sendFailures,
+      Predicate<String> isFeatureKey,
       Scheduler scheduler) {}
 
   public DistributedClusterApi(Dependencies dependencies) {
@@ -192,12 +197,11 @@ public final class DistributedClusterApi implements ClusterApi {
         .toList();
   }
 
-  private static boolean isInternal(String key) {
+  private boolean isInternal(String key) {
     return key.equals(CatalogQuotaStore.KEY)
         || Balancer.isOwn(key)
         || StandbyKey.isOwn(key)
-        || StoredBackupSchedule.isOwn(key)
-        || ArchiveClaims.isOwn(key);
+        || dependencies.isFeatureKey().test(key);
   }
 
   @Override

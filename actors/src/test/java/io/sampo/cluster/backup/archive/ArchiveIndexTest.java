@@ -3,7 +3,7 @@ package io.sampo.cluster.backup.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.backup.incremental.BackupRequest.StoredRange;
+import io.sampo.cluster.backup.archive.ArchiveCalls.StoredRange;
 import io.sampo.cluster.backup.incremental.BaseDamage;
 import io.sampo.storage.model.PeerId;
 import java.util.List;

@@ -12,7 +12,6 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
-import io.sampo.cluster.data.feed.FeedArchive;
 import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.FeedResult;
@@ -22,7 +21,6 @@ import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.Origin;
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -49,7 +47,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -96,6 +93,7 @@ class ChainWriterTest {
               this,
               null,
               repository(),
+              null,
               null,
               Duration.ofSeconds(5),
               () -> Instant.ofEpochMilli(nowMillis),
@@ -167,12 +165,6 @@ class ChainWriterTest {
     public boolean syncCatalog(UUID collection) {
       throw new UnsupportedOperationException();
     }
-
-    @Override
-    public void useArchive(FeedArchive archive) {}
-
-    @Override
-    public void holdHistory(Function<ReplicaId, Optional<Instant>> since) {}
   }
 
   private Chain newChain() {

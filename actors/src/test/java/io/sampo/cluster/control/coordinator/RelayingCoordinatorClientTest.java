@@ -50,7 +50,7 @@ class RelayingCoordinatorClientTest {
   /** Starts a relay on a member whose coordinator returns the given response. */
   private void serve(CompletionStage<Response> response) {
     RelayingCoordinatorClient.start(
-        member.network(),
+        member.client(),
         (request, _) -> {
           heard.add(request);
           return response;
@@ -61,7 +61,7 @@ class RelayingCoordinatorClientTest {
 
   private RelayingCoordinatorClient relay(boolean isIn, CompletionStage<Response> own) {
     return RelayingCoordinatorClient.start(
-        outside.network(), (_, _) -> own, () -> isIn, () -> Optional.of(member.address()));
+        outside.client(), (_, _) -> own, () -> isIn, () -> Optional.of(member.address()));
   }
 
   private static Response ask(RelayingCoordinatorClient relay) {

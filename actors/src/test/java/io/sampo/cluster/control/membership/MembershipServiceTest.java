@@ -129,7 +129,7 @@ class MembershipServiceTest {
         log,
         gateway(),
         metadata,
-        network.network(),
+        network.client(),
         CLUSTER,
         new MembershipChangePlanner(5, Duration.ofSeconds(2), () -> 0),
         alive::contains,
@@ -181,14 +181,14 @@ class MembershipServiceTest {
       List<PeerAddress> at,
       Duration limit)
       throws JoinFailedException {
-    return new JoinClient(there.network(), System::nanoTime)
+    return new JoinClient(there.client(), System::nanoTime)
         .join(peer, uri, "1.19.0", member, new UUID(6, token), at, limit);
   }
 
   /** Gives up after four attempts, however slow: each reading of its clock takes a second. */
   private void joinBriefly(PeerId peer, long token) throws JoinFailedException {
     var seconds = new AtomicLong();
-    new JoinClient(there.network(), () -> TimeUnit.SECONDS.toNanos(seconds.getAndIncrement()))
+    new JoinClient(there.client(), () -> TimeUnit.SECONDS.toNanos(seconds.getAndIncrement()))
         .join(
             peer,
             there.uri(),

@@ -16,6 +16,8 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerClient;
+import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.RegistryFixture;
@@ -60,7 +62,14 @@ final class StatusTestPeer implements AutoCloseable {
                 group,
                 metadata,
                 replicas,
-                network.network(),
+                PeerClient.over(
+                    network.network(),
+                    new PeerDirectory(
+                        self.peer(),
+                        List::of,
+                        _ -> true,
+                        peer -> metadata.state().peers().of(peer).map(PeerRegistry.Peer::uri)),
+                    Runnable::run),
                 self.peer(),
                 VERSION,
                 InstantSource.fixed(NOW),

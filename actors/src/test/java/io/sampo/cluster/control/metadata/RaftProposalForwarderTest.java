@@ -37,13 +37,11 @@ class RaftProposalForwarderTest {
   }
 
   private void serve() {
-    leader
-        .network()
-        .onRequest(PeerRpcService.PROPOSE, body -> RaftProposalForwarder.serve(group, body));
+    RaftProposalForwarder.serve(leader.client(), group);
   }
 
   private CompletionStage<Applied> ask(Duration limit) {
-    return RaftProposalForwarder.ask(asker.network(), leader.address(), OPERATION, limit);
+    return RaftProposalForwarder.ask(asker.client(), leader.address(), OPERATION, limit);
   }
 
   private static void assertFails(CompletionStage<Applied> stage, Kind kind) {

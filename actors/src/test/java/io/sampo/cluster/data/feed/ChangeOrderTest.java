@@ -63,7 +63,7 @@ class ChangeOrderTest {
           catalog,
           new CatalogBarrier(catalog, CompletableFuture::new),
           new FeedPeers(SELF, ClusterMembershipView.alone(SELF), _ -> peer),
-          new HistoryRetention(catalog::state, InstantSource.system()),
+          (_, _, _, _, _) -> List.of(),
           InstantSource.system(),
           Runnable::run);
   private final ChangeStream stream =

@@ -16,12 +16,13 @@ class HistoryRetentionTest {
   private static final ReplicaId OTHER = new ReplicaId(new UUID(1, 1), new ShardId(1));
 
   @Test
-  void retainsAllHistoryUntilTheHoldsAreKnown() {
+  void retainsAllHistoryUntilTheCatalogIsLoaded() {
     var retention =
-        new HistoryRetention(() -> CatalogState.EMPTY, InstantSource.fixed(Instant.EPOCH));
+        new HistoryRetention(
+            () -> CatalogState.EMPTY,
+            id -> Optional.of(Instant.ofEpochMilli(5)).filter(_ -> id.equals(HELD)),
+            InstantSource.fixed(Instant.EPOCH));
     assertThat(retention.sinceMillis(HELD.persistenceId())).isZero();
-
-    retention.hold(id -> Optional.of(Instant.ofEpochMilli(5)).filter(_ -> id.equals(HELD)));
     assertThat(retention.sinceMillis(OTHER.persistenceId())).isZero();
 
     retention.markComplete();

@@ -54,7 +54,7 @@ class RollbackTest {
         catalog,
         new CatalogBarrier(catalog, () -> commit.apply(catalog)),
         new FeedPeers(SELF, ClusterMembershipView.alone(SELF), _ -> peer),
-        new HistoryRetention(catalog::state, InstantSource.system()),
+        (_, _, _, _, _) -> List.of(),
         InstantSource.system(),
         Runnable::run);
   }

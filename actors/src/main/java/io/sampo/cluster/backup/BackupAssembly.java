@@ -1,0 +1,238 @@
+package io.sampo.cluster.backup;
+
+import io.sampo.cluster.api.backup.SnapshotsApi;
+import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.backup.archive.ArchiveContext;
+import io.sampo.cluster.backup.archive.ArchiveService;
+import io.sampo.cluster.backup.incremental.BackupRepository;
+import io.sampo.cluster.backup.incremental.BackupService;
+import io.sampo.cluster.backup.incremental.LocalBackups;
+import io.sampo.cluster.backup.incremental.ScheduledBackups;
+import io.sampo.cluster.backup.restore.CatalogRestoresApi;
+import io.sampo.cluster.backup.restore.LocalForkReplicas;
+import io.sampo.cluster.backup.restore.PeerRestoreClient;
+import io.sampo.cluster.backup.restore.RestoreClient;
+import io.sampo.cluster.backup.restore.RestoreJob;
+import io.sampo.cluster.backup.restore.RestoreService;
+import io.sampo.cluster.backup.restore.RestoreSource;
+import io.sampo.cluster.backup.restore.SoleReplicaFiles;
+import io.sampo.cluster.backup.restore.StagedSnapshots;
+import io.sampo.cluster.backup.schedule.BackupScheduler;
+import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
+import io.sampo.cluster.backup.snapshot.SnapshotCreator;
+import io.sampo.cluster.backup.store.TemporaryFiles;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.job.CollectionJob;
+import io.sampo.cluster.data.feed.OperationFeed;
+import io.sampo.cluster.data.write.StampedWriter;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.transfer.files.LocalReplicaFileStore;
+import io.sampo.transfer.files.RemoteFileDownloader;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Builds the backup feature on its {@link BackupFoundation}, each part on the earlier ones: this
+ * peer's backups, archives, restores, and then the APIs of backups and snapshots.
+ */
+public final class BackupAssembly {
+  /**
+   * What the feature needs of the data plane.
+   *
+   * @param restores what the steps of restores need
+   * @param files access to the files of local replicas
+   * @param others access to the files of other peers; empty on a single node
+   * @param counts metrics for running and finished snapshots
+   * @param shortTasks the executor for short tasks such as listing
+   * @param fileTasks uploads and downloads shards; separate from the long tasks, which wait for it
+   * @param longTasks the executor for long tasks that copy whole snapshots
+   */
+  public record Dependencies(
+      RestoreService.Dependencies restores,
+      LocalReplicaFileStore files,
+      Optional<RemoteFileDownloader> others,
+      ReplicaClient otherReplicas,
+      OperationFeed feed,
+      StampedWriter stamped,
+      MemoryBudget memory,
+      SnapshotOperationCounters counts,
+      InstantSource clock,
+      Supplier<UUID> ids,
+      Executor shortTasks,
+      Executor fileTasks,
+      Executor longTasks) {}
+
+  private final BackupFoundation foundation;
+  private final Dependencies dependencies;
+  private final RestoreService.Dependencies services;
+  private final SoleReplicaFiles replicaFiles;
+  private final StagedSnapshots staged;
+  private final LocalBackups local;
+  private final ArchiveService archives;
+  private final RestoreClient restoreClient;
+  private final RestoreService restores;
+  private final BackupService backups;
+  private final SnapshotService snapshots;
+
+  private BackupAssembly(BackupFoundation foundation, Dependencies dependencies) {
+    this.foundation = foundation;
+    this.dependencies = dependencies;
+    services = dependencies.restores();
+    var ids = dependencies.ids();
+    replicaFiles =
+        new SoleReplicaFiles(
+            services.self(),
+            services.catalog(),
+            dependencies.files(),
+            services.incarnations(),
+            ids);
+    var stagingFolder = foundation.temporary().root().resolveSibling("restores");
+    staged =
+        new StagedSnapshots(
+            new TemporaryFiles(stagingFolder, services.self(), ids),
+            services.catalog(),
+            replicaFiles,
+            dependencies.memory());
+    var frozen = dependencies.files().frozen();
+    var pinner =
+        new ReplicaFilePinner(
+            services.self(),
+            services.replicas(),
+            dependencies.others(),
+            services.members()::isAlive,
+            frozen,
+            ids);
+    var ofBackups = backupDependencies();
+    local = new LocalBackups(ofBackups, pinner);
+    archives =
+        new ArchiveService(
+            archiveContext(local), foundation.archivers(), foundation.archiverClient());
+    restoreClient =
+        new PeerRestoreClient(
+            foundation.peers(), local::find, services.commands(), services.members());
+    restores = new RestoreService(services, restoreClient, staged, this::reopen);
+    backups = new BackupService(ofBackups, local, archives, restores);
+    snapshots =
+        new SnapshotService(
+            new SnapshotService.Dependencies(
+                foundation.settings(),
+                services.self(),
+                services.catalog(),
+                foundation.store(),
+                foundation.temporary(),
+                new SnapshotCreator(services.catalog(), services.replicas(), frozen),
+                pinner,
+                staged,
+                restores,
+                dependencies.counts(),
+                dependencies.clock(),
+                dependencies.shortTasks(),
+                dependencies.longTasks()),
+            backups,
+            new CatalogRestoresApi(services.catalog(), services.commands(), services.members()),
+            archives);
+  }
+
+  private LocalBackups.Dependencies backupDependencies() {
+    return new LocalBackups.Dependencies(
+        services.catalog(),
+        services.commands(),
+        foundation.peers(),
+        new BackupRepository(foundation.store(), foundation.temporary(), dependencies.memory()),
+        dependencies.clock(),
+        dependencies.ids(),
+        dependencies.shortTasks(),
+        dependencies.fileTasks(),
+        dependencies.longTasks());
+  }
+
+  private ArchiveContext archiveContext(LocalBackups bases) {
+    return new ArchiveContext(
+        services.self(),
+        services.catalog(),
+        services.commands(),
+        services.members(),
+        dependencies.feed(),
+        dependencies.stamped(),
+        foundation.repository(),
+        bases,
+        foundation.peers(),
+        foundation.settings().config().get(StorageKeys.ARCHIVE_INTERVAL),
+        dependencies.clock(),
+        services.scheduler(),
+        dependencies.ids(),
+        dependencies.shortTasks());
+  }
+
+  private RestoreSource reopen(RestoreEntry.Job job) {
+    return switch (job.source()) {
+      case RestoreEntry.Source.Backup backup ->
+          local.open(job.id(), backup, null, archives::inspectBases);
+      case RestoreEntry.Source.Archive archive -> archives.open(job.id(), archive);
+      case RestoreEntry.Source.Fork fork ->
+          throw new IllegalArgumentException(fork + " is not read");
+      case RestoreEntry.Source.Snapshot() -> staged.reopen(job.id());
+    };
+  }
+
+  /** Builds the feature, deletes the temporary files of a previous run, and serves its calls. */
+  public static BackupAssembly open(BackupFoundation foundation, Dependencies dependencies) {
+    var assembly = new BackupAssembly(foundation, dependencies);
+    foundation.temporary().deleteLeftovers(dependencies.restores().members().known());
+    assembly.serve();
+    return assembly;
+  }
+
+  private void serve() {
+    var tasks = dependencies.shortTasks();
+    local.serve(replicaFiles);
+    foundation.archiveReader().serve(tasks);
+    archives.serve(restores, this::vacuum);
+    restores.serve(
+        foundation.peers().client(),
+        new LocalForkReplicas(services, replicaFiles, dependencies.otherReplicas(), tasks));
+    backups.serve();
+  }
+
+  private CompletionStage<Boolean> vacuum(ReplicaId id) {
+    return services
+        .replicas()
+        .find(id)
+        .map(replica -> replica.files().vacuum().thenApply(_ -> true))
+        .orElseGet(() -> CompletableFuture.completedStage(false));
+  }
+
+  public SnapshotsApi snapshots() {
+    return snapshots;
+  }
+
+  /** Starts running steps of restores, and archiving. */
+  public void start() {
+    restores.start();
+    if (services.opensShards()) {
+      archives.start();
+    }
+  }
+
+  /** Creates the job that drives restores. */
+  public CollectionJob newRestoreJob() {
+    return RestoreJob.supervised(restoreClient);
+  }
+
+  /** Creates the runner of the backup schedules. A node has one. */
+  public CollectionJob newScheduler() {
+    return new BackupScheduler(backups.schedules(), new ScheduledBackups(backups));
+  }
+
+  /** Archives what is pending, for a limited time. */
+  public CompletionStage<Void> stop() {
+    return archives.stop();
+  }
+}

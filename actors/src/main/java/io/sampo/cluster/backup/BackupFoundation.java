@@ -1,0 +1,82 @@
+package io.sampo.cluster.backup;
+
+import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.backup.archive.ArchiveCatalog;
+import io.sampo.cluster.backup.archive.ArchiveClaims;
+import io.sampo.cluster.backup.archive.ArchiveRepository;
+import io.sampo.cluster.backup.archive.ArchiverClient;
+import io.sampo.cluster.backup.archive.ClusterArchiveReader;
+import io.sampo.cluster.backup.archive.RunningArchivers;
+import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
+import io.sampo.cluster.backup.store.FolderSnapshotStore;
+import io.sampo.cluster.backup.store.S3SnapshotStore;
+import io.sampo.cluster.backup.store.SnapshotStore;
+import io.sampo.cluster.backup.store.TemporaryFiles;
+import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.storage.memory.MemoryBudget;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * The part of the backup feature that needs only the metadata, the peers and the store. A node
+ * builds it first, because its WAL, its feed and its metadata commands depend on the archives.
+ * {@link BackupAssembly} builds the rest.
+ *
+ * @param commands the metadata client that keeps the archivers in step with each command
+ */
+public record BackupFoundation(
+    SnapshotSettings settings,
+    SnapshotStore store,
+    TemporaryFiles temporary,
+    PeerTasks peers,
+    ArchiveRepository repository,
+    RunningArchivers archivers,
+    ArchiverClient archiverClient,
+    ClusterArchiveReader archiveReader,
+    MetadataCommandClient commands) {
+
+  /** Opens the store; {@code tasks} has a thread for each task, which may block. */
+  public static BackupFoundation open(
+      SnapshotSettings settings,
+      ArchiveCatalog archives,
+      MetadataCommandClient commands,
+      PeerTasks peers,
+      MemoryBudget memory,
+      Supplier<UUID> ids,
+      Executor tasks) {
+    var temporary =
+        new TemporaryFiles(
+            settings.folder().resolve("tmp").resolve("unfinished"), peers.self(), ids);
+    var store =
+        settings
+            .bucket()
+            .<SnapshotStore>map(bucket -> S3SnapshotStore.open(bucket, settings.connector()))
+            .orElseGet(() -> FolderSnapshotStore.open(settings.folder()));
+    var repository =
+        new ArchiveRepository(
+            store,
+            memory,
+            () ->
+                settings.bucket().isPresent()
+                    ? Long.MAX_VALUE
+                    : settings.archiveRoom().applyAsLong(temporary.folder()));
+    var client = new ArchiverClient(archives, commands, peers, tasks);
+    return new BackupFoundation(
+        settings,
+        store,
+        temporary,
+        peers,
+        repository,
+        new RunningArchivers(archives, settings.config().get(StorageKeys.ARCHIVE_INTERVAL)),
+        client,
+        new ClusterArchiveReader(archives, repository, peers),
+        commands.with(client));
+  }
+
+  /** Returns true for the metadata keys in which this feature stores its state. */
+  public static boolean ownsKey(String key) {
+    return StoredBackupSchedule.isOwn(key) || ArchiveClaims.isOwn(key);
+  }
+}

@@ -1,0 +1,132 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The calls for a peer's part in the archives. The component names are wire format. */
+public final class ArchiveCalls {
+  private ArchiveCalls() {}
+
+  /**
+   * Moments that a chain in a peer's store restores; none if {@code fromMillis} is later than
+   * {@code toMillis}. A peer of 0.3.0 sends none of the last three components.
+   *
+   * @param damaged true if it ends at a missing or damaged file
+   * @param owner tells a cluster from its copies
+   * @param startedMillis when the chain began
+   */
+  record StoredRange(
+      UUID collection,
+      UUID chain,
+      String name,
+      PeerId peer,
+      long retainSec,
+      long fromMillis,
+      long toMillis,
+      @Nullable String endReason,
+      boolean damaged,
+      @Nullable UUID owner,
+      long startedMillis) {
+    /** Returns the range with another end. */
+    StoredRange until(long millis, @Nullable String reason, boolean isDamaged) {
+      return new StoredRange(
+          collection,
+          chain,
+          name,
+          peer,
+          retainSec,
+          fromMillis,
+          millis,
+          reason,
+          isDamaged,
+          owner,
+          startedMillis);
+    }
+  }
+
+  record Ranges(List<StoredRange> ranges) {}
+
+  /**
+   * A collection that a peer archives, with the chain that it writes and its newest moment.
+   *
+   * @param storedMillis the moment up to which its last chunk is complete
+   */
+  record Archiving(
+      UUID collection,
+      @Nullable UUID chain,
+      long newestMillis,
+      long storedMillis,
+      ArchiverStatus status) {}
+
+  record ArchivingList(List<Archiving> collections) {}
+
+  /** Lists the chains in the peer's store, except for the known ones. */
+  record ListRanges(Set<UUID> known) {}
+
+  static final PeerCall<ListRanges, Ranges> LIST_RANGES =
+      PeerTasks.call("list_ranges", ListRanges.class, Ranges.class);
+
+  /** Lists the collections that the peer archives. */
+  record ListArchiving() {}
+
+  static final PeerCall<ListArchiving, ArchivingList> LIST_ARCHIVING =
+      PeerTasks.call("list_archiving", ListArchiving.class, ArchivingList.class);
+
+  /** Asks whether the peer's store has a chain. */
+  record HasChain(UUID collection, UUID chain) {}
+
+  static final PeerCall<HasChain, Boolean> HAS_CHAIN =
+      PeerTasks.call("has_chain", HasChain.class, Boolean.class);
+
+  /** Asks whether the chain that the peer writes has a base. */
+  record HasBase(UUID collection) {}
+
+  static final PeerCall<HasBase, Boolean> HAS_BASE =
+      PeerTasks.call("has_base", HasBase.class, Boolean.class);
+
+  /** Has the archiver examine the collection's files now. */
+  record Inspect(UUID collection) {}
+
+  static final PeerCall<Inspect, Boolean> INSPECT =
+      PeerTasks.call("inspect", Inspect.class, Boolean.class)
+          .since(PeerProtocolVersions.RELEASE_0_4);
+
+  /** Archives all acknowledged writes; false if the peer does not archive the collection. */
+  public record Flush(UUID collection, long untilMillis) {}
+
+  public static final PeerCall<Flush, Boolean> FLUSH =
+      PeerTasks.call("flush", Flush.class, Boolean.class);
+
+  /** Deletes a chain and its bases from the peer's store. */
+  record DeleteChain(UUID collection, UUID chain) {}
+
+  static final PeerCall<DeleteChain, Boolean> DELETE_CHAIN =
+      PeerTasks.call("delete_chain", DeleteChain.class, Boolean.class);
+
+  /** Restores a moment of a chain in the peer's store as a new collection. */
+  record RestoreMoment(UUID collection, UUID chain, long atMillis, String target) {}
+
+  static final PeerCall<RestoreMoment, Boolean> RESTORE_MOMENT =
+      PeerTasks.call("restore_moment", RestoreMoment.class, Boolean.class);
+
+  /** Reads a shard's operations between two encoded version vectors, as one chunk. */
+  record ReadOperations(
+      UUID collection, ShardLog log, byte[] known, byte[] wanted, long maxBytes) {}
+
+  static final PeerCall<ReadOperations, byte[]> READ_OPERATIONS =
+      PeerTasks.call("read_operations", ReadOperations.class, byte[].class);
+
+  /** Rewrites a replica without its deleted data; false if the peer does not have it. */
+  record Vacuum(UUID collection, ShardId shard) {}
+
+  static final PeerCall<Vacuum, Boolean> VACUUM =
+      PeerTasks.call("vacuum", Vacuum.class, Boolean.class).since(PeerProtocolVersions.RELEASE_0_4);
+}

@@ -1,0 +1,56 @@
+package io.sampo.cluster.backup.archive;
+
+import io.sampo.shard.model.ReplicaId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The archivers of this peer. {@link Archivers} adds and removes them, and the WAL, which exists
+ * earlier, asks what they still need. Thread-safe.
+ */
+public final class RunningArchivers {
+  /** The intervals for which a peer keeps the operations that another one archives. */
+  private static final int HELD_INTERVALS = 3;
+
+  private final ArchiveCatalog archives;
+  private final Duration interval;
+  private final Map<UUID, CollectionArchiver> byCollection = new ConcurrentHashMap<>();
+  private volatile boolean isStarted;
+
+  public RunningArchivers(ArchiveCatalog archives, Duration interval) {
+    this.archives = archives;
+    this.interval = interval;
+  }
+
+  CollectionArchiver add(UUID collection, CollectionArchiver archiver) {
+    byCollection.put(collection, archiver);
+    return archiver;
+  }
+
+  void remove(UUID collection) {
+    byCollection.remove(collection);
+  }
+
+  /**
+   * Notes that each collection of this peer has its archiver. Until then, all history is needed.
+   */
+  void markStarted() {
+    isStarted = true;
+  }
+
+  /** Returns the time from which a replica's operations may not be archived yet. Never blocks. */
+  public Optional<Instant> unarchivedSince(ReplicaId replica) {
+    if (archives.archived(replica.collection()).isEmpty()) {
+      return Optional.empty();
+    }
+    var recent =
+        Instant.ofEpochMilli(archives.nowMillis()).minus(interval.multipliedBy(HELD_INTERVALS));
+    return Optional.ofNullable(byCollection.get(replica.collection()))
+        .map(CollectionArchiver::unarchivedSince)
+        .or(() -> Optional.of(isStarted ? recent : Instant.EPOCH));
+  }
+}

@@ -1,0 +1,131 @@
+package io.sampo.cluster.backup.incremental;
+
+import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.NewVector;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** The calls for a peer's part in a backup. The component names are wire format. */
+final class BackupCalls {
+  private BackupCalls() {}
+
+  record Listing(List<StoredBackup> backups) {}
+
+  record DamagedFiles(List<String> keys) {}
+
+  /**
+   * One shard of a backup.
+   *
+   * @param operation the id of the restore or verification
+   * @param source a peer whose store has the backup
+   * @param place the collection's position among those that are restored
+   * @param vectors the collection's vectors, which the shard must match
+   * @param keysById false in older backups, and in requests of 0.3.0
+   */
+  record StoredShard(
+      UUID operation,
+      PeerId source,
+      String backup,
+      long pool,
+      int place,
+      int id,
+      String manifest,
+      Map<String, NewVector> vectors,
+      boolean keysById) {
+    /** Returns the key of each file by its path. */
+    Map<String, String> keys() {
+      var files =
+          ShardSnapshotFileEntry.of(
+              BackupDescriptor.CollectionBackup.bytes(manifest),
+              keysById ? Keys.BY_ID : Keys.BY_CHECKSUMS);
+      return files.stream()
+          .collect(Collectors.toMap(ShardSnapshotFileEntry::path, ShardSnapshotFileEntry::key));
+    }
+  }
+
+  /** Lists the backups in the peer's store, except for the known ones. */
+  record ListBackups(Set<String> known) {}
+
+  static final PeerCall<ListBackups, Listing> LIST =
+      PeerTasks.call("list", ListBackups.class, Listing.class);
+
+  /** Asks whether the peer's store has the backup, even if it is damaged. */
+  record Has(String backup) {}
+
+  static final PeerCall<Has, Boolean> HAS = PeerTasks.call("has", Has.class, Boolean.class);
+
+  /** Restores a backup from the peer's store. */
+  record Restore(String backup, List<String> collections) {}
+
+  static final PeerCall<Restore, Boolean> RESTORE =
+      PeerTasks.call("restore", Restore.class, Boolean.class);
+
+  /** Verifies a backup in the peer's store. */
+  record Verify(String backup) {}
+
+  static final PeerCall<Verify, VerifiedContent> VERIFY =
+      PeerTasks.call("verify", Verify.class, VerifiedContent.class);
+
+  /** Deletes a backup from the peer's store. */
+  record Delete(String backup) {}
+
+  static final PeerCall<Delete, Boolean> DELETE =
+      PeerTasks.call("delete", Delete.class, Boolean.class);
+
+  /** Deletes a backup that is past its retention, unless a restore still needs it. */
+  record Expire(String backup) {}
+
+  static final PeerCall<Expire, Boolean> EXPIRE =
+      PeerTasks.call("expire", Expire.class, Boolean.class);
+
+  /** Requests the index of the peer's catalog. */
+  record CatalogIndex() {}
+
+  static final PeerCall<CatalogIndex, Long> CATALOG_INDEX =
+      PeerTasks.call("catalog_index", CatalogIndex.class, Long.class);
+
+  /**
+   * Stores the pinned files with these keys; false if the peer's store is not that of the pending
+   * backup.
+   */
+  record Upload(UUID pending, long hold, Set<String> keys) {}
+
+  static final PeerCall<Upload, Boolean> UPLOAD =
+      PeerTasks.call("upload", Upload.class, Boolean.class);
+
+  /** Reads part of a data file for a peer that has another store. */
+  record ReadChunk(long pool, UUID key, long offsetBytes, int lengthBytes) {}
+
+  static final PeerCall<ReadChunk, byte[]> READ_CHUNK =
+      PeerTasks.call("read_chunk", ReadChunk.class, byte[].class);
+
+  /** Downloads and validates a shard, and deletes the copy again unless {@code retain} is set. */
+  record Stage(StoredShard shard, boolean retain) {}
+
+  static final PeerCall<Stage, DamagedFiles> STAGE =
+      PeerTasks.call("stage", Stage.class, DamagedFiles.class);
+
+  /**
+   * Replaces the files of a shard's only replica with a staged shard; false if that is not
+   * possible.
+   */
+  record Install(
+      StoredShard shard, UUID collection, ShardId target, long catalogIndex, boolean keepsKeys) {}
+
+  static final PeerCall<Install, Boolean> INSTALL =
+      PeerTasks.call("install", Install.class, Boolean.class);
+
+  /** Deletes the shards that were staged for a restore. */
+  record Discard(UUID operation) {}
+
+  static final PeerCall<Discard, Boolean> DISCARD =
+      PeerTasks.call("discard", Discard.class, Boolean.class);
+}

@@ -1,0 +1,296 @@
+package io.sampo.cluster.backup.incremental;
+
+import io.sampo.cluster.backup.restore.SoleReplicaFiles;
+import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
+import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
+import io.sampo.cluster.backup.snapshot.SnapshotHeader;
+import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.replication.PerKeyTaskQueue;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The backups in this peer's store, and this peer's part in those of others. Archives and restores
+ * build on it. Thread-safe.
+ */
+public final class LocalBackups {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalBackups.class);
+  private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * The services of this peer.
+   *
+   * @param shortTasks the executor for short tasks such as listing
+   * @param fileTasks uploads and downloads shards; separate from the long tasks, which wait for it
+   * @param longTasks the executor for whole backups
+   */
+  public record Dependencies(
+      Catalog catalog,
+      MetadataCommandClient commands,
+      PeerTasks peers,
+      BackupRepository repository,
+      InstantSource clock,
+      Supplier<UUID> ids,
+      Executor shortTasks,
+      Executor fileTasks,
+      Executor longTasks) {}
+
+  private final Dependencies node;
+  private final BackupRepository repository;
+  private final PeerTasks peers;
+  private final BackupSweeper sweeper;
+  private final BackupStaging staging;
+  private final BackupCreator creator;
+  private final BaseIndex bases;
+
+  /** Creating, verifying and deleting backups take turns on this peer. */
+  private final PerKeyTaskQueue<LocalBackups> turns = new PerKeyTaskQueue<>();
+
+  /** A sweep reads all descriptors, so the bases that wait for a turn share one. */
+  private final Set<String> expiredBases = ConcurrentHashMap.newKeySet();
+
+  /** A repeated step of a restore may ask for a shard whose download is still running. */
+  private final PerKeyTaskQueue<Path> downloads = new PerKeyTaskQueue<>();
+
+  public LocalBackups(Dependencies node, ReplicaFilePinner pinner) {
+    this.node = node;
+    repository = node.repository();
+    peers = node.peers();
+    sweeper = new BackupSweeper(repository, peers.scheduler(), node.ids());
+    staging = new BackupStaging(repository, peers, repository.temporary(), repository.memory());
+    creator =
+        new BackupCreator(
+            node.catalog(),
+            pinner,
+            repository,
+            sweeper,
+            peers,
+            node.clock(),
+            () -> node.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_4));
+    bases = new BaseIndex(repository);
+  }
+
+  /** Starts serving the calls that concern only this peer's store and replicas. */
+  public void serve(SoleReplicaFiles files) {
+    var shortTasks = node.shortTasks();
+    peers.serve(
+        BackupCalls.LIST,
+        shortTasks,
+        list -> new BackupCalls.Listing(repository.list(list.known())));
+    peers.serve(BackupCalls.HAS, shortTasks, has -> repository.find(has.backup()).isPresent());
+    peers.serve(BackupCalls.CATALOG_INDEX, shortTasks, _ -> node.catalog().state().index());
+    peers.serve(BackupCalls.UPLOAD, node.fileTasks(), creator::upload);
+    peers.serve(BackupCalls.READ_CHUNK, shortTasks, staging::read);
+    peers.serveAction(
+        BackupCalls.DISCARD, shortTasks, discard -> staging.discard(discard.operation()));
+    peers
+        .client()
+        .serve(BackupCalls.EXPIRE, expire -> runExclusively(() -> expire(expire.backup())));
+    peers.client().serve(BackupCalls.STAGE, this::stage);
+    peers.client().serve(BackupCalls.INSTALL, install -> install(install, files));
+  }
+
+  private CompletionStage<BackupCalls.DamagedFiles> stage(BackupCalls.Stage request) {
+    return downloads.take(
+        staging.folder(request.shard()),
+        () ->
+            CompletableFuture.supplyAsync(
+                () -> staging.stage(request.shard(), request.retain()), node.fileTasks()));
+  }
+
+  private CompletionStage<Boolean> install(BackupCalls.Install request, SoleReplicaFiles files) {
+    var target = new ReplicaId(request.collection(), request.target());
+    long index = request.catalogIndex();
+    return node.catalog()
+        .await(index, CATALOG_TIMEOUT)
+        .thenApplyAsync(
+            _ -> files.replace(target, staging.folder(request.shard()), request.keepsKeys(), index),
+            node.shortTasks());
+  }
+
+  CompletionStage<StoredBackup> create(
+      List<String> collections, Optional<StoredBackupSchedule> schedule) {
+    return exclusively(() -> creator.create(collections, schedule));
+  }
+
+  /**
+   * Backs up a collection for its archive. Blocks.
+   *
+   * @param check may reject the shards
+   * @param room may reject the bytes that other peers would add to this peer's store
+   */
+  public StoredBackup createBase(
+      CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
+    return exclusively(() -> creator.createBase(entry, check, room)).toCompletableFuture().join();
+  }
+
+  /**
+   * Opens the source of a restore. Blocks.
+   *
+   * @param target the new collection that takes the only one of a base
+   * @param onDamage runs before the first error that is due to the backup's files
+   */
+  public BackupSource open(
+      UUID job, RestoreEntry.Source.Backup backup, @Nullable String target, Runnable onDamage) {
+    return new BackupSource(
+        job, backup, staging, Optional.of(node.catalog()), node.shortTasks(), target, onDamage);
+  }
+
+  /** Opens a whole backup, whose shards are deleted again once they are validated. Blocks. */
+  BackupSource openToVerify(String backup, Runnable onDamage) {
+    var all = new RestoreEntry.Source.Backup(backup, List.of());
+    return new BackupSource(
+        node.ids().get(), all, staging, Optional.empty(), node.shortTasks(), null, onDamage);
+  }
+
+  /** Deletes a backup. Call it only within {@link #exclusively}. */
+  void delete(String backup) {
+    sweeper.delete(backup);
+  }
+
+  /**
+   * Returns when a collection's archive stored each of its backups in this peer's store. Blocks.
+   */
+  public Map<String, Instant> basesOf(UUID collection) {
+    return bases.basesOf(collection);
+  }
+
+  /** Deletes bases from this peer's store, unless a restore still needs them. Blocks. */
+  public void deleteBases(Set<String> backups) {
+    if (!backups.isEmpty()) {
+      expiredBases.addAll(backups);
+      runExclusively(this::deleteExpiredBases).toCompletableFuture().join();
+    }
+  }
+
+  private void deleteExpiredBases() {
+    expiredBases.removeIf(this::isKeptForRestore);
+    var batch = Set.copyOf(expiredBases);
+    if (!batch.isEmpty()) {
+      sweeper.deleteBases(batch);
+      expiredBases.removeAll(batch);
+    }
+  }
+
+  /**
+   * Returns why a base in this peer's store cannot be restored. The store is examined once for all
+   * calls with the same {@code period}, unless {@link #forgetDamage} is called. Blocks.
+   */
+  public Optional<BaseDamage> damageOf(String base, long period) {
+    return bases.damageOf(base, period);
+  }
+
+  /** Makes the next {@link #damageOf} examine the store. Blocks. */
+  public void forgetDamage() {
+    bases.invalidate();
+  }
+
+  /** Returns the definition of the collection in a base, unless that cannot be read. Blocks. */
+  public Optional<SnapshotHeader.Content> definitionIn(String base) {
+    return collectionIn(base).map(BackupDescriptor.CollectionBackup::content);
+  }
+
+  /** Returns the shards whose files in a base hold deleted or overwritten data. Blocks. */
+  public List<ShardId> shardsWithDeletedData(String base) {
+    return collectionIn(base)
+        .map(BackupDescriptor.CollectionBackup::shardsWithDeletedData)
+        .orElse(List.of());
+  }
+
+  private Optional<BackupDescriptor.CollectionBackup> collectionIn(String base) {
+    return repository
+        .find(base)
+        .flatMap(repository::readIfValid)
+        .flatMap(descriptor -> descriptor.collections().stream().findFirst());
+  }
+
+  private void expire(String backup) {
+    if (!isKeptForRestore(backup)) {
+      sweeper.delete(backup);
+    }
+  }
+
+  private boolean isKeptForRestore(String backup) {
+    boolean isKept = restoresOf(backup).anyMatch(RestoreEntry::needsAttention);
+    if (isKept) {
+      LOG.warn("Keeping expired backup {}, whose restore has not finished", backup);
+    }
+    return isKept;
+  }
+
+  Stream<RestoreEntry> restoresOf(String backup) {
+    return node.catalog().state().collections().values().stream()
+        .flatMap(entry -> Stream.ofNullable(entry.restore()))
+        .filter(
+            restore ->
+                restore.job().source() instanceof RestoreEntry.Source.Backup source
+                    && source.name().equals(backup));
+  }
+
+  /** Finds a live peer whose store has the backup. */
+  public CompletionStage<Optional<PeerId>> find(String backup) {
+    return CompletableFuture.supplyAsync(() -> Optional.of(locate(backup)), node.shortTasks())
+        .exceptionally(_ -> Optional.empty());
+  }
+
+  /** Returns a peer whose store has the backup, preferably this one. Blocks. */
+  PeerId locate(String backup) {
+    if (repository.find(backup).isPresent()) {
+      return peers.self();
+    }
+    var responses = peers.askOthers(BackupCalls.HAS, new BackupCalls.Has(backup));
+    return responses.byPeer().entrySet().stream()
+        .filter(Map.Entry::getValue)
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                responses.missing().isEmpty()
+                    ? BackupRepository.notFound(backup)
+                    : new RejectedException(
+                        new Rejection.NotFound(
+                            "Backup %s not found; the peers %s are down"
+                                .formatted(backup, responses.missing()))));
+  }
+
+  <T> CompletionStage<T> exclusively(Supplier<T> work) {
+    return turns.take(this, () -> CompletableFuture.supplyAsync(work, node.longTasks()));
+  }
+
+  CompletionStage<Boolean> runExclusively(Runnable work) {
+    return exclusively(
+        () -> {
+          work.run();
+          return true;
+        });
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Runs the tasks of backups, restores, forks and archives on any peer. It knows none of their
+ * calls. Start with {@link io.sampo.cluster.backup.task.PeerTasks}.
+ */
+@NullMarked
+package io.sampo.cluster.backup.task;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,93 @@
+package io.sampo.cluster.wire;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.runtime.JsonMappers;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The JSON of calls. Where calls share a service, a request has its call's name in the field {@code
+ * kind}, and a response has either a {@code result} or an {@code error}.
+ */
+final class JsonMessages {
+  private record Header(String kind) {}
+
+  private record Outcome(@Nullable JsonNode result, @Nullable Rejection error) {}
+
+  private JsonMessages() {}
+
+  static byte[] write(Object message) {
+    try {
+      return JsonMappers.peers().writeValueAsBytes(message);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static <T> T read(byte[] body, Class<T> type) {
+    try {
+      return JsonMappers.peers().readValue(body, type);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static String nameOf(byte[] request) {
+    return read(request, Header.class).kind();
+  }
+
+  record NamedRequest<Q>(String name, ObjectMapper mapper, Class<Q> type) implements PeerCodec<Q> {
+    @Override
+    public byte[] write(Q request) {
+      ObjectNode json = mapper.valueToTree(new Header(name));
+      json.setAll(mapper.<ObjectNode>valueToTree(request));
+      return JsonMessages.write(json);
+    }
+
+    @Override
+    public Q read(byte[] body) {
+      return mapper.convertValue(JsonMessages.read(body, JsonNode.class), type);
+    }
+  }
+
+  record ResultOrError<R>(ObjectMapper mapper, Class<R> type) implements PeerCodec<R> {
+    @Override
+    public byte[] write(R result) {
+      return bytes(new Outcome(mapper.valueToTree(result), null));
+    }
+
+    @Override
+    public Optional<byte[]> writeFailure(PeerId self, Throwable cause) {
+      var error =
+          cause instanceof RejectedException rejected
+              ? rejected.rejection()
+              : new Rejection.Internal(
+                  "peer %s: %s"
+                      .formatted(
+                          self,
+                          Objects.requireNonNullElseGet(cause.getMessage(), cause::toString)));
+      return Optional.of(bytes(new Outcome(null, error)));
+    }
+
+    private byte[] bytes(Outcome outcome) {
+      return JsonMessages.write(mapper.<JsonNode>valueToTree(outcome));
+    }
+
+    @Override
+    public R read(byte[] body) {
+      var outcome = mapper.convertValue(JsonMessages.read(body, JsonNode.class), Outcome.class);
+      if (outcome.error() != null) {
+        throw new RejectedException(outcome.error());
+      }
+      return mapper.convertValue(outcome.result(), type);
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package io.sampo.cluster.wire;
+
+import io.sampo.storage.model.PeerId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** The peers of the cluster, as this peer knows them at the moment of each call. */
+public record PeerDirectory(
+    PeerId self,
+    Supplier<List<PeerId>> known,
+    Predicate<PeerId> isAlive,
+    Function<PeerId, Optional<String>> uriOf) {
+
+  /** Returns the directory of a peer that has not joined, and so calls others by their address. */
+  public static PeerDirectory empty(PeerId self) {
+    return new PeerDirectory(self, List::of, _ -> false, _ -> Optional.empty());
+  }
+}
