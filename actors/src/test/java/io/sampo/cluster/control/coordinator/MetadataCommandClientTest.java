@@ -13,20 +13,17 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
-import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
@@ -59,9 +56,6 @@ class MetadataCommandClientTest {
   /** How far each read of the fake clock advances it, so that real waits last only milliseconds. */
   private Duration perLook = Duration.ZERO;
 
-  /** The peer, if any, that cannot read integers above 2^63 - 1 in metadata. */
-  private Optional<String> tooOld = Optional.empty();
-
   private final MetadataCommandClient gateway =
       new MetadataCommandClient(
           group,
@@ -70,7 +64,7 @@ class MetadataCommandClientTest {
             var next = responses.size() > 1 ? responses.remove() : responses.peek();
             return next == null ? noResponse() : next.get();
           },
-          _ -> tooOld,
+          ProtocolVersionCheck.alone(),
           catalog,
           SELF,
           InstantSource.fixed(NOW),
@@ -166,21 +160,6 @@ class MetadataCommandClientTest {
     responses.add(() -> respond(DONE));
 
     assertThat(execute()).isTrue();
-  }
-
-  @Test
-  void noCoordinatorIsAskedForWhatAPeerCouldNotRead() {
-    responses.add(() -> respond(DONE));
-    tooOld = Optional.of("7 at http://old:6335");
-    var large = MetadataFixtures.collection("c", Map.of("n", BigInteger.ONE.shiftLeft(63)));
-
-    assertThatThrownBy(() -> gateway.execute(large, null).toCompletableFuture().join())
-        .hasMessageContaining("peer 7 at http://old:6335");
-    assertThat(asked).isEmpty();
-    assertThat(execute()).isTrue();
-
-    tooOld = Optional.empty();
-    assertThat(gateway.execute(large, null).toCompletableFuture().join()).isTrue();
   }
 
   @Test
