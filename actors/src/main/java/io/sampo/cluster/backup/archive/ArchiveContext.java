@@ -11,6 +11,7 @@ import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -106,7 +107,7 @@ public record ArchiveContext(
 
   /** Blocks. */
   void commit(CatalogCommand command) {
-    commands.execute(command, null).toCompletableFuture().join();
+    Futures.join(commands.execute(command, null));
   }
 
   /** Returns true while a restore reads the collection's archive. */

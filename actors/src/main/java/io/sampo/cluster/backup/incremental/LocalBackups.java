@@ -10,6 +10,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.PerKeyTaskQueue;
@@ -150,7 +151,7 @@ public final class LocalBackups {
    */
   public StoredBackup createBase(
       CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
-    return exclusively(() -> creator.createBase(entry, check, room)).toCompletableFuture().join();
+    return Futures.join(exclusively(() -> creator.createBase(entry, check, room)));
   }
 
   /**
@@ -188,7 +189,7 @@ public final class LocalBackups {
   public void deleteBases(Set<String> backups) {
     if (!backups.isEmpty()) {
       expiredBases.addAll(backups);
-      runExclusively(this::deleteExpiredBases).toCompletableFuture().join();
+      Futures.join(runExclusively(this::deleteExpiredBases));
     }
   }
 

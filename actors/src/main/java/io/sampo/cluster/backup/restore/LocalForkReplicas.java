@@ -3,6 +3,7 @@ package io.sampo.cluster.backup.restore;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaLog;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaId;
@@ -122,7 +123,7 @@ public final class LocalForkReplicas {
             .orElseThrow(() -> unavailable(source));
     var pinned = files.files().frozen().resolve(files.ids().get().toString());
     try {
-      replica.files().freeze(pinned).toCompletableFuture().join();
+      Futures.join(replica.files().freeze(pinned));
       files.install(id, pinned, false, () -> current(task).isPresent());
     } finally {
       LocalDisk.INSTANCE.delete(pinned);
@@ -167,12 +168,12 @@ public final class LocalForkReplicas {
       }
       logged.forEach(CompletableFuture::join);
     }
-    replica.log().settled().toCompletableFuture().join();
+    Futures.join(replica.log().settled());
   }
 
   private static <T> T ask(PeerId peer, CompletionStage<T> response) {
     try {
-      return response.toCompletableFuture().join();
+      return Futures.join(response);
     } catch (CompletionException e) {
       throw new RejectedException(
           new Rejection.Precondition(
@@ -181,7 +182,7 @@ public final class LocalForkReplicas {
   }
 
   private static VersionVector versionOf(ReplicaLog log) {
-    return log.fsmState().toCompletableFuture().join().versionVector();
+    return Futures.join(log.fsmState()).versionVector();
   }
 
   private RejectedException unavailable(ReplicaId id) {

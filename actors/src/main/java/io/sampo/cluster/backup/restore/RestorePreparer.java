@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +39,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
     // The collection may have changed while the files were downloaded.
     RestorePlan.compare(run.entry(), plan.content());
     createKeys(plan.content());
-    join(node.points().awaitReplicas(run.entry()));
+    Futures.join(node.points().awaitReplicas(run.entry()));
     var retained = run.source().retention().indexes();
     for (var shard : plan.targets(run.entry())) {
       var entry = run.entry();
@@ -63,7 +63,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
       if (entry.key(key.key()).isEmpty()) {
         var wanted =
             new ShardKeyProperties(key.key(), key.shards().size(), false, replicas.get(key.key()));
-        join(node.points().createShardKey(entry.name(), wanted.toRequest(entry.config())));
+        Futures.join(node.points().createShardKey(entry.name(), wanted.toRequest(entry.config())));
       }
     }
   }
@@ -73,7 +73,8 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
     for (var key : run.plan().content().keyProperties()) {
       var entry = run.entry();
       if (key.unfilled() && entry.key(key.key()).isEmpty()) {
-        join(node.collections().createShardKey(entry.name(), key.toRequest(entry.config()), null));
+        Futures.join(
+            node.collections().createShardKey(entry.name(), key.toRequest(entry.config()), null));
       }
     }
   }
@@ -85,7 +86,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
             (name, vector) -> {
               var entry = run.entry();
               if (!NewVector.of(entry.config().params()).containsKey(name)) {
-                join(
+                Futures.join(
                     node.collections()
                         .createVectorName(entry.name(), name, vector, WriteOptions.WAIT));
               }
@@ -133,7 +134,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
       RestoreSource.Retention.Indexes retained) {
     for (var field : entry.indexes().keySet()) {
       if (retained == RestoreSource.Retention.Indexes.NONE && !wanted.containsKey(field)) {
-        join(
+        Futures.join(
             node.collections()
                 .deleteFieldIndex(entry.name(), JsonPath.of(field), WriteOptions.WAIT));
       }
@@ -143,7 +144,7 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
           var own = entry.indexes().get(field);
           if (own == null
               || (retained != RestoreSource.Retention.Indexes.ALL && !own.equals(schema))) {
-            join(node.points().createFieldIndex(entry.name(), JsonPath.of(field), schema));
+            Futures.join(node.points().createFieldIndex(entry.name(), JsonPath.of(field), schema));
           }
         });
   }
@@ -157,9 +158,5 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
     if (!run.await(limit, condition)) {
       throw RestoreRun.unavailable(shard, otherwise);
     }
-  }
-
-  private static void join(CompletionStage<?> stage) {
-    stage.toCompletableFuture().join();
   }
 }

@@ -74,7 +74,7 @@ public final class RestoreService {
       Executor steps) {
 
     boolean commit(CatalogCommand command) {
-      return commands.execute(command, COMMIT_TIMEOUT).toCompletableFuture().join();
+      return Futures.join(commands.execute(command, COMMIT_TIMEOUT));
     }
   }
 
@@ -133,12 +133,12 @@ public final class RestoreService {
       }
       var job = new RestoreEntry.Job(id, source.origin(), 0, source.plans().size());
       startAndAwait(job, source);
-      node.members()
-          .awaitCatalog(node.catalog().state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
-          .exceptionally(_ -> null) // a slow peer fails nothing
-          .toCompletableFuture()
-          .join();
-      release(id).toCompletableFuture().join();
+      // A slow peer fails nothing.
+      Futures.join(
+          node.members()
+              .awaitCatalog(node.catalog().state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
+              .exceptionally(_ -> null));
+      Futures.join(release(id));
     } finally {
       awaited.remove(id);
       // After a start without a response, only current metadata show whether the restore runs.
@@ -199,7 +199,7 @@ public final class RestoreService {
       throw e;
     }
     outcome.startedBy(node.catalog().state().index());
-    node.catalog().await(outcome, WAIT_TIMEOUT).toCompletableFuture().join();
+    Futures.join(node.catalog().await(outcome, WAIT_TIMEOUT));
     outcome.requireSuccess();
   }
 
@@ -226,12 +226,11 @@ public final class RestoreService {
           throw e;
         }
       }
-      node.catalog()
-          .await(
-              state -> state.resolve(name).flatMap(CollectionEntry::runningRestore).isEmpty(),
-              WAIT_TIMEOUT)
-          .toCompletableFuture()
-          .join();
+      Futures.join(
+          node.catalog()
+              .await(
+                  state -> state.resolve(name).flatMap(CollectionEntry::runningRestore).isEmpty(),
+                  WAIT_TIMEOUT));
     }
   }
 

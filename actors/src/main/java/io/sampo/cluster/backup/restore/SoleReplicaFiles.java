@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -80,7 +81,7 @@ public record SoleReplicaFiles(
               : ReplicaStateCodec.withoutReceipts(copied.replicaState());
       LocalDisk.INSTANCE.replaceWithoutSync(
           target, ManifestCodec.encode(copied.withVersions(versions).withReplicaState(state)));
-      files.adopt(id, folder, wanted).toCompletableFuture().join();
+      Futures.join(files.adopt(id, folder, wanted));
     } finally {
       LocalDisk.INSTANCE.delete(folder);
     }

@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.snapshot;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaFiles;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
@@ -94,14 +95,14 @@ public record ReplicaFilePinner(
 
   /** Makes a point-in-time copy of this peer's replica, which must be Active. Blocks. */
   public PinnedReplicaFiles own(CollectionEntry entry, ShardId shard) {
-    return hold(here(entry, shard)
-            .orElseThrow(
-                () ->
-                    new RejectedException(
-                        new Rejection.BadInput(
-                            "Shard " + shard + " is not a local or queue proxy shard"))))
-        .toCompletableFuture()
-        .join();
+    return Futures.join(
+        hold(
+            here(entry, shard)
+                .orElseThrow(
+                    () ->
+                        new RejectedException(
+                            new Rejection.BadInput(
+                                "Shard " + shard + " is not a local or queue proxy shard")))));
   }
 
   private Optional<ReplicaFiles> here(CollectionEntry entry, ShardId shard) {

@@ -115,7 +115,7 @@ public record PeerTasks(PeerClient client, ClusterMembershipView members, Schedu
    * Blocks.
    */
   public <Q, R> PeerClient.Responses<R> askOthers(PeerCall<Q, R> call, Q request) {
-    return client.askOthers(call, request, LOOKUP_TIMEOUT).toCompletableFuture().join();
+    return Futures.join(client.askOthers(call, request, LOOKUP_TIMEOUT));
   }
 
   /** Waits until all requests have ended, and throws if one has failed. */
