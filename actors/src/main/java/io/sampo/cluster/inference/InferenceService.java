@@ -58,10 +58,10 @@ public final class InferenceService implements InferenceApi {
       InstantSource clock) {}
 
   /** Creates the service. It opens no connection until a request needs a model. */
-  public InferenceService(InferenceSettings settings, Dependencies node) {
-    models = new ModelRegistry(settings, node);
-    embedder = new Embedder(models, settings.cacheBytes(), node.scheduler()::nanoTime);
-    searchTimeout = node.searchTimeout();
+  public InferenceService(InferenceSettings settings, Dependencies dependencies) {
+    models = new ModelRegistry(settings, dependencies);
+    embedder = new Embedder(models, settings.cacheBytes(), dependencies.scheduler()::nanoTime);
+    searchTimeout = dependencies.searchTimeout();
   }
 
   @Override

@@ -14,15 +14,16 @@ final class ModelRegistry {
   private final List<OpenAiProvider> providers;
   private final Optional<Provider> service;
 
-  ModelRegistry(InferenceSettings settings, InferenceService.Dependencies node) {
+  ModelRegistry(InferenceSettings settings, InferenceService.Dependencies dependencies) {
     var connector = settings.connector();
     providers =
         settings.providers().stream()
-            .map(provider -> new OpenAiProvider(provider, connector, node))
+            .map(provider -> new OpenAiProvider(provider, connector, dependencies))
             .toList();
     var keys =
         settings.providers().stream().map(ProviderSettings::keyName).collect(Collectors.toSet());
-    service = settings.service().map(given -> new QdrantProvider(given, keys, connector, node));
+    service =
+        settings.service().map(given -> new QdrantProvider(given, keys, connector, dependencies));
   }
 
   InferenceApi.Models models() {

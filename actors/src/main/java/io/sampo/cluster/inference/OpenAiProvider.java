@@ -26,8 +26,10 @@ final class OpenAiProvider extends Provider {
       Set.of("model", "input", "encoding_format", "query", "documents", "top_n", "top_k");
 
   OpenAiProvider(
-      ProviderSettings settings, HttpConnector connector, InferenceService.Dependencies node) {
-    super(settings, "provider `" + settings.name() + "`", connector, node);
+      ProviderSettings settings,
+      HttpConnector connector,
+      InferenceService.Dependencies dependencies) {
+    super(settings, "provider `" + settings.name() + "`", connector, dependencies);
   }
 
   boolean hasPrefix(String model) {

@@ -32,14 +32,20 @@ abstract class Provider {
       ProviderSettings settings,
       String server,
       HttpConnector connector,
-      InferenceService.Dependencies node) {
+      InferenceService.Dependencies dependencies) {
     this.settings = settings;
-    metrics = node.metrics().register(settings.name());
-    client = new ProviderClient(settings, server, connector, metrics, node);
-    long maxBytes = node.budgetBytes() / BUDGET_SHARES;
-    updates = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.scheduler());
-    queries = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.scheduler());
-    reranks = new CallQueue(server, settings.limits(), maxBytes, node.threads(), node.scheduler());
+    metrics = dependencies.metrics().register(settings.name());
+    client = new ProviderClient(settings, server, connector, metrics, dependencies);
+    long maxBytes = dependencies.budgetBytes() / BUDGET_SHARES;
+    updates =
+        new CallQueue(
+            server, settings.limits(), maxBytes, dependencies.threads(), dependencies.scheduler());
+    queries =
+        new CallQueue(
+            server, settings.limits(), maxBytes, dependencies.threads(), dependencies.scheduler());
+    reranks =
+        new CallQueue(
+            server, settings.limits(), maxBytes, dependencies.threads(), dependencies.scheduler());
   }
 
   /**

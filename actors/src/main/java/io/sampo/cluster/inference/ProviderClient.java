@@ -70,13 +70,13 @@ final class ProviderClient {
       String server,
       HttpConnector connector,
       InferenceMetrics.ProviderMetrics metrics,
-      InferenceService.Dependencies node) {
+      InferenceService.Dependencies dependencies) {
     this.settings = settings;
     this.server = server;
     this.connector = connector;
     this.metrics = metrics;
-    nanoTime = node.scheduler()::nanoTime;
-    clock = node.clock();
+    nanoTime = dependencies.scheduler()::nanoTime;
+    clock = dependencies.clock();
   }
 
   /** Sends a request and reads its response. Blocks until then, or until it is interrupted. */

@@ -25,8 +25,8 @@ final class QdrantProvider extends Provider {
       ProviderSettings settings,
       Set<String> foreignKeys,
       HttpConnector connector,
-      InferenceService.Dependencies node) {
-    super(settings, "the inference service", connector, node);
+      InferenceService.Dependencies dependencies) {
+    super(settings, "the inference service", connector, dependencies);
     this.foreignKeys = Set.copyOf(foreignKeys);
   }
 

@@ -89,17 +89,17 @@ final class DataPlane {
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
   DataPlane(
       ActorSystem<?> system,
-      SharedNodeDependencies node,
+      SharedNodeDependencies shared,
       Disk disk,
       ReshardingMergeThrottle moving) {
-    settings = node.settings();
-    self = node.self();
-    executors = node.executors();
-    plane = node.plane();
-    catalog = node.catalog();
+    settings = shared.settings();
+    self = shared.self();
+    executors = shared.executors();
+    plane = shared.plane();
+    catalog = shared.catalog();
     retention =
         new HistoryRetention(
-            catalog::state, node.backups().archivers()::unarchivedSince, settings.clock());
+            catalog::state, shared.backups().archivers()::unarchivedSince, settings.clock());
     JournalExtension.install(system, retention::sinceMillis, settings.metrics().journal());
     schemas = new CatalogSchemas(catalog, this::mayCompareVectors, SystemScheduler.INSTANCE);
     registry = new ReplicaRegistry(SystemScheduler.INSTANCE, settings.memory(), schemas);

@@ -68,15 +68,15 @@ final class NodeApiFactory {
   private final BackupFoundation backups;
   private final DataPlane data;
 
-  NodeApiFactory(SharedNodeDependencies node, DataPlane data) {
-    settings = node.settings();
-    self = node.self();
-    executors = node.executors();
-    plane = node.plane();
-    catalog = node.catalog();
-    commands = node.commands();
-    calls = node.calls();
-    backups = node.backups();
+  NodeApiFactory(SharedNodeDependencies shared, DataPlane data) {
+    settings = shared.settings();
+    self = shared.self();
+    executors = shared.executors();
+    plane = shared.plane();
+    catalog = shared.catalog();
+    commands = shared.commands();
+    calls = shared.calls();
+    backups = shared.backups();
     this.data = data;
   }
 

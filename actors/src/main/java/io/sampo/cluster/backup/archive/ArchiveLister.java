@@ -16,7 +16,7 @@ import java.util.stream.Gatherers;
 
 /** Collects the ranges and the status of the archives from all peers. Methods block. */
 record ArchiveLister(
-    ArchiveContext node, Archivers archivers, ArchiverClient client, PeerTasks peers) {
+    ArchiveContext context, Archivers archivers, ArchiverClient client, PeerTasks peers) {
   /** Lists all stores. The range of an idle collection goes on beyond its last chunk. */
   ArchiveIndex index(List<ArchiveCalls.Archiving> active) {
     var byChain = new HashMap<UUID, List<StoredRange>>();
@@ -35,7 +35,7 @@ record ArchiveLister(
     }
     return new ArchiveIndex(
             byChain.values().stream().flatMap(List::stream).toList(), responses.missing())
-        .withoutCopies(collection -> node.session(collection).map(ArchiveSession::owner));
+        .withoutCopies(collection -> context.session(collection).map(ArchiveSession::owner));
   }
 
   private static void addAll(List<StoredRange> ranges, Map<UUID, List<StoredRange>> byChain) {
@@ -59,7 +59,7 @@ record ArchiveLister(
   }
 
   List<StoredRange> storedRanges(Set<UUID> known) {
-    return node.repository().chains(known).stream()
+    return context.repository().chains(known).stream()
         .gather(Gatherers.mapConcurrent(ArchiveRepository.MAX_CONCURRENT_READS, this::ranges))
         .flatMap(List::stream)
         .toList();
@@ -68,10 +68,10 @@ record ArchiveLister(
   private List<StoredRange> ranges(Chain chain) {
     return ChainRanges.of(
         chain,
-        node.self(),
+        context.self(),
         chain
             .newestBase()
-            .map(base -> node.repository().chunks().line(chain, base.chunk(), Long.MAX_VALUE)));
+            .map(base -> context.repository().chunks().line(chain, base.chunk(), Long.MAX_VALUE)));
   }
 
   List<ArchiveCalls.Archiving> archiving() {
@@ -103,7 +103,7 @@ record ArchiveLister(
         entry.name(),
         peer,
         null,
-        node.interval().toMillis(),
+        context.interval().toMillis(),
         peer == null
             ? "No peer archives it yet"
             : "Peer " + peer + ", which archives it, does not respond",

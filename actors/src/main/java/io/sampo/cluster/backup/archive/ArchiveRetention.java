@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * sends requests only when something has expired. Methods block; one thread calls them.
  */
 final class ArchiveRetention {
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final UUID collection;
   private final Supplier<Optional<OpenChain>> open;
   private final ArchiveWatch watch;
@@ -26,18 +26,18 @@ final class ArchiveRetention {
   private @Nullable Chain untrimmed;
 
   ArchiveRetention(
-      ArchiveContext node,
+      ArchiveContext context,
       UUID collection,
       Supplier<Optional<OpenChain>> open,
       ArchiveWatch watch,
       Runnable releaseClaim) {
-    this.node = node;
+    this.context = context;
     this.collection = collection;
     this.open = open;
     this.watch = watch;
     this.releaseClaim = releaseClaim;
-    expirer = new ChainExpirer(node);
-    dueNanos = node.scheduler().nanoTime();
+    expirer = new ChainExpirer(context);
+    dueNanos = context.scheduler().nanoTime();
   }
 
   /** Notes that the last listing lacks a chain or its end. Thread-safe; does not block. */
@@ -52,15 +52,15 @@ final class ArchiveRetention {
       // The former writer may have stopped between a trim and the deletion of its files.
       untrimmed = chain.stored().firstChunk() > 0 ? chain.stored() : null;
     }
-    var retention = node.retentionOf(collection).orElse(null);
+    var retention = context.retentionOf(collection).orElse(null);
     if (chain != null && retention != null && retention.toSeconds() != chain.stored().retainSec()) {
       chain.update(stored -> stored.retainedFor(retention));
-      dueNanos = node.scheduler().nanoTime(); // for the other chains
+      dueNanos = context.scheduler().nanoTime(); // for the other chains
     }
-    if (node.scheduler().nanoTime() - dueNanos >= 0
+    if (context.scheduler().nanoTime() - dueNanos >= 0
         && (isOutdated || hasWork(watch.listing()))
-        && !node.isBeingRestored(collection)) {
-      dueNanos = node.scheduler().nanoTime() + node.policy().upkeepPause().toNanos();
+        && !context.isBeingRestored(collection)) {
+      dueNanos = context.scheduler().nanoTime() + context.policy().upkeepPause().toNanos();
       isOutdated = false;
       var listing = watch.list();
       if (hasWork(listing)) {
@@ -83,15 +83,16 @@ final class ArchiveRetention {
     // Read after the listing, so that a chain that has just been opened is not taken for abandoned.
     var current = open.get();
     var reason =
-        node.archived(collection).isPresent()
+        context.archived(collection).isPresent()
             ? "another range took over"
-            : node.reasonOfEnd(collection);
+            : context.reasonOfEnd(collection);
     dueChains(listing, current).forEach(chain -> expirer.retire(chain, reason));
     dueDescriptors(listing, current).forEach(expirer::remove);
     current.ifPresent(this::trim);
     if (untrimmed != null) {
       var before = untrimmed;
-      node.repository()
+      context
+          .repository()
           .find(collection, before.id())
           .ifPresent(stored -> expirer.removeTrimmed(before, stored));
       untrimmed = null;
@@ -112,7 +113,7 @@ final class ArchiveRetention {
   }
 
   private List<Chain> dueChains(ArchiveRepository.Listing listing, Optional<OpenChain> current) {
-    boolean isOpening = current.isEmpty() && node.archived(collection).isPresent();
+    boolean isOpening = current.isEmpty() && context.archived(collection).isPresent();
     return listing.chains().stream()
         .filter(chain -> !isOpen(chain.id(), current) && (chain.end() != null || !isOpening))
         .filter(expirer::needsRetiring)
@@ -132,7 +133,7 @@ final class ArchiveRetention {
 
   private boolean isGone(ArchiveRepository.Listing listing, Optional<OpenChain> current) {
     return current.isEmpty()
-        && node.archived(collection).isEmpty()
+        && context.archived(collection).isEmpty()
         && listing.valid().isEmpty()
         && listing.damaged().isEmpty();
   }

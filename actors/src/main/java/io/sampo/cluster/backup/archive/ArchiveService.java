@@ -25,20 +25,20 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   /** A later moment is in the future on every peer's clock, or nearly so. */
   private static final long MAX_SKEW_MILLIS = 1_000;
 
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final PeerTasks peers;
   private final Archivers archivers;
   private final ArchiveLister lister;
   private final MomentRestorer restorer;
   private final ArchiveVerifier verifier;
 
-  public ArchiveService(ArchiveContext node, RunningArchivers running, ArchiverClient client) {
-    this.node = node;
-    peers = node.peers();
-    archivers = new Archivers(node, running);
-    lister = new ArchiveLister(node, archivers, client, peers);
-    restorer = new MomentRestorer(node, lister, client);
-    verifier = new ArchiveVerifier(node, archivers, client, lister);
+  public ArchiveService(ArchiveContext context, RunningArchivers running, ArchiverClient client) {
+    this.context = context;
+    peers = context.peers();
+    archivers = new Archivers(context, running);
+    lister = new ArchiveLister(context, archivers, client, peers);
+    restorer = new MomentRestorer(context, lister, client);
+    verifier = new ArchiveVerifier(context, archivers, client, lister);
   }
 
   /**
@@ -47,7 +47,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
    * @param vacuum rewrites a replica without its deleted data; false if this peer does not have it
    */
   public void serve(RestoreService restores, Function<ReplicaId, CompletionStage<Boolean>> vacuum) {
-    var tasks = node.tasks();
+    var tasks = context.tasks();
     peers.serve(
         ArchiveCalls.LIST_RANGES,
         tasks,
@@ -59,7 +59,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     peers.serve(
         ArchiveCalls.HAS_CHAIN,
         tasks,
-        has -> node.repository().find(has.collection(), has.chain()).isPresent());
+        has -> context.repository().find(has.collection(), has.chain()).isPresent());
     peers.serve(
         ArchiveCalls.HAS_BASE,
         tasks,
@@ -77,7 +77,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     peers.serveAction(
         ArchiveCalls.RESTORE_MOMENT,
         tasks,
-        moment -> restores.restore(ArchiveSource.plan(node, moment, verifier)));
+        moment -> restores.restore(ArchiveSource.plan(context, moment, verifier)));
     peers
         .client()
         .serve(
@@ -92,28 +92,29 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   /** Stores what is pending, for a limited time. */
   public CompletionStage<Void> stop() {
-    return node.scheduler()
+    return context
+        .scheduler()
         .within(ArchiverClient.LAST_CHUNK_TIMEOUT, archivers.stop())
         .exceptionally(_ -> null);
   }
 
   /** Opens the source of a restore that this peer takes up. Blocks. */
   public RestoreSource open(UUID job, RestoreEntry.Source.Archive source) {
-    return new ArchiveSource(node, job, source, verifier);
+    return new ArchiveSource(context, job, source, verifier);
   }
 
   @Override
   public CompletionStage<List<Archive>> list() {
-    return node.async(
+    return context.async(
         () ->
             lister
                 .index(lister.archiving())
-                .archives(collection -> node.archived(collection).isPresent()));
+                .archives(collection -> context.archived(collection).isPresent()));
   }
 
   @Override
   public CompletionStage<List<Status>> status() {
-    return node.async(lister::status);
+    return context.async(lister::status);
   }
 
   @Override
@@ -128,13 +129,13 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   @Override
   public CompletionStage<Boolean> delete(String nameOrId) {
-    return node.async(
+    return context.async(
         () -> {
           var index = lister.index(List.of()).only(nameOrId);
           index.requireOneCollection();
           index.requireOwn(
               nameOrId,
-              node.session(index.ranges().getFirst().collection()).map(ArchiveSession::owner));
+              context.session(index.ranges().getFirst().collection()).map(ArchiveSession::owner));
           for (var range : index.ranges()) {
             peers
                 .ask(
@@ -148,33 +149,33 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   }
 
   private boolean deleteHere(UUID collection, UUID chain) {
-    if (node.archived(collection).isPresent()) {
+    if (context.archived(collection).isPresent()) {
       throw new RejectedException(
           new Rejection.BadRequest(
               "The collection is being archived; switch archiving off in sampo_changes first"));
     }
-    if (node.isBeingRestored(collection)) {
+    if (context.isBeingRestored(collection)) {
       throw new RejectedException(
           new Rejection.BadRequest("The archive is being restored; abort that first"));
     }
     archivers.find(collection).ifPresent(CollectionArchiver::flush); // ends the chain first
-    var listing = node.repository().list(collection);
-    var own = node.session(collection).orElse(null);
+    var listing = context.repository().list(collection);
+    var own = context.session(collection).orElse(null);
     if (own != null
         && listing.chains().stream().anyMatch(one -> one.end() == null && one.hasRivalOf(own))) {
       throw new RejectedException(
           new Rejection.BadRequest(
               "A copy of this cluster, or its original, is writing the archive; delete it there, or three days after that has stopped"));
     }
-    var expirer = new ChainExpirer(node);
+    var expirer = new ChainExpirer(context);
     listing.damaged().forEach(expirer::remove);
-    node.repository().find(collection, chain).ifPresent(expirer::remove);
+    context.repository().find(collection, chain).ifPresent(expirer::remove);
     return true;
   }
 
   @Override
   public boolean needs(UUID collection, String backup) {
-    return node.repository().list(collection).bases().contains(backup);
+    return context.repository().list(collection).bases().contains(backup);
   }
 
   @Override
@@ -188,9 +189,9 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   }
 
   private boolean flushHere(UUID collection, long untilMillis) {
-    long aheadMillis = untilMillis - node.nowMillis();
+    long aheadMillis = untilMillis - context.nowMillis();
     if (aheadMillis > 0 && aheadMillis <= MAX_SKEW_MILLIS) {
-      node.scheduler().pause(Duration.ofMillis(aheadMillis)).join();
+      context.scheduler().pause(Duration.ofMillis(aheadMillis)).join();
     }
     var archiver = archivers.find(collection);
     archiver.ifPresent(own -> own.flushUntil(untilMillis));

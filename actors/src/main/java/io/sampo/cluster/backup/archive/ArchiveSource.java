@@ -61,7 +61,7 @@ final class ArchiveSource implements RestoreSource {
   private static final int PAGE = 256;
   private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(1);
 
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final RestoreEntry.Source.Archive origin;
   private final Runnable onDamage;
   private final BackupSource base;
@@ -76,21 +76,25 @@ final class ArchiveSource implements RestoreSource {
 
   /** Opens the source; {@code verifier} records damage before its error is thrown. */
   ArchiveSource(
-      ArchiveContext node, UUID job, RestoreEntry.Source.Archive origin, ArchiveVerifier verifier) {
+      ArchiveContext context,
+      UUID job,
+      RestoreEntry.Source.Archive origin,
+      ArchiveVerifier verifier) {
     onDamage = () -> verifier.inspect(origin.collection());
-    this.node = node;
+    this.context = context;
     this.origin = origin;
-    var chain = chain(node, origin.collection(), origin.chain());
+    var chain = chain(context, origin.collection(), origin.chain());
     var backup = new RestoreEntry.Source.Backup(origin.backup(), List.of());
     base =
         reporting(
             onDamage,
-            () -> node.backups().open(job, backup, origin.target(), verifier::inspectBases));
+            () -> context.backups().open(job, backup, origin.target(), verifier::inspectBases));
     basePlan = base.plans().getFirst();
     inBase = base.versionVectors();
     var ofBase = basePlan.content();
-    replay = reporting(onDamage, () -> ReplayPlan.read(node.repository(), chain, origin, ofBase));
-    var content = fitted(replay.content(), node.members().known().size());
+    replay =
+        reporting(onDamage, () -> ReplayPlan.read(context.repository(), chain, origin, ofBase));
+    var content = fitted(replay.content(), context.members().known().size());
     plan = new RestorePlan(origin.target(), content, 0, content.shards());
     converter = new OperationConverter(content.config().params());
     content.keys().forEach(key -> firstShards.put(key.key(), key.firstShard()));
@@ -146,8 +150,9 @@ final class ArchiveSource implements RestoreSource {
         content.keyProperties());
   }
 
-  private static Chain chain(ArchiveContext node, UUID collection, UUID id) {
-    return node.repository()
+  private static Chain chain(ArchiveContext context, UUID collection, UUID id) {
+    return context
+        .repository()
         .find(collection, id)
         .orElseThrow(
             () -> new RejectedException(new Rejection.NotFound("The archive has been deleted")));
@@ -155,8 +160,8 @@ final class ArchiveSource implements RestoreSource {
 
   /** Selects the base and the chunks for a request, and makes the checks that need no download. */
   static ArchiveSource plan(
-      ArchiveContext node, ArchiveCalls.RestoreMoment request, ArchiveVerifier verifier) {
-    var chain = chain(node, request.collection(), request.chain());
+      ArchiveContext context, ArchiveCalls.RestoreMoment request, ArchiveVerifier verifier) {
+    var chain = chain(context, request.collection(), request.chain());
     var base =
         chain
             .baseAt(request.atMillis())
@@ -176,8 +181,8 @@ final class ArchiveSource implements RestoreSource {
             base.chunk(),
             reporting(
                 () -> verifier.inspect(request.collection()),
-                () -> ReplayPlan.lastChunk(node.repository(), chain, base, request.atMillis())));
-    var source = new ArchiveSource(node, node.ids().get(), origin, verifier);
+                () -> ReplayPlan.lastChunk(context.repository(), chain, base, request.atMillis())));
+    var source = new ArchiveSource(context, context.ids().get(), origin, verifier);
     source.base.check();
     try {
       SnapshotHeaderValidator.check(
@@ -287,7 +292,8 @@ final class ArchiveSource implements RestoreSource {
           return;
         }
         var states = converter.convert(Stamp.BEGINNING, new UpdateOperation.MergePoints(page));
-        node.writer()
+        context
+            .writer()
             .merge(
                 target.entry().uuid(),
                 key,
@@ -338,9 +344,9 @@ final class ArchiveSource implements RestoreSource {
 
   private void apply(List<StoredChunk> batch, UUID target) {
     var byKey = new HashMap<Optional<ShardKey>, List<ReplicatedPoint>>();
-    try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
+    try (var reserved = context.repository().memory().open(MemoryBudget.Use.REQUEST)) {
       for (var chunk :
-          reporting(onDamage, () -> node.repository().chunks().read(batch, reserved))) {
+          reporting(onDamage, () -> context.repository().chunks().read(batch, reserved))) {
         for (var section : chunk.sections()) {
           var key = section.log().key();
           if (key == null
@@ -351,7 +357,7 @@ final class ArchiveSource implements RestoreSource {
           }
         }
       }
-      byKey.forEach((key, states) -> node.writer().merge(target, key.orElse(null), states));
+      byKey.forEach((key, states) -> context.writer().merge(target, key.orElse(null), states));
     }
   }
 

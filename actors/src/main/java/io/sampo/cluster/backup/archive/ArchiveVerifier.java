@@ -11,12 +11,12 @@ import org.slf4j.LoggerFactory;
 
 /** Checks archives on request, and has the damage that any reader finds recorded. Methods block. */
 record ArchiveVerifier(
-    ArchiveContext node, Archivers archivers, ArchiverClient client, ArchiveLister lister) {
+    ArchiveContext context, Archivers archivers, ArchiverClient client, ArchiveLister lister) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveVerifier.class);
 
   VerifiedContent verify(UUID collection, String backup) {
     var active = lister.archiving();
-    for (var chain : node.repository().chainsOf(collection)) {
+    for (var chain : context.repository().chainsOf(collection)) {
       for (var base : chain.bases()) {
         if (base.backup().equals(backup)) {
           long storedMillis =
@@ -28,7 +28,7 @@ record ArchiveVerifier(
           var verified =
               ArchiveSource.reporting(
                   () -> inspect(collection),
-                  () -> new ChainInspector(node).verify(chain, base, storedMillis));
+                  () -> new ChainInspector(context).verify(chain, base, storedMillis));
           if (base.problem().isPresent()) {
             inspect(collection); // the files have returned
           }
@@ -41,9 +41,9 @@ record ArchiveVerifier(
 
   void inspectBases() {
     try {
-      node.backups().forgetDamage();
-      node.repository().chains(Set.of()).stream()
-          .filter(new ChainInspector(node)::hasOutdatedBase)
+      context.backups().forgetDamage();
+      context.repository().chains(Set.of()).stream()
+          .filter(new ChainInspector(context)::hasOutdatedBase)
           .map(Chain::collection)
           .distinct()
           .forEach(this::inspect);
@@ -59,14 +59,14 @@ record ArchiveVerifier(
   void inspect(UUID collection) {
     client.inspect(collection).join();
     var archiver = archivers.peerOf(collection);
-    if (archiver.equals(Optional.of(node.self()))) {
+    if (archiver.equals(Optional.of(context.self()))) {
       return;
     }
     try {
-      node.backups().forgetDamage();
-      node.repository().chainsOf(collection).stream()
+      context.backups().forgetDamage();
+      context.repository().chainsOf(collection).stream()
           .filter(chain -> chain.end() != null || !archiver.equals(Optional.of(chain.peer())))
-          .forEach(new ChainInspector(node)::inspect);
+          .forEach(new ChainInspector(context)::inspect);
     } catch (RejectedException | StorageException e) {
       LOG.warn("Cannot record the damage of archive {}: {}", collection, e.getMessage());
     }

@@ -23,7 +23,7 @@ final class ArchiveWatch {
   /** How long an incident is reported, so that an operator sees it although it is repaired. */
   private static final Duration REPORT_DURATION = Duration.ofDays(1);
 
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final UUID collection;
   private final Supplier<Optional<OpenChain>> open;
 
@@ -37,8 +37,8 @@ final class ArchiveWatch {
 
   private Set<UUID> damaged = Set.of();
 
-  ArchiveWatch(ArchiveContext node, UUID collection, Supplier<Optional<OpenChain>> open) {
-    this.node = node;
+  ArchiveWatch(ArchiveContext context, UUID collection, Supplier<Optional<OpenChain>> open) {
+    this.context = context;
     this.collection = collection;
     this.open = open;
   }
@@ -55,22 +55,22 @@ final class ArchiveWatch {
 
   /** Blocks. */
   ArchiveRepository.Listing list() {
-    var listed = node.repository().list(collection, listing);
+    var listed = context.repository().list(collection, listing);
     listing = listed;
     return listed;
   }
 
   /** Blocks. */
   synchronized void inspectIfDue() {
-    long now = ArchivePolicy.period(node.nowMillis());
+    long now = ArchivePolicy.period(context.nowMillis());
     var current = open.get();
     if (isSuspected) {
       isSuspected = false;
       period = -1;
-      node.backups().forgetDamage();
+      context.backups().forgetDamage();
     }
     if (now != period || (current.isPresent() && !current.equals(inspected))) {
-      var inspector = new ChainInspector(node);
+      var inspector = new ChainInspector(context);
       try {
         current.ifPresent(chain -> inspect(chain, inspector));
         inspectEnded(inspector);
@@ -86,12 +86,12 @@ final class ArchiveWatch {
   private void inspect(OpenChain chain, ChainInspector inspector) {
     var before = chain.stored(); // first, so that the last chunk is not older than a base
     var found = inspector.examine(before, Optional.of(chain.writer().lastChunk()));
-    long now = node.nowMillis();
+    long now = context.nowMillis();
     chain.tryUpdate(
         stored ->
             (Math.abs(now - stored.aliveMillis()) < ArchivePolicy.ALIVE_INTERVAL.toMillis()
                     ? stored
-                    : stored.writtenBy(node.self(), chain.session(), now))
+                    : stored.writtenBy(context.self(), chain.session(), now))
                 .inspected(found, now));
     note(chain.stored().incident());
   }
@@ -99,8 +99,8 @@ final class ArchiveWatch {
   private void inspectEnded(ChainInspector inspector) {
     var listed = list();
     boolean hasChanged =
-        node.archived(collection).isPresent()
-            && node.repository().describeOrphans(collection, listed);
+        context.archived(collection).isPresent()
+            && context.repository().describeOrphans(collection, listed);
     for (var chain : listed.chains()) {
       hasChanged |= chain.end() != null && inspector.inspect(chain);
     }
@@ -108,13 +108,13 @@ final class ArchiveWatch {
       listed = list();
     }
     listed.chains().stream()
-        .filter(chain -> chain.end() != null || !node.isForeign(chain))
+        .filter(chain -> chain.end() != null || !context.isForeign(chain))
         .forEach(chain -> note(chain.incident()));
     for (var descriptor : listed.damaged()) {
       if (!damaged.contains(descriptor.chain())) {
         note(
             new Chain.Incident(
-                node.nowMillis(), descriptor.file().name() + " is missing or damaged"));
+                context.nowMillis(), descriptor.file().name() + " is missing or damaged"));
       }
     }
     damaged =
@@ -132,7 +132,7 @@ final class ArchiveWatch {
   }
 
   private boolean isRecent(Chain.Incident found) {
-    return Math.abs(node.nowMillis() - found.millis()) < REPORT_DURATION.toMillis();
+    return Math.abs(context.nowMillis() - found.millis()) < REPORT_DURATION.toMillis();
   }
 
   /** Describes the last incident, unless it is too old to report. */

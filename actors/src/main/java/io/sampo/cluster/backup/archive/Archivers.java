@@ -34,7 +34,7 @@ final class Archivers {
   /** The upkeep pauses between searches for chains that this peer wrote before a takeover. */
   private static final int PAUSES_PER_SEARCH = 60;
 
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final RunningArchivers running;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT_ROUNDS, true);
   private final ClaimedJob<UUID, CollectionArchiver> own;
@@ -54,25 +54,25 @@ final class Archivers {
   private long searchDueNanos;
   private boolean hasSearchedStore;
 
-  Archivers(ArchiveContext node, RunningArchivers running) {
+  Archivers(ArchiveContext context, RunningArchivers running) {
     this.running = running;
-    this.node = node;
+    this.context = context;
     claiming =
-        node.repeat(
-            node.interval(),
+        context.repeat(
+            context.interval(),
             this::claim,
             error -> LOG.warn("Cannot take over the archiving of collections now: {}", error));
     own =
         new ClaimedJob<>(
-            node.scheduler(),
-            Collections.min(List.of(MAX_TICK, node.interval().dividedBy(4))),
+            context.scheduler(),
+            Collections.min(List.of(MAX_TICK, context.interval().dividedBy(4))),
             () -> !(archived.isEmpty() && claims.isEmpty()),
             claiming);
-    searchDueNanos = node.scheduler().nanoTime() + node.policy().upkeepPause().toNanos();
+    searchDueNanos = context.scheduler().nanoTime() + context.policy().upkeepPause().toNanos();
   }
 
   void start() {
-    node.catalog().listen(_ -> follow());
+    context.catalog().listen(_ -> follow());
     follow();
     running.markStarted();
   }
@@ -83,7 +83,7 @@ final class Archivers {
         own.stop().stream()
             .map(
                 archiver ->
-                    CompletableFuture.runAsync(archiver::flush, node.tasks())
+                    CompletableFuture.runAsync(archiver::flush, context.tasks())
                         .whenComplete((_, _) -> archiver.close()))
             .toArray(CompletableFuture[]::new));
   }
@@ -99,7 +99,7 @@ final class Archivers {
   /** Returns the collections with {@code sampo_changes}, whichever peer archives them. */
   List<CollectionEntry> collections() {
     return archived.stream()
-        .flatMap(collection -> node.archived(collection).stream())
+        .flatMap(collection -> context.archived(collection).stream())
         .sorted(Comparator.comparing(CollectionEntry::name))
         .toList();
   }
@@ -111,7 +111,7 @@ final class Archivers {
   }
 
   private synchronized void follow() {
-    var state = node.catalog().state();
+    var state = context.catalog().state();
     boolean isNew = false;
     for (var change : state.changesSince(seen)) {
       var entry = change.entry();
@@ -141,12 +141,12 @@ final class Archivers {
   }
 
   private void assign(UUID collection, Optional<PeerId> peer) {
-    if (peer.equals(Optional.of(node.self()))) {
+    if (peer.equals(Optional.of(context.self()))) {
       own.acquire(
           collection,
           () ->
               running.add(
-                  collection, new CollectionArchiver(node, collection, permits, this::follow)));
+                  collection, new CollectionArchiver(context, collection, permits, this::follow)));
     } else if (own.release(collection)) {
       running.remove(collection);
       handedOver.add(collection);
@@ -155,7 +155,7 @@ final class Archivers {
   }
 
   private void claim() {
-    var members = node.members();
+    var members = context.members();
     if (!members.isUpToDate()) {
       claiming.hurry();
       return;
@@ -165,14 +165,15 @@ final class Archivers {
     var all = new HashSet<>(archived);
     all.addAll(claims.keySet());
     for (var collection : all) {
-      if (ArchiveClaims.successor(collection, candidates).equals(Optional.of(node.self()))
+      if (ArchiveClaims.successor(collection, candidates).equals(Optional.of(context.self()))
           && isVacant(collection)) {
-        node.commit(ArchiveClaims.set(collection, node.self()));
+        context.commit(ArchiveClaims.set(collection, context.self()));
       }
     }
-    if (node.scheduler().nanoTime() - searchDueNanos >= 0 && claims.size() > own.size()) {
+    if (context.scheduler().nanoTime() - searchDueNanos >= 0 && claims.size() > own.size()) {
       searchDueNanos =
-          node.scheduler().nanoTime() + PAUSES_PER_SEARCH * node.policy().upkeepPause().toNanos();
+          context.scheduler().nanoTime()
+              + PAUSES_PER_SEARCH * context.policy().upkeepPause().toNanos();
       retireAbandonedChains();
     }
   }
@@ -186,30 +187,30 @@ final class Archivers {
     if (peer == null) {
       return archived.contains(collection);
     }
-    if (!node.members().known().contains(peer)) {
+    if (!context.members().known().contains(peer)) {
       return true;
     }
-    if (node.members().isAlive(peer) || !archived.contains(collection)) {
+    if (context.members().isAlive(peer) || !archived.contains(collection)) {
       return false;
     }
-    long now = node.scheduler().nanoTime();
+    long now = context.scheduler().nanoTime();
     return now - downSinceNanos.computeIfAbsent(peer, _ -> now)
-            >= node.policy().upkeepPause().toNanos()
-        || node.repository().chainsOf(collection).stream()
+            >= context.policy().upkeepPause().toNanos()
+        || context.repository().chainsOf(collection).stream()
             .anyMatch(chain -> chain.peer().equals(peer));
   }
 
   /** Applies the retention to chains that the peer which has taken over may be unable to see. */
   private void retireAbandonedChains() {
     if (!hasSearchedStore) {
-      node.repository().chains(Set.of()).stream()
-          .filter(chain -> chain.peer().equals(node.self()))
+      context.repository().chains(Set.of()).stream()
+          .filter(chain -> chain.peer().equals(context.self()))
           .forEach(chain -> handedOver.add(chain.collection()));
       hasSearchedStore = true;
     }
     for (var collection : List.copyOf(handedOver)) {
       var peer = claims.get(collection);
-      if (peer == null || peer.equals(node.self()) || !retireAbandonedChains(collection, peer)) {
+      if (peer == null || peer.equals(context.self()) || !retireAbandonedChains(collection, peer)) {
         handedOver.remove(collection);
       }
     }
@@ -218,10 +219,11 @@ final class Archivers {
   /** Returns true if the collection has to be visited again. */
   private boolean retireAbandonedChains(UUID collection, PeerId archiver) {
     boolean hasMore = false;
-    for (var chain : node.repository().chainsOf(collection)) {
-      if (chain.peer().equals(node.self())) {
+    for (var chain : context.repository().chainsOf(collection)) {
+      if (chain.peer().equals(context.self())) {
         var isShared =
-            node.peers()
+            context
+                .peers()
                 .ask(
                     archiver,
                     ArchiveCalls.HAS_CHAIN,
@@ -229,11 +231,12 @@ final class Archivers {
                 .handle((has, _) -> Optional.ofNullable(has))
                 .join();
         hasMore |= !isShared.orElse(false);
-        if (!isShared.orElse(true) && !node.isBeingRestored(collection)) {
-          new ChainExpirer(node).retire(chain, "a peer with another store took over");
-          node.repository()
+        if (!isShared.orElse(true) && !context.isBeingRestored(collection)) {
+          new ChainExpirer(context).retire(chain, "a peer with another store took over");
+          context
+              .repository()
               .find(collection, chain.id())
-              .ifPresent(new ChainInspector(node)::inspect);
+              .ifPresent(new ChainInspector(context)::inspect);
         }
       }
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the bases of an open chain when they are due. Methods block; one thread calls them. */
 final class BaseTaker {
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final OpenChain chain;
 
   /** The last base that it took, and the writer's count of bytes that this includes. */
@@ -26,8 +26,8 @@ final class BaseTaker {
       CollectionEntry entry,
       ArchivePolicy.Backlog backlog) {}
 
-  BaseTaker(ArchiveContext node, OpenChain chain) {
-    this.node = node;
+  BaseTaker(ArchiveContext context, OpenChain chain) {
+    this.context = context;
     this.chain = chain;
   }
 
@@ -53,9 +53,10 @@ final class BaseTaker {
 
   private boolean isOutdated(Chain stored, ChainWriter.Checkpoint checkpoint) {
     var base = stored.bases().getLast();
-    long now = node.nowMillis();
-    return node.policy().needsBase(stored, backlog(base, checkpoint), now)
-        || node.lastVacuum(stored.collection())
+    long now = context.nowMillis();
+    return context.policy().needsBase(stored, backlog(base, checkpoint), now)
+        || context
+            .lastVacuum(stored.collection())
             .filter(vacuum -> ArchivePolicy.precedes(base, vacuum, now))
             .isPresent();
   }
@@ -73,7 +74,7 @@ final class BaseTaker {
     var entry = checkpoint.entry();
     if (known == null || !known.entry().equals(entry)) {
       var definition =
-          known == null ? node.backups().definitionIn(base.backup()) : known.definition();
+          known == null ? context.backups().definitionIn(base.backup()) : known.definition();
       var backlog =
           definition
               .map(old -> ArchivePolicy.Backlog.between(old, Content.of(entry, List.of())))
@@ -91,17 +92,18 @@ final class BaseTaker {
     var checkpoint = chain.writer().checkpoint().orElseThrow();
     if (!BaseCheck.isSettled(checkpoint.entry())
         // Otherwise a successor may have continued from before the checkpoint.
-        || node.confirmClaim(chain.stored().collection()).isEmpty()) {
+        || context.confirmClaim(chain.stored().collection()).isEmpty()) {
       return false;
     }
-    node.repository().requireRoom(0);
-    long correctionMillis = node.nowMillis() - node.clock().millis();
+    context.repository().requireRoom(0);
+    long correctionMillis = context.nowMillis() - context.clock().millis();
     var backup =
-        node.backups()
+        context
+            .backups()
             .createBase(
                 checkpoint.entry(),
-                new BaseCheck(node.catalog(), checkpoint)::require,
-                node.repository()::requireRoom);
+                new BaseCheck(context.catalog(), checkpoint)::require,
+                context.repository()::requireRoom);
     var origin = Objects.requireNonNull(backup.origin());
     var base =
         new Chain.Base(

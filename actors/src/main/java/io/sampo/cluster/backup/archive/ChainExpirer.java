@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Deletes what the retention no longer needs. Methods block. */
-record ChainExpirer(ArchiveContext node) {
+record ChainExpirer(ArchiveContext context) {
   private static final Logger LOG = LoggerFactory.getLogger(ChainExpirer.class);
 
   /** The retention of a damaged chain whose collection no longer has one. */
@@ -22,7 +22,7 @@ record ChainExpirer(ArchiveContext node) {
 
   /** Returns true if {@link #trim} has something to do. Does not block. */
   boolean needsTrim(Chain open) {
-    long now = node.nowMillis();
+    long now = context.nowMillis();
     return open.bases().isEmpty()
         ? open.startedMillis() < ArchivePolicy.horizon(open, now)
         : !ArchivePolicy.trim(open, now).equals(open);
@@ -31,13 +31,13 @@ record ChainExpirer(ArchiveContext node) {
   /** Returns what is to be kept of the open chain. */
   Chain trim(Chain stored) {
     var chain = withCurrentRetention(stored);
-    long now = node.nowMillis();
+    long now = context.nowMillis();
     if (!chain.bases().isEmpty()) {
       return ArchivePolicy.trim(chain, now);
     }
     // Base backups keep failing, and only the change stream can use the chunks.
     long first = chain.firstChunk();
-    for (var chunks = node.repository().chunks().iterate(chain, first); chunks.hasNext(); ) {
+    for (var chunks = context.repository().chunks().iterate(chain, first); chunks.hasNext(); ) {
       var name = chunks.next().name();
       if (name.completeMillis() >= ArchivePolicy.horizon(chain, now)) {
         break;
@@ -52,23 +52,24 @@ record ChainExpirer(ArchiveContext node) {
    * shortens one that another cluster may count on.
    */
   private Chain withCurrentRetention(Chain chain) {
-    return node.retentionOf(chain.collection())
-        .filter(retention -> retention.toSeconds() > chain.retainSec() || !node.isForeign(chain))
+    return context
+        .retentionOf(chain.collection())
+        .filter(retention -> retention.toSeconds() > chain.retainSec() || !context.isForeign(chain))
         .map(chain::retainedFor)
         .orElse(chain);
   }
 
   /** Deletes the chunks and backups that a stored chain no longer lists. */
   void removeTrimmed(Chain before, Chain stored) {
-    node.repository().chunks().removeExpired(stored);
+    context.repository().chunks().removeExpired(stored);
     removeUnusedBases(before);
   }
 
   /** Returns true if {@link #retire(Chain, String)} has something to do. Does not block. */
   boolean needsRetiring(Chain stored) {
-    long now = node.nowMillis();
+    long now = context.nowMillis();
     if (stored.end() == null) {
-      return !node.isForeign(stored) || now - stored.aliveMillis() > ABANDONED_AFTER.toMillis();
+      return !context.isForeign(stored) || now - stored.aliveMillis() > ABANDONED_AFTER.toMillis();
     }
     var chain = withCurrentRetention(stored);
     return ArchivePolicy.isExpired(chain, now) || !ArchivePolicy.trim(chain, now).equals(stored);
@@ -80,23 +81,25 @@ record ChainExpirer(ArchiveContext node) {
       return;
     }
     var chain = withCurrentRetention(stored);
-    long now = node.nowMillis();
+    long now = context.nowMillis();
     if (chain.end() == null) {
-      node.repository()
-          .update(stored, chain.ended(now, node.isForeign(chain) ? "its writer is gone" : reason));
+      context
+          .repository()
+          .update(
+              stored, chain.ended(now, context.isForeign(chain) ? "its writer is gone" : reason));
     } else if (ArchivePolicy.isExpired(chain, now)) {
       remove(chain);
     } else {
       var trimmed = ArchivePolicy.trim(chain, now);
-      node.repository().update(stored, trimmed);
+      context.repository().update(stored, trimmed);
       removeTrimmed(stored, trimmed);
     }
   }
 
   /** Returns true once an operator has had the time of the retention to replace the file. */
   boolean isExpired(ArchiveRepository.Descriptor damaged) {
-    var age = Duration.between(damaged.file().written(), Instant.ofEpochMilli(node.nowMillis()));
-    return age.compareTo(node.retentionOf(damaged.collection()).orElse(DAMAGED_RETENTION)) > 0;
+    var age = Duration.between(damaged.file().written(), Instant.ofEpochMilli(context.nowMillis()));
+    return age.compareTo(context.retentionOf(damaged.collection()).orElse(DAMAGED_RETENTION)) > 0;
   }
 
   void remove(ArchiveRepository.Descriptor damaged) {
@@ -107,7 +110,7 @@ record ChainExpirer(ArchiveContext node) {
             collection,
             damaged.chain(),
             collection.toString(),
-            node.self(),
+            context.self(),
             0,
             0,
             0,
@@ -118,9 +121,9 @@ record ChainExpirer(ArchiveContext node) {
   /** First takes the range away, so that a crash leaves no range that cannot be restored. */
   void remove(Chain chain) {
     var emptied = chain.retaining(chain.firstChunk(), List.of());
-    node.repository().write(emptied);
+    context.repository().write(emptied);
     removeUnusedBases(chain);
-    node.repository().remove(emptied);
+    context.repository().remove(emptied);
     LOG.info("Deleted an archived range of collection {}", chain.name());
   }
 
@@ -130,12 +133,13 @@ record ChainExpirer(ArchiveContext node) {
    * a copy of this cluster may be about to list a new one.
    */
   private void removeUnusedBases(Chain before) {
-    var all = node.backups().basesOf(before.collection());
-    var listing = node.repository().list(before.collection());
+    var all = context.backups().basesOf(before.collection());
+    var listing = context.repository().list(before.collection());
     boolean isShared =
-        listing.chains().stream().anyMatch(chain -> chain.end() == null && node.isForeign(chain));
+        listing.chains().stream()
+            .anyMatch(chain -> chain.end() == null && context.isForeign(chain));
     var settled =
-        isShared ? Instant.ofEpochMilli(node.nowMillis()).minus(MAX_UNLISTED_AGE) : Instant.MAX;
+        isShared ? Instant.ofEpochMilli(context.nowMillis()).minus(MAX_UNLISTED_AGE) : Instant.MAX;
     var unused = new HashSet<String>();
     before.bases().forEach(base -> unused.add(base.backup()));
     all.forEach(
@@ -147,6 +151,6 @@ record ChainExpirer(ArchiveContext node) {
           }
         });
     unused.removeAll(listing.bases());
-    node.backups().deleteBases(unused);
+    context.backups().deleteBases(unused);
   }
 }

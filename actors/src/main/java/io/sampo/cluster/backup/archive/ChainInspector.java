@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds the missing and damaged files of chains, and records them there. Methods block. */
-record ChainInspector(ArchiveContext node) {
+record ChainInspector(ArchiveContext context) {
   /** The chunks that a verification holds in memory. */
   private static final long BATCH_BYTES = 8L << 20;
 
@@ -18,14 +18,15 @@ record ChainInspector(ArchiveContext node) {
    * @param last the last chunk that is known to have been stored
    */
   List<Chain.Base> examine(Chain chain, Optional<ChunkName> last) {
-    long period = ArchivePolicy.period(node.nowMillis());
+    long period = ArchivePolicy.period(context.nowMillis());
     var bases =
         chain.bases().stream()
             .map(
                 base ->
-                    base.with(node.backups().damageOf(base.backup(), period).orElse(null), null))
+                    base.with(context.backups().damageOf(base.backup(), period).orElse(null), null))
             .toList();
-    var holes = node.repository().chunks().holes(chain.retaining(chain.firstChunk(), bases), last);
+    var holes =
+        context.repository().chunks().holes(chain.retaining(chain.firstChunk(), bases), last);
     return bases.stream()
         .map(base -> base.damage() == null ? base.with(null, holes.apply(base).orElse(null)) : base)
         .toList();
@@ -33,20 +34,21 @@ record ChainInspector(ArchiveContext node) {
 
   /** Inspects a chain that this peer is not appending to. Returns true if that has changed it. */
   boolean inspect(Chain chain) {
-    var inspected = chain.inspected(examine(chain, chain.lastChunk()), node.nowMillis());
+    var inspected = chain.inspected(examine(chain, chain.lastChunk()), context.nowMillis());
     if (!inspected.equals(chain)) {
-      node.repository().update(chain, inspected);
+      context.repository().update(chain, inspected);
     }
     return !inspected.equals(chain);
   }
 
   /** Returns true if the state of a base differs from what the chain records. */
   boolean hasOutdatedBase(Chain chain) {
-    long period = ArchivePolicy.period(node.nowMillis());
+    long period = ArchivePolicy.period(context.nowMillis());
     return chain.bases().stream()
         .anyMatch(
             base ->
-                !node.backups()
+                !context
+                    .backups()
                     .damageOf(base.backup(), period)
                     .equals(Optional.ofNullable(base.damage())));
   }
@@ -58,7 +60,7 @@ record ChainInspector(ArchiveContext node) {
    */
   VerifiedContent verify(Chain chain, Chain.Base base, long storedMillis) {
     long until = chain.supersededMillis(base);
-    var line = node.repository().chunks().line(chain, base.chunk(), until);
+    var line = context.repository().chunks().line(chain, base.chunk(), until);
     var batch = new ArrayList<StoredChunk>();
     long bytes = 0;
     for (var chunk : line.chunks()) {
@@ -67,8 +69,8 @@ record ChainInspector(ArchiveContext node) {
       if (batch.size() == ArchiveRepository.MAX_CONCURRENT_READS
           || batch.stream().mapToLong(StoredChunk::sizeBytes).sum() >= BATCH_BYTES
           || chunk.equals(line.chunks().getLast())) {
-        try (var reserved = node.repository().memory().open(MemoryBudget.Use.REQUEST)) {
-          node.repository().chunks().read(batch, reserved);
+        try (var reserved = context.repository().memory().open(MemoryBudget.Use.REQUEST)) {
+          context.repository().chunks().read(batch, reserved);
         }
         batch.clear();
       }

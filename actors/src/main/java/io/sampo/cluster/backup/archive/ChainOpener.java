@@ -22,7 +22,7 @@ final class ChainOpener {
 
   private static final String LOST_CHUNK = "the last chunk is missing or damaged";
 
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final UUID collection;
   private final DefinitionLog definitions;
   private final BooleanSupplier isClosed;
@@ -34,8 +34,11 @@ final class ChainOpener {
   private Chain.@Nullable Incident incident;
 
   ChainOpener(
-      ArchiveContext node, UUID collection, DefinitionLog definitions, BooleanSupplier isClosed) {
-    this.node = node;
+      ArchiveContext context,
+      UUID collection,
+      DefinitionLog definitions,
+      BooleanSupplier isClosed) {
+    this.context = context;
     this.collection = collection;
     this.definitions = definitions;
     this.isClosed = isClosed;
@@ -48,7 +51,7 @@ final class ChainOpener {
    */
   OpenChain open(CollectionEntry entry, long term) {
     var retention = entry.config().settings().changeRetention().orElseThrow();
-    var chains = node.repository().chainsOf(collection);
+    var chains = context.repository().chainsOf(collection);
     var session = begin(chains, term);
     var chain =
         chains.stream()
@@ -64,10 +67,10 @@ final class ChainOpener {
   private ArchiveSession begin(List<Chain> chains, long term) {
     if (hasRival(chains)) {
       // A former archiver may have committed that session after this peer's last confirmation.
-      node.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
+      context.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
     }
     boolean hasParted = hasRival(chains);
-    var known = node.session(collection).orElse(null);
+    var known = context.session(collection).orElse(null);
     if (hasParted) {
       report(FOREIGN_WRITER);
     } else if (known != null && known.equals(pending)) {
@@ -75,7 +78,9 @@ final class ChainOpener {
     }
     return commit(
         new ArchiveSession(
-            known == null || hasParted ? node.ids().get() : known.owner(), node.ids().get(), term));
+            known == null || hasParted ? context.ids().get() : known.owner(),
+            context.ids().get(),
+            term));
   }
 
   /**
@@ -83,7 +88,7 @@ final class ChainOpener {
    * one when an archive expires, of which the store of another peer may still have ended chains.
    */
   private boolean hasRival(List<Chain> chains) {
-    var known = node.session(collection).orElse(null);
+    var known = context.session(collection).orElse(null);
     return chains.stream()
         .anyMatch(
             chain ->
@@ -93,39 +98,42 @@ final class ChainOpener {
   }
 
   private ArchiveSession commit(ArchiveSession session) {
-    node.commit(ArchiveClaims.begin(collection, session));
+    context.commit(ArchiveClaims.begin(collection, session));
     pending = session;
     return session;
   }
 
   private void report(String description) {
     LOG.warn("Archive {} needs a new range, because {}", collection, description);
-    incident = new Chain.Incident(node.nowMillis(), description);
+    incident = new Chain.Incident(context.nowMillis(), description);
   }
 
   private Optional<OpenChain> resume(Chain last, ArchiveSession session, Duration retention) {
-    var taken = last.retainedFor(retention).writtenBy(node.self(), session, node.nowMillis());
-    var writer = ChainWriter.resume(node, definitions, last, session.term(), node::isUpgraded);
+    var taken = last.retainedFor(retention).writtenBy(context.self(), session, context.nowMillis());
+    var writer =
+        ChainWriter.resume(context, definitions, last, session.term(), context::isUpgraded);
     // A chain without a base may have failed before its first chunk.
     if (writer.isEmpty() && !last.bases().isEmpty()) {
       report(LOST_CHUNK);
     }
-    node.repository()
+    context
+        .repository()
         .update(
-            last, writer.isPresent() ? taken : taken.ended(node.nowMillis(), "gap: " + LOST_CHUNK));
-    return writer.map(resumed -> new OpenChain(node, resumed, taken, isClosed));
+            last,
+            writer.isPresent() ? taken : taken.ended(context.nowMillis(), "gap: " + LOST_CHUNK));
+    return writer.map(resumed -> new OpenChain(context, resumed, taken, isClosed));
   }
 
   private OpenChain start(CollectionEntry entry, ArchiveSession session, Duration retention) {
-    node.repository().requireRoom(0);
-    long now = node.nowMillis();
+    context.repository().requireRoom(0);
+    long now = context.nowMillis();
     var chain =
         new Chain(
             Chain.FORMAT,
             collection,
-            node.ids().get(),
+            context.ids().get(),
             entry.name(),
-            node.self(),
+            context.self(),
             retention.toSeconds(),
             now,
             0,
@@ -134,9 +142,10 @@ final class ChainOpener {
             session,
             now,
             incident);
-    var writer = ChainWriter.start(node, definitions, chain, session.term(), node::isUpgraded);
+    var writer =
+        ChainWriter.start(context, definitions, chain, session.term(), context::isUpgraded);
     incident = null;
-    return new OpenChain(node, writer, chain, isClosed);
+    return new OpenChain(context, writer, chain, isClosed);
   }
 
   /**
@@ -145,17 +154,18 @@ final class ChainOpener {
    * the claim, because only then does it know all sessions of its cluster.
    */
   void leave(OpenChain chain, Chain rival) {
-    long term = node.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
+    long term = context.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
     var other = rival.session();
-    if (other == null || node.session(collection).filter(own -> own.continues(other)).isPresent()) {
+    if (other == null
+        || context.session(collection).filter(own -> own.continues(other)).isPresent()) {
       return;
     }
-    var parted = new ArchiveSession(node.ids().get(), node.ids().get(), term);
+    var parted = new ArchiveSession(context.ids().get(), context.ids().get(), term);
     // Otherwise the other writer has noticed first, and has ended the chain at its own chunk.
     if (!rival.isForeignTo(chain.session())) {
       chain.writer().seal();
-      var ended = chain.stored().writtenBy(node.self(), parted, node.nowMillis());
-      node.repository().update(rival, ended.ended(chain.endHere("gap: " + FOREIGN_WRITER)));
+      var ended = chain.stored().writtenBy(context.self(), parted, context.nowMillis());
+      context.repository().update(rival, ended.ended(chain.endHere("gap: " + FOREIGN_WRITER)));
     }
     commit(parted);
     report(FOREIGN_WRITER);

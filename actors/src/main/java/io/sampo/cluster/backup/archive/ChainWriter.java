@@ -48,7 +48,7 @@ final class ChainWriter {
    */
   record Checkpoint(FeedCursor cursor, long chunk, CollectionEntry entry, long bytes) {}
 
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final DefinitionLog definitions;
 
   /** The chain as it was opened. Its bases and its end may have changed since. */
@@ -75,14 +75,14 @@ final class ChainWriter {
   private final BooleanSupplier linksChunks;
 
   private ChainWriter(
-      ArchiveContext node,
+      ArchiveContext context,
       DefinitionLog definitions,
       Chain chain,
       long term,
       BooleanSupplier linksChunks,
       FeedCursor cursor,
       ChunkName last) {
-    this.node = node;
+    this.context = context;
     this.definitions = definitions;
     this.chain = chain;
     this.term = term;
@@ -95,44 +95,45 @@ final class ChainWriter {
 
   /** Stores a new chain, which begins after the operations that the collection has now. */
   static ChainWriter start(
-      ArchiveContext node,
+      ArchiveContext context,
       DefinitionLog definitions,
       Chain chain,
       long term,
       BooleanSupplier linksChunks) {
     definitions.restart();
-    var head = node.feed().head(chain.collection(), null);
-    node.repository().write(chain);
+    var head = context.feed().head(chain.collection(), null);
+    context.repository().write(chain);
     try (var buffer = new ChunkBuffer()) {
       var first = new Chunk(head.encode(), List.of(), List.of());
       var stored =
-          node.repository()
+          context
+              .repository()
               .chunks()
               .add(
                   chain,
                   first,
                   sum -> first.name(0, term, chain.startedMillis(), sum, null),
                   buffer);
-      return new ChainWriter(node, definitions, chain, term, linksChunks, head, stored.name());
+      return new ChainWriter(context, definitions, chain, term, linksChunks, head, stored.name());
     }
   }
 
   /** Continues after the last chunk of the latest writer, unless that is missing or damaged. */
   static Optional<ChainWriter> resume(
-      ArchiveContext node,
+      ArchiveContext context,
       DefinitionLog definitions,
       Chain chain,
       long term,
       BooleanSupplier linksChunks) {
-    var chunks = node.repository().chunks().recent(chain);
+    var chunks = context.repository().chunks().recent(chain);
     if (chunks.isEmpty()) {
       return Optional.empty();
     }
     var last = Collections.max(chunks, StoredChunk.BY_WRITER);
     try {
-      var cursor = FeedCursor.decode(node.repository().chunks().readHeader(last).cursor());
+      var cursor = FeedCursor.decode(context.repository().chunks().readHeader(last).cursor());
       var writer =
-          new ChainWriter(node, definitions, chain, term, linksChunks, cursor, last.name());
+          new ChainWriter(context, definitions, chain, term, linksChunks, cursor, last.name());
       writer.bytes =
           chunks.stream()
               .filter(one -> one.name().number() > chain.recentChunk())
@@ -223,7 +224,8 @@ final class ChainWriter {
     long number = last.number() + 1;
     var parent = linksChunks.getAsBoolean() ? Integer.valueOf(last.id()) : null;
     var stored =
-        node.repository()
+        context
+            .repository()
             .chunks()
             .add(chain, next, sum -> next.name(number, term, complete, sum, parent), buffer);
     last = stored.name();
@@ -246,14 +248,14 @@ final class ChainWriter {
     }
 
     Optional<String> run(BooleanSupplier confirm) {
-      long started = node.nowMillis();
+      long started = context.nowMillis();
       // A peer that is cut off does not know which shards there are, or which replicas are in sync.
       boolean isConfirmed = confirm.getAsBoolean();
       known = definitions.pending();
-      var goal = node.feed().end(next); // writes may never pause
+      var goal = context.feed().end(next); // writes may never pause
       int pauses = 0;
       while (true) {
-        switch (node.feed().read(next, CHUNK_BYTES - pendingBytes, Duration.ZERO)) {
+        switch (context.feed().read(next, CHUNK_BYTES - pendingBytes, Duration.ZERO)) {
           case Gap gap -> {
             return Optional.of("gap in shard %s: %s".formatted(gap.log().shard(), gap.reason()));
           }
@@ -278,7 +280,7 @@ final class ChainWriter {
             }
             if (isDrained) {
               pauses++;
-              node.scheduler().pause(PAUSE).join();
+              context.scheduler().pause(PAUSE).join();
             }
           }
         }
@@ -300,7 +302,7 @@ final class ChainWriter {
               .filter(version -> version.entry().key(key).isEmpty())
               .mapToLong(DefinitionLog.Version::sinceMillis)
               .findFirst()
-              .orElseGet(node::nowMillis);
+              .orElseGet(context::nowMillis);
       return deleted - completeMillis <= MAX_DELETION_MILLIS;
     }
 

@@ -32,7 +32,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
 
   private static final Duration FLUSH_PAUSE = Duration.ofMillis(50);
 
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final UUID collection;
   private final Semaphore permits;
   private final Runnable followCatalog;
@@ -65,23 +65,23 @@ final class CollectionArchiver implements ClaimedJob.Worker {
    * @param followCatalog calls {@link #changed} now for any change that it has not been told
    */
   CollectionArchiver(
-      ArchiveContext node, UUID collection, Semaphore permits, Runnable followCatalog) {
-    this.node = node;
+      ArchiveContext context, UUID collection, Semaphore permits, Runnable followCatalog) {
+    this.context = context;
     this.collection = collection;
     this.permits = permits;
     this.followCatalog = followCatalog;
-    opener = new ChainOpener(node, collection, definitions, () -> isClosed);
-    watch = new ArchiveWatch(node, collection, () -> Optional.ofNullable(open));
+    opener = new ChainOpener(context, collection, definitions, () -> isClosed);
+    watch = new ArchiveWatch(context, collection, () -> Optional.ofNullable(open));
     retention =
         new ArchiveRetention(
-            node, collection, () -> Optional.ofNullable(open), watch, this::releaseClaim);
-    rounds = node.repeat(node.interval(), () -> archive(false), this::warn);
-    upkeep = node.repeat(node.policy().minBaseAge(), this::maintain, this::warn);
-    inspections = node.repeat(node.policy().minBaseAge(), this::inspectIfDue, this::warn);
-    var runner = new VacuumRunner(node, collection);
-    vacuums = node.repeat(node.policy().upkeepPause(), () -> vacuumIfDue(runner), this::warn);
-    coveredMillis = node.nowMillis();
-    var state = node.catalog().state();
+            context, collection, () -> Optional.ofNullable(open), watch, this::releaseClaim);
+    rounds = context.repeat(context.interval(), () -> archive(false), this::warn);
+    upkeep = context.repeat(context.policy().minBaseAge(), this::maintain, this::warn);
+    inspections = context.repeat(context.policy().minBaseAge(), this::inspectIfDue, this::warn);
+    var runner = new VacuumRunner(context, collection);
+    vacuums = context.repeat(context.policy().upkeepPause(), () -> vacuumIfDue(runner), this::warn);
+    coveredMillis = context.nowMillis();
+    var state = context.catalog().state();
     state
         .collection(collection)
         .filter(ArchiveClaims::isArchived)
@@ -92,7 +92,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   }
 
   private void warn(String error) {
-    node.archived(collection)
+    context
+        .archived(collection)
         .ifPresentOrElse(
             entry -> LOG.warn("Cannot archive collection {} now: {}", entry.name(), error),
             () -> LOG.warn("Cannot expire archive {} now: {}", collection, error));
@@ -114,7 +115,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   void changed(CollectionChange change, List<Long> announced) {
     var after = change.after();
     if (after != null) {
-      definitions.add(node.nowMillis(), after, announced);
+      definitions.add(context.nowMillis(), after, announced);
     }
     // A crash before the next round would leave the order of several changes unknown.
     if (change.affects(CollectionEntry::config)
@@ -139,13 +140,13 @@ final class CollectionArchiver implements ClaimedJob.Worker {
    * a replica that is still starting, such as that of a new shard key. Blocks.
    */
   void flushUntil(long millis) {
-    boolean isPast = millis <= node.nowMillis();
-    long startNanos = node.scheduler().nanoTime();
+    boolean isPast = millis <= context.nowMillis();
+    long startNanos = context.scheduler().nanoTime();
     flush();
     while (isPast
         && lacks(millis)
-        && node.scheduler().nanoTime() - startNanos < FLUSH_PATIENCE.toNanos()) {
-      node.scheduler().pause(FLUSH_PAUSE).join();
+        && context.scheduler().nanoTime() - startNanos < FLUSH_PATIENCE.toNanos()) {
+      context.scheduler().pause(FLUSH_PAUSE).join();
       flush();
     }
   }
@@ -163,14 +164,14 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   }
 
   private void inspectIfDue() {
-    if (!isClosed && node.members().isUpToDate()) {
+    if (!isClosed && context.members().isUpToDate()) {
       watch.inspectIfDue();
     }
   }
 
   private void vacuumIfDue(VacuumRunner runner) {
     var chain = open;
-    if (!isClosed && chain != null && node.members().isUpToDate()) {
+    if (!isClosed && chain != null && context.members().isUpToDate()) {
       runner.runIfDue(chain.stored());
     }
   }
@@ -190,14 +191,14 @@ final class CollectionArchiver implements ClaimedJob.Worker {
 
   /** Returns false if it has left the chain to another writer. */
   private boolean round(boolean seals) {
-    var state = node.catalog().state();
+    var state = context.catalog().state();
     var entry = state.collection(collection).orElse(null);
     var chain = open;
     if (entry == null || !ArchiveClaims.isArchived(entry)) {
       if (chain != null && entry != null) {
         appendLast(chain, entry);
       }
-      return chain == null || end(chain, node.reasonOfEnd(collection));
+      return chain == null || end(chain, context.reasonOfEnd(collection));
     }
     if (chain == null) {
       chain = tryOpen(entry);
@@ -230,14 +231,14 @@ final class CollectionArchiver implements ClaimedJob.Worker {
 
   private @Nullable OpenChain tryOpen(CollectionEntry entry) {
     var term =
-        node.members().isUpToDate() && RestoreRules.unfinished(entry).isEmpty()
-            ? node.confirmClaim(collection)
+        context.members().isUpToDate() && RestoreRules.unfinished(entry).isEmpty()
+            ? context.confirmClaim(collection)
             : OptionalLong.empty();
     if (term.isEmpty()) {
       return null;
     }
     if (definitions.pending().isEmpty()) {
-      definitions.add(node.nowMillis(), entry);
+      definitions.add(context.nowMillis(), entry);
     }
     var chain = opener.open(entry, term.getAsLong());
     open = chain;
@@ -245,7 +246,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   }
 
   private boolean confirm() {
-    boolean isClaimed = node.confirmClaim(collection).isPresent();
+    boolean isClaimed = context.confirmClaim(collection).isPresent();
     followCatalog.run(); // a new state is visible before its listeners have run
     return isClaimed;
   }
@@ -287,7 +288,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   }
 
   private void maintain() {
-    if (isClosed || !node.members().isUpToDate()) {
+    if (isClosed || !context.members().isUpToDate()) {
       return;
     }
     try {
@@ -304,8 +305,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   /** Excludes rounds, because a chain whose session is deleted looks like that of a copy. */
   private void releaseClaim() {
     synchronized (roundLock) {
-      if (open == null && node.archived(collection).isEmpty()) {
-        ArchiveClaims.release(collection).forEach(node::commit);
+      if (open == null && context.archived(collection).isEmpty()) {
+        ArchiveClaims.release(collection).forEach(context::commit);
       }
     }
   }
@@ -313,15 +314,17 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   /** A former archiver's commit may have come late. A successor would take this one for a copy. */
   private void repairSession(OpenChain chain) {
     var own = chain.session();
-    if (node.session(collection)
+    if (context
+        .session(collection)
         .filter(other -> !other.equals(own) && other.term() <= own.term())
         .isPresent()) {
-      node.commit(ArchiveClaims.begin(collection, own));
+      context.commit(ArchiveClaims.begin(collection, own));
     }
   }
 
   private void takeBaseIfDue(OpenChain chain) {
-    var taker = bases != null && bases.chain().equals(chain) ? bases : new BaseTaker(node, chain);
+    var taker =
+        bases != null && bases.chain().equals(chain) ? bases : new BaseTaker(context, chain);
     bases = taker;
     if (taker.isDue()) {
       synchronized (roundLock) {
@@ -367,9 +370,9 @@ final class CollectionArchiver implements ClaimedJob.Worker {
         chain == null ? 0 : chain.writer().lastChunk().completeMillis(),
         new ArchiverStatus(
             entry.name(),
-            node.self(),
-            Math.max(0, node.nowMillis() - newest),
-            node.interval().toMillis(),
+            context.self(),
+            Math.max(0, context.nowMillis() - newest),
+            context.interval().toMillis(),
             error.orElse(null),
             damage.orElse(null)));
   }

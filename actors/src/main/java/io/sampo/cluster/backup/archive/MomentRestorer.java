@@ -18,17 +18,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the range with a requested moment, and has a peer whose store has it restore that. */
-record MomentRestorer(ArchiveContext node, ArchiveLister lister, ArchiverClient client) {
+record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClient client) {
   /** How long a restore waits for the writes up to its moment. */
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
 
   CompletionStage<Restored> restore(@Nullable String source, String at, String name) {
     var moment = moment(at);
     requireNew(name);
-    return node.async(() -> select(source, moment, name))
+    return context
+        .async(() -> select(source, moment, name))
         .thenCompose(
             selected ->
-                node.peers()
+                context
+                    .peers()
                     .ask(selected.range().peer(), ArchiveCalls.RESTORE_MOMENT, selected.request())
                     .thenApply(
                         _ ->
@@ -40,7 +42,7 @@ record MomentRestorer(ArchiveContext node, ArchiveLister lister, ArchiverClient 
 
   /** Returns empty for the latest moment. */
   private OptionalLong moment(String text) {
-    var now = Instant.ofEpochMilli(node.nowMillis());
+    var now = Instant.ofEpochMilli(context.nowMillis());
     return switch (MomentParser.parse(text, now, ZoneId.systemDefault())) {
       case Moment.Latest() -> OptionalLong.empty();
       case Moment.At(var time) -> OptionalLong.of(time.toEpochMilli());
@@ -58,7 +60,7 @@ record MomentRestorer(ArchiveContext node, ArchiveLister lister, ArchiverClient 
   }
 
   private void requireNew(String name) {
-    var state = node.catalog().state();
+    var state = context.catalog().state();
     if (state.resolve(name).isPresent()) {
       throw new RejectedException(
           new Rejection.AlreadyExists(
@@ -77,7 +79,7 @@ record MomentRestorer(ArchiveContext node, ArchiveLister lister, ArchiverClient 
     var index = all.only(name);
     // Even a listed moment needs that, because it may be from a copy that has taken the chain.
     var own = index.ranges().stream().map(StoredRange::collection).distinct();
-    for (var entry : own.flatMap(collection -> node.archived(collection).stream()).toList()) {
+    for (var entry : own.flatMap(collection -> context.archived(collection).stream()).toList()) {
       client.flush(entry, moment.orElse(0), FLUSH_TIMEOUT).join();
       index = lister.index(List.of()).only(name);
     }
@@ -92,6 +94,6 @@ record MomentRestorer(ArchiveContext node, ArchiveLister lister, ArchiverClient 
   private String resolve(String name, OptionalLong moment, ArchiveIndex all) {
     return moment.isPresent() && all.covers(name, moment.getAsLong())
         ? name
-        : node.catalog().state().aliases().getOrDefault(name, name);
+        : context.catalog().state().aliases().getOrDefault(name, name);
   }
 }

@@ -16,7 +16,7 @@ final class OpenChain {
   /** A conditional write fails only if another writer is at work, or after its own repetition. */
   private static final int MAX_ATTEMPTS = 3;
 
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final ChainWriter writer;
   private final BooleanSupplier isClosed;
 
@@ -26,8 +26,8 @@ final class OpenChain {
   /** The store's tag of a descriptor that equals {@link #stored}. */
   private @Nullable String tag;
 
-  OpenChain(ArchiveContext node, ChainWriter writer, Chain stored, BooleanSupplier isClosed) {
-    this.node = node;
+  OpenChain(ArchiveContext context, ChainWriter writer, Chain stored, BooleanSupplier isClosed) {
+    this.context = context;
     this.writer = writer;
     this.stored = stored;
     this.isClosed = isClosed;
@@ -64,9 +64,9 @@ final class OpenChain {
    */
   synchronized boolean tryUpdate(UnaryOperator<Chain> change) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      var seen = node.repository().findDescriptor(stored.collection(), stored.id()).orElse(null);
+      var seen = context.repository().findDescriptor(stored.collection(), stored.id()).orElse(null);
       if (isClosed.getAsBoolean()
-          || (seen == null && node.archived(stored.collection()).isEmpty())) {
+          || (seen == null && context.archived(stored.collection()).isEmpty())) {
         return true; // an archive that is switched off may be deleted
       }
       var found = seen == null ? null : read(seen);
@@ -79,7 +79,7 @@ final class OpenChain {
         changed =
             changed.after(
                 new Chain.Incident(
-                    node.nowMillis(),
+                    context.nowMillis(),
                     "the descriptor of the growing range was missing or damaged"));
       }
       boolean isCurrent = changed.equals(found);
@@ -96,20 +96,20 @@ final class OpenChain {
   private @Nullable Chain read(ArchiveRepository.Descriptor seen) {
     return tag != null && tag.equals(seen.file().tag())
         ? stored
-        : node.repository().readIfValid(seen).orElse(null);
+        : context.repository().readIfValid(seen).orElse(null);
   }
 
   private boolean write(ArchiveRepository.@Nullable Descriptor seen, Chain chain) {
     if (seen != null) {
-      return node.repository().replace(seen, chain);
+      return context.repository().replace(seen, chain);
     }
-    node.repository().write(chain);
+    context.repository().write(chain);
     return true;
   }
 
   /** Returns an end at this writer's last chunk, which hides those of any other. */
   Chain.End endHere(String reason) {
-    return new Chain.End(node.nowMillis(), reason, writer.lastChunk().file());
+    return new Chain.End(context.nowMillis(), reason, writer.lastChunk().file());
   }
 
   /** Returns the newest moment that it restores, if it has a usable base. Does not block. */

@@ -34,29 +34,30 @@ final class VacuumRunner {
   /** A vacuum that has not ended. A retry skips the replicas that are done. */
   private record Attempt(long startedMillis, Set<Replica> done) {}
 
-  private final ArchiveContext node;
+  private final ArchiveContext context;
   private final UUID collection;
   private @Nullable Finding finding;
   private @Nullable Attempt attempt;
 
-  VacuumRunner(ArchiveContext node, UUID collection) {
-    this.node = node;
+  VacuumRunner(ArchiveContext context, UUID collection) {
+    this.context = context;
     this.collection = collection;
   }
 
   void runIfDue(Chain chain) {
     var base = chain.newestBase().orElse(null);
-    var entry = node.archived(collection).filter(this::mayVacuum).orElse(null);
+    var entry = context.archived(collection).filter(this::mayVacuum).orElse(null);
     if (base == null || entry == null || shardsToVacuum(base).isEmpty()) {
       return;
     }
-    long now = node.nowMillis();
-    var last = node.lastVacuum(collection).orElse(null);
+    long now = context.nowMillis();
+    var last = context.lastVacuum(collection).orElse(null);
     if (last == null) {
       commit(new ArchiveClaims.Vacuum(now, 0));
     } else if (!ArchivePolicy.precedes(base, last, now)
-        && node.policy().isVacuumDue(chain, base, last.startedMillis(), now)) {
-      if (attempt == null || node.policy().isVacuumDue(chain, base, attempt.startedMillis(), now)) {
+        && context.policy().isVacuumDue(chain, base, last.startedMillis(), now)) {
+      if (attempt == null
+          || context.policy().isVacuumDue(chain, base, attempt.startedMillis(), now)) {
         requireRoom(base);
         attempt = new Attempt(now, ConcurrentHashMap.newKeySet());
       }
@@ -67,7 +68,7 @@ final class VacuumRunner {
 
   /** A local store links the old files, so rewriting them frees nothing until the base expires. */
   private void requireRoom(Chain.Base base) {
-    if (!node.repository().hasRoom(base.sizeBytes())) {
+    if (!context.repository().hasRoom(base.sizeBytes())) {
       throw new RejectedException(
           new Rejection.InsufficientStorage(
               "deleted data stay in the archive, because the disk of storage.snapshots_path has no"
@@ -79,12 +80,12 @@ final class VacuumRunner {
   private boolean mayVacuum(CollectionEntry entry) {
     return entry.config().optimizers().hasThreads()
         && BaseCheck.isSettled(entry)
-        && node.isUpgraded();
+        && context.isUpgraded();
   }
 
   private List<ShardId> shardsToVacuum(Chain.Base base) {
     if (finding == null || !finding.base().equals(base.backup())) {
-      finding = new Finding(base.backup(), node.backups().shardsWithDeletedData(base.backup()));
+      finding = new Finding(base.backup(), context.backups().shardsWithDeletedData(base.backup()));
     }
     return finding.shards();
   }
@@ -102,7 +103,7 @@ final class VacuumRunner {
     if (!errors.isEmpty()) {
       throw new RejectedException(new Rejection.ShardUnavailable(errors.getFirst()));
     }
-    commit(new ArchiveClaims.Vacuum(current.startedMillis(), node.nowMillis()));
+    commit(new ArchiveClaims.Vacuum(current.startedMillis(), context.nowMillis()));
   }
 
   /** Returns the replicas that a base may copy, without those that are down if others are up. */
@@ -112,13 +113,15 @@ final class VacuumRunner {
             .filter(replica -> replica.getValue().isActive())
             .map(replica -> new Replica(shard, new PeerId(replica.getKey())))
             .toList();
-    var alive = active.stream().filter(replica -> node.members().isAlive(replica.peer())).toList();
+    var alive =
+        active.stream().filter(replica -> context.members().isAlive(replica.peer())).toList();
     return (alive.isEmpty() ? active : alive).stream();
   }
 
   /** Returns the error, if there is one. */
   private Optional<String> vacuum(Replica replica, Set<Replica> done) {
-    return node.peers()
+    return context
+        .peers()
         .ask(
             replica.peer(),
             ArchiveCalls.VACUUM,
@@ -143,8 +146,8 @@ final class VacuumRunner {
 
   /** Hours may have passed, and a key that is set after the claim's release would stay for good. */
   private void commit(ArchiveClaims.Vacuum vacuum) {
-    if (node.archived(collection).isPresent()) {
-      node.commit(ArchiveClaims.setVacuum(collection, vacuum));
+    if (context.archived(collection).isPresent()) {
+      context.commit(ArchiveClaims.setVacuum(collection, vacuum));
     }
   }
 }

@@ -41,7 +41,7 @@ public final class BackupService implements BackupsApi {
     void inspectBases();
   }
 
-  private final LocalBackups.Dependencies node;
+  private final LocalBackups.Dependencies dependencies;
   private final BackupRepository repository;
   private final PeerTasks peers;
   private final LocalBackups local;
@@ -49,21 +49,21 @@ public final class BackupService implements BackupsApi {
   private final RestoreService restores;
 
   public BackupService(
-      LocalBackups.Dependencies node,
+      LocalBackups.Dependencies dependencies,
       LocalBackups local,
       Archives archives,
       RestoreService restores) {
-    this.node = node;
+    this.dependencies = dependencies;
     this.local = local;
     this.archives = archives;
     this.restores = restores;
-    repository = node.repository();
-    peers = node.peers();
+    repository = dependencies.repository();
+    peers = dependencies.peers();
   }
 
   /** Starts serving the operations that are routed to this peer. */
   public void serve() {
-    peers.serveAction(BackupCalls.RESTORE, node.shortTasks(), this::restoreHere);
+    peers.serveAction(BackupCalls.RESTORE, dependencies.shortTasks(), this::restoreHere);
     peers
         .client()
         .serve(BackupCalls.VERIFY, verify -> local.exclusively(() -> verifyHere(verify.backup())));
@@ -122,7 +122,7 @@ public final class BackupService implements BackupsApi {
 
   private void restoreHere(BackupCalls.Restore request) {
     var backup = new RestoreEntry.Source.Backup(request.backup(), request.collections());
-    var source = local.open(node.ids().get(), backup, null, archives::inspectBases);
+    var source = local.open(dependencies.ids().get(), backup, null, archives::inspectBases);
     source.check();
     restores.restore(source);
   }
@@ -177,10 +177,10 @@ public final class BackupService implements BackupsApi {
   @Override
   public BackupSchedules schedules() {
     return new BackupSchedules(
-        node.catalog(),
-        command -> node.commands().execute(command, null),
-        node.clock(),
-        node.ids());
+        dependencies.catalog(),
+        command -> dependencies.commands().execute(command, null),
+        dependencies.clock(),
+        dependencies.ids());
   }
 
   private <Q, R> CompletionStage<R> route(String backup, PeerCall<Q, R> call, Q request) {
@@ -189,6 +189,6 @@ public final class BackupService implements BackupsApi {
   }
 
   private <T> CompletionStage<T> shortTask(Supplier<T> work) {
-    return CompletableFuture.supplyAsync(work, node.shortTasks());
+    return CompletableFuture.supplyAsync(work, dependencies.shortTasks());
   }
 }

@@ -65,7 +65,7 @@ public final class LocalBackups {
       Executor fileTasks,
       Executor longTasks) {}
 
-  private final Dependencies node;
+  private final Dependencies dependencies;
   private final BackupRepository repository;
   private final PeerTasks peers;
   private final BackupSweeper sweeper;
@@ -82,34 +82,34 @@ public final class LocalBackups {
   /** A repeated step of a restore may ask for a shard whose download is still running. */
   private final PerKeyTaskQueue<Path> downloads = new PerKeyTaskQueue<>();
 
-  public LocalBackups(Dependencies node, ReplicaFilePinner pinner) {
-    this.node = node;
-    repository = node.repository();
-    peers = node.peers();
-    sweeper = new BackupSweeper(repository, peers.scheduler(), node.ids());
+  public LocalBackups(Dependencies dependencies, ReplicaFilePinner pinner) {
+    this.dependencies = dependencies;
+    repository = dependencies.repository();
+    peers = dependencies.peers();
+    sweeper = new BackupSweeper(repository, peers.scheduler(), dependencies.ids());
     staging = new BackupStaging(repository, peers, repository.temporary(), repository.memory());
     creator =
         new BackupCreator(
-            node.catalog(),
+            dependencies.catalog(),
             pinner,
             repository,
             sweeper,
             peers,
-            node.clock(),
-            () -> node.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_4));
+            dependencies.clock(),
+            () -> dependencies.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_4));
     bases = new BaseIndex(repository);
   }
 
   /** Starts serving the calls that concern only this peer's store and replicas. */
   public void serve(SoleReplicaFiles files) {
-    var shortTasks = node.shortTasks();
+    var shortTasks = dependencies.shortTasks();
     peers.serve(
         BackupCalls.LIST,
         shortTasks,
         list -> new BackupCalls.Listing(repository.list(list.known())));
     peers.serve(BackupCalls.HAS, shortTasks, has -> repository.find(has.backup()).isPresent());
-    peers.serve(BackupCalls.CATALOG_INDEX, shortTasks, _ -> node.catalog().state().index());
-    peers.serve(BackupCalls.UPLOAD, node.fileTasks(), creator::upload);
+    peers.serve(BackupCalls.CATALOG_INDEX, shortTasks, _ -> dependencies.catalog().state().index());
+    peers.serve(BackupCalls.UPLOAD, dependencies.fileTasks(), creator::upload);
     peers.serve(BackupCalls.READ_CHUNK, shortTasks, staging::read);
     peers.serveAction(
         BackupCalls.DISCARD, shortTasks, discard -> staging.discard(discard.operation()));
@@ -125,17 +125,18 @@ public final class LocalBackups {
         staging.folder(request.shard()),
         () ->
             CompletableFuture.supplyAsync(
-                () -> staging.stage(request.shard(), request.retain()), node.fileTasks()));
+                () -> staging.stage(request.shard(), request.retain()), dependencies.fileTasks()));
   }
 
   private CompletionStage<Boolean> install(BackupCalls.Install request, SoleReplicaFiles files) {
     var target = new ReplicaId(request.collection(), request.target());
     long index = request.catalogIndex();
-    return node.catalog()
+    return dependencies
+        .catalog()
         .await(index, CATALOG_TIMEOUT)
         .thenApplyAsync(
             _ -> files.replace(target, staging.folder(request.shard()), request.keepsKeys(), index),
-            node.shortTasks());
+            dependencies.shortTasks());
   }
 
   CompletionStage<StoredBackup> create(
@@ -163,14 +164,26 @@ public final class LocalBackups {
   public BackupSource open(
       UUID job, RestoreEntry.Source.Backup backup, @Nullable String target, Runnable onDamage) {
     return new BackupSource(
-        job, backup, staging, Optional.of(node.catalog()), node.shortTasks(), target, onDamage);
+        job,
+        backup,
+        staging,
+        Optional.of(dependencies.catalog()),
+        dependencies.shortTasks(),
+        target,
+        onDamage);
   }
 
   /** Opens a whole backup, whose shards are deleted again once they are validated. Blocks. */
   BackupSource openToVerify(String backup, Runnable onDamage) {
     var all = new RestoreEntry.Source.Backup(backup, List.of());
     return new BackupSource(
-        node.ids().get(), all, staging, Optional.empty(), node.shortTasks(), null, onDamage);
+        dependencies.ids().get(),
+        all,
+        staging,
+        Optional.empty(),
+        dependencies.shortTasks(),
+        null,
+        onDamage);
   }
 
   /** Deletes a backup. Call it only within {@link #exclusively}. */
@@ -249,7 +262,7 @@ public final class LocalBackups {
   }
 
   Stream<RestoreEntry> restoresOf(String backup) {
-    return node.catalog().state().collections().values().stream()
+    return dependencies.catalog().state().collections().values().stream()
         .flatMap(entry -> Stream.ofNullable(entry.restore()))
         .filter(
             restore ->
@@ -259,7 +272,8 @@ public final class LocalBackups {
 
   /** Finds a live peer whose store has the backup. */
   public CompletionStage<Optional<PeerId>> find(String backup) {
-    return CompletableFuture.supplyAsync(() -> Optional.of(locate(backup)), node.shortTasks())
+    return CompletableFuture.supplyAsync(
+            () -> Optional.of(locate(backup)), dependencies.shortTasks())
         .exceptionally(_ -> Optional.empty());
   }
 
@@ -284,7 +298,7 @@ public final class LocalBackups {
   }
 
   <T> CompletionStage<T> exclusively(Supplier<T> work) {
-    return turns.take(this, () -> CompletableFuture.supplyAsync(work, node.longTasks()));
+    return turns.take(this, () -> CompletableFuture.supplyAsync(work, dependencies.longTasks()));
   }
 
   CompletionStage<Boolean> runExclusively(Runnable work) {

@@ -37,7 +37,7 @@ public final class LocalForkReplicas {
   /** The size of one batch of operations from another peer's WAL. */
   private static final long BATCH_BYTES = 8L << 20;
 
-  private final RestoreService.Dependencies node;
+  private final RestoreService.Dependencies dependencies;
   private final SoleReplicaFiles files;
   private final ReplicaClient others;
   private final Executor waits;
@@ -47,11 +47,11 @@ public final class LocalForkReplicas {
 
   /** Creates the service; {@code waits} runs tasks that wait for replicas and other peers. */
   public LocalForkReplicas(
-      RestoreService.Dependencies node,
+      RestoreService.Dependencies dependencies,
       SoleReplicaFiles files,
       ReplicaClient others,
       Executor waits) {
-    this.node = node;
+    this.dependencies = dependencies;
     this.files = files;
     this.others = others;
     this.waits = waits;
@@ -60,7 +60,8 @@ public final class LocalForkReplicas {
   /** Runs a task for all its shards in parallel. */
   CompletionStage<ForkTask.Result> run(ForkTask task) {
     var errors = new ConcurrentHashMap<ShardId, Rejection>();
-    return node.catalog()
+    return dependencies
+        .catalog()
         .await(task.since(), TIMEOUT)
         .thenCompose(
             _ ->
@@ -96,7 +97,7 @@ public final class LocalForkReplicas {
                     case LINK -> link(task, source, id);
                     case ALIGN ->
                         task.shards().getOrDefault(id.shard(), List.of()).stream()
-                            .filter(peer -> !peer.equals(node.self()))
+                            .filter(peer -> !peer.equals(dependencies.self()))
                             .forEach(peer -> align(task, source, id, peer));
                   }
                 },
@@ -104,7 +105,8 @@ public final class LocalForkReplicas {
   }
 
   private Optional<RestoreEntry.Source.Fork> current(ForkTask task) {
-    return node.catalog()
+    return dependencies
+        .catalog()
         .state()
         .collection(task.collection())
         .flatMap(CollectionEntry::runningRestore)
@@ -113,11 +115,13 @@ public final class LocalForkReplicas {
   }
 
   private void link(ForkTask task, ReplicaId source, ReplicaId id) {
-    node.scheduler()
-        .within(TIMEOUT, node.points().awaitLocalReplica(id).toCompletableFuture())
+    dependencies
+        .scheduler()
+        .within(TIMEOUT, dependencies.points().awaitLocalReplica(id).toCompletableFuture())
         .join();
     var replica =
-        node.replicas()
+        dependencies
+            .replicas()
             .find(source)
             .filter(ReplicaFileSnapshotStore::isCurrent)
             .orElseThrow(() -> unavailable(source));
@@ -137,7 +141,7 @@ public final class LocalForkReplicas {
    * @throws RejectedException a {@code Precondition} if this replica is intact, but cannot get them
    */
   private void align(ForkTask task, ReplicaId source, ReplicaId id, PeerId peer) {
-    var replica = node.replicas().find(id).orElseThrow(() -> unavailable(id));
+    var replica = dependencies.replicas().find(id).orElseThrow(() -> unavailable(id));
     var terms = WriteTerms.when(() -> current(task).isPresent());
     var wanted = ask(peer, others.version(peer, id, TIMEOUT)).versionVector();
     for (var own = versionOf(replica.log()); !own.covers(wanted); own = versionOf(replica.log())) {
@@ -188,6 +192,7 @@ public final class LocalForkReplicas {
   private RejectedException unavailable(ReplicaId id) {
     return new RejectedException(
         new Rejection.ShardUnavailable(
-            "peer %s has no current replica of shard %s".formatted(node.self(), id.shard())));
+            "peer %s has no current replica of shard %s"
+                .formatted(dependencies.self(), id.shard())));
   }
 }

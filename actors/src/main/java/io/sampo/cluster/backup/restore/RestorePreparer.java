@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Gives a collection the shard keys, replicas, vectors and payload indexes that a restore needs.
  * Idempotent.
  */
-record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
+record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run) {
   private static final Logger LOG = LoggerFactory.getLogger(RestorePreparer.class);
   private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
@@ -39,14 +39,14 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
     // The collection may have changed while the files were downloaded.
     RestorePlan.compare(run.entry(), plan.content());
     createKeys(plan.content());
-    Futures.join(node.points().awaitReplicas(run.entry()));
+    Futures.join(dependencies.points().awaitReplicas(run.entry()));
     var retained = run.source().retention().indexes();
     for (var shard : plan.targets(run.entry())) {
       var entry = run.entry();
       var setAside =
           retained == RestoreSource.Retention.Indexes.ALL
               ? List.<PeerId>of()
-              : node.incarnations().setAsideElsewhere(entry, shard);
+              : dependencies.incarnations().setAsideElsewhere(entry, shard);
       if (isLost(entry, shard, setAside)) {
         recreate(entry, shard, setAside);
       }
@@ -63,7 +63,8 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
       if (entry.key(key.key()).isEmpty()) {
         var wanted =
             new ShardKeyProperties(key.key(), key.shards().size(), false, replicas.get(key.key()));
-        Futures.join(node.points().createShardKey(entry.name(), wanted.toRequest(entry.config())));
+        Futures.join(
+            dependencies.points().createShardKey(entry.name(), wanted.toRequest(entry.config())));
       }
     }
   }
@@ -74,7 +75,9 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
       var entry = run.entry();
       if (key.unfilled() && entry.key(key.key()).isEmpty()) {
         Futures.join(
-            node.collections().createShardKey(entry.name(), key.toRequest(entry.config()), null));
+            dependencies
+                .collections()
+                .createShardKey(entry.name(), key.toRequest(entry.config()), null));
       }
     }
   }
@@ -87,7 +90,8 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
               var entry = run.entry();
               if (!NewVector.of(entry.config().params()).containsKey(name)) {
                 Futures.join(
-                    node.collections()
+                    dependencies
+                        .collections()
                         .createVectorName(entry.name(), name, vector, WriteOptions.WAIT));
               }
             });
@@ -95,9 +99,9 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
 
   private boolean isLost(CollectionEntry entry, ShardId shard, List<PeerId> setAside) {
     boolean isHere =
-        entry.stateAt(node.self(), shard).filter(IncarnationRules::isInSync).isPresent()
+        entry.stateAt(dependencies.self(), shard).filter(IncarnationRules::isInSync).isPresent()
             && !isLocal(entry.replica(shard), replica -> replica.damage().isPresent());
-    return !isHere && !entry.hasInSyncReplicaElsewhere(node.self(), shard, setAside);
+    return !isHere && !entry.hasInSyncReplicaElsewhere(dependencies.self(), shard, setAside);
   }
 
   /**
@@ -112,15 +116,20 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
         entry.name());
     var id = entry.replica(shard);
     var renewal = new CatalogCommand.ReviveShard.Renewal.Recreate(setAside);
-    node.commit(new CatalogCommand.ReviveShard(entry.uuid(), shard, node.self(), renewal));
+    dependencies.commit(
+        new CatalogCommand.ReviveShard(entry.uuid(), shard, dependencies.self(), renewal));
     await(
         shard,
         "its new replica does not open",
         OPEN_TIMEOUT,
         _ -> isLocal(id, ReplicaStatus::isOpen));
-    node.commit(
+    dependencies.commit(
         new CatalogCommand.SetReplicaStates(
-            entry.uuid(), List.of(shard), node.self(), ReplicaState.PARTIAL, ReplicaState.ACTIVE));
+            entry.uuid(),
+            List.of(shard),
+            dependencies.self(),
+            ReplicaState.PARTIAL,
+            ReplicaState.ACTIVE));
     await(
         shard,
         "its new replica does not serve",
@@ -135,7 +144,8 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
     for (var field : entry.indexes().keySet()) {
       if (retained == RestoreSource.Retention.Indexes.NONE && !wanted.containsKey(field)) {
         Futures.join(
-            node.collections()
+            dependencies
+                .collections()
                 .deleteFieldIndex(entry.name(), JsonPath.of(field), WriteOptions.WAIT));
       }
     }
@@ -144,13 +154,14 @@ record RestorePreparer(RestoreService.Dependencies node, RestoreRun run) {
           var own = entry.indexes().get(field);
           if (own == null
               || (retained != RestoreSource.Retention.Indexes.ALL && !own.equals(schema))) {
-            Futures.join(node.points().createFieldIndex(entry.name(), JsonPath.of(field), schema));
+            Futures.join(
+                dependencies.points().createFieldIndex(entry.name(), JsonPath.of(field), schema));
           }
         });
   }
 
   private boolean isLocal(ReplicaId id, Predicate<ReplicaStatus> condition) {
-    return node.replicas().find(id).filter(condition).isPresent();
+    return dependencies.replicas().find(id).filter(condition).isPresent();
   }
 
   private void await(

@@ -78,7 +78,7 @@ public final class RestoreService {
     }
   }
 
-  private final Dependencies node;
+  private final Dependencies dependencies;
   private final RestoreClient client;
   private final Function<RestoreEntry.Job, RestoreSource> reopen;
   private final StagedSnapshots snapshots;
@@ -95,11 +95,11 @@ public final class RestoreService {
 
   /** Creates the service; {@code reopen} opens the source of a job that this peer takes up. */
   public RestoreService(
-      Dependencies node,
+      Dependencies dependencies,
       RestoreClient client,
       StagedSnapshots snapshots,
       Function<RestoreEntry.Job, RestoreSource> reopen) {
-    this.node = node;
+    this.dependencies = dependencies;
     this.client = client;
     this.snapshots = snapshots;
     this.reopen = reopen;
@@ -118,7 +118,7 @@ public final class RestoreService {
   /** Accepts steps from now on, and starts deleting the sources that no restore needs. */
   public void start() {
     isStarted = true;
-    node.scheduler().repeat(SWEEP_INTERVAL, node.steps(), this::sweep);
+    dependencies.scheduler().repeat(SWEEP_INTERVAL, dependencies.steps(), this::sweep);
   }
 
   /** Restores all collections of the source, which it closes when the restore ends. Blocks. */
@@ -135,14 +135,16 @@ public final class RestoreService {
       startAndAwait(job, source);
       // A slow peer fails nothing.
       Futures.join(
-          node.members()
-              .awaitCatalog(node.catalog().state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
+          dependencies
+              .members()
+              .awaitCatalog(
+                  dependencies.catalog().state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
               .exceptionally(_ -> null));
       Futures.join(release(id));
     } finally {
       awaited.remove(id);
       // After a start without a response, only current metadata show whether the restore runs.
-      if (node.members().isUpToDate() && !runningJobs().contains(id)) {
+      if (dependencies.members().isUpToDate() && !runningJobs().contains(id)) {
         var _ = release(id);
       }
     }
@@ -150,16 +152,16 @@ public final class RestoreService {
 
   /** Rejects a restore that could only wait, before it changes anything. */
   private void requireAvailable(RestoreSource source) {
-    if (!node.opensShards()) {
+    if (!dependencies.opensShards()) {
       throw new RejectedException(
           new Rejection.Precondition("this peer is in recovery mode, and restores nothing"));
     }
     for (var plan : source.plans()) {
-      var entry = node.catalog().state().resolve(plan.collection()).orElse(null);
+      var entry = dependencies.catalog().state().resolve(plan.collection()).orElse(null);
       if (entry == null) {
         continue;
       }
-      var readOnly = StandbyRules.readOnly(node.catalog().state(), entry);
+      var readOnly = StandbyRules.readOnly(dependencies.catalog().state(), entry);
       if (readOnly.isPresent()) {
         throw new RejectedException(readOnly.get());
       }
@@ -168,13 +170,13 @@ public final class RestoreService {
       }
       for (var shard : plan.targets(entry)) {
         var inSync =
-            node.members().known().stream()
+            dependencies.members().known().stream()
                 .filter(
                     peer ->
                         entry.stateAt(peer, shard).filter(IncarnationRules::isInSync).isPresent())
                 .toList();
         if (!inSync.isEmpty()
-            && inSync.stream().noneMatch(node.members()::isAlive)
+            && inSync.stream().noneMatch(dependencies.members()::isAlive)
             && !source.retention().shards().contains(shard)) {
           throw RestoreRun.unavailable(shard, "its in-sync replicas are down");
         }
@@ -191,28 +193,29 @@ public final class RestoreService {
     var outcome =
         new RestoreOutcome(job.id(), source.plans().stream().map(RestorePlan::collection).toList());
     // Listen first: the next restore of the collection may replace the outcome at once.
-    var _ = node.catalog().await(outcome, WAIT_TIMEOUT);
+    var _ = dependencies.catalog().await(outcome, WAIT_TIMEOUT);
     try {
       startInTurn(job, source);
     } catch (RuntimeException e) {
       outcome.cancel();
       throw e;
     }
-    outcome.startedBy(node.catalog().state().index());
-    Futures.join(node.catalog().await(outcome, WAIT_TIMEOUT));
+    outcome.startedBy(dependencies.catalog().state().index());
+    Futures.join(dependencies.catalog().await(outcome, WAIT_TIMEOUT));
     outcome.requireSuccess();
   }
 
   private void startInTurn(RestoreEntry.Job job, RestoreSource source) {
     var name = source.plans().getFirst().collection();
     while (true) {
-      var before = node.catalog().state().resolve(name).map(CollectionEntry::restore);
+      var before = dependencies.catalog().state().resolve(name).map(CollectionEntry::restore);
       try {
-        node.commit(startCommand(job, source, null));
+        dependencies.commit(startCommand(job, source, null));
         return;
       } catch (CompletionException e) {
         var other =
-            node.catalog()
+            dependencies
+                .catalog()
                 .state()
                 .resolve(name)
                 .map(CollectionEntry::restore)
@@ -227,7 +230,8 @@ public final class RestoreService {
         }
       }
       Futures.join(
-          node.catalog()
+          dependencies
+              .catalog()
               .await(
                   state -> state.resolve(name).flatMap(CollectionEntry::runningRestore).isEmpty(),
                   WAIT_TIMEOUT));
@@ -242,14 +246,15 @@ public final class RestoreService {
     var step =
         job.position() == 0 && source.shardsToValidate() > 0
             ? new RestoreEntry.Step(
-                node.self(), RestoreStage.VALIDATING, 0, source.shardsToValidate())
-            : new RestoreEntry.Step(node.self(), RestoreStage.PREPARING, 0, plan.shards().size());
-    var existing = node.catalog().state().resolve(plan.collection());
+                dependencies.self(), RestoreStage.VALIDATING, 0, source.shardsToValidate())
+            : new RestoreEntry.Step(
+                dependencies.self(), RestoreStage.PREPARING, 0, plan.shards().size());
+    var existing = dependencies.catalog().state().resolve(plan.collection());
     // A restore to a moment never takes over a collection: its creation then fails.
     if (existing.isPresent() && !(job.source() instanceof RestoreEntry.Source.Archive)) {
       return new CatalogCommand.StartRestore(existing.get().uuid(), null, job, step, previous);
     }
-    var creation = node.points().creation(plan.collection(), plan.content().config());
+    var creation = dependencies.points().creation(plan.collection(), plan.content().config());
     return new CatalogCommand.StartRestore(creation.uuid(), creation, job, step, previous);
   }
 
@@ -258,13 +263,14 @@ public final class RestoreService {
    * over.
    */
   private CompletionStage<Void> runStep(UUID collection, long since) {
-    if (!isStarted || !node.opensShards()) {
+    if (!isStarted || !dependencies.opensShards()) {
       return CompletableFuture.failedStage(
           new RejectedException(
               new Rejection.ShardUnavailable(
-                  "peer " + node.self() + " has not opened its shards")));
+                  "peer " + dependencies.self() + " has not opened its shards")));
     }
-    return node.catalog()
+    return dependencies
+        .catalog()
         .await(since, COMMIT_TIMEOUT)
         .thenCompose(
             _ ->
@@ -280,7 +286,8 @@ public final class RestoreService {
   }
 
   private Optional<RestoreEntry> current(UUID collection, long since) {
-    return node.catalog()
+    return dependencies
+        .catalog()
         .state()
         .collection(collection)
         .flatMap(CollectionEntry::runningRestore)
@@ -291,12 +298,14 @@ public final class RestoreService {
     if (restore.fork().isEmpty()) {
       runFromSource(collection, restore);
     } else {
-      node.catalog()
+      dependencies
+          .catalog()
           .state()
           .collection(collection)
           .ifPresent(
               entry ->
-                  node.commit(new ForkStepRunner(node.catalog(), client, entry, restore).next()));
+                  dependencies.commit(
+                      new ForkStepRunner(dependencies.catalog(), client, entry, restore).next()));
     }
   }
 
@@ -307,12 +316,14 @@ public final class RestoreService {
       source = reopen.apply(job);
       sources.put(job.id(), source);
     }
-    var run = new RestoreRun(node.catalog(), collection, restore, source, node.scheduler());
-    var next = new RestoreStepRunner(node, run).next();
+    var run =
+        new RestoreRun(
+            dependencies.catalog(), collection, restore, source, dependencies.scheduler());
+    var next = new RestoreStepRunner(dependencies, run).next();
     var advance = new CatalogCommand.AdvanceRestore(collection, restore.since(), next, null);
     boolean isFinished = next.stage() == RestoreStage.FINISHED;
     var following = job.next().filter(_ -> isFinished);
-    if (node.commit(
+    if (dependencies.commit(
             following.isPresent() ? startCommand(following.get(), source, advance) : advance)
         && isFinished) {
       LOG.info("Restored collection {}", run.plan().collection());
@@ -324,14 +335,14 @@ public final class RestoreService {
     var unused = new HashSet<>(sources.keySet());
     unused.addAll(snapshots.leftovers());
     unused.removeAll(awaited);
-    if (!unused.isEmpty() && node.members().isUpToDate()) {
+    if (!unused.isEmpty() && dependencies.members().isUpToDate()) {
       unused.removeAll(runningJobs());
       unused.forEach(this::release);
     }
   }
 
   private Set<UUID> runningJobs() {
-    return node.catalog().state().busyCollections().stream()
+    return dependencies.catalog().state().busyCollections().stream()
         .flatMap(entry -> entry.runningRestore().stream())
         .map(restore -> restore.job().id())
         .collect(Collectors.toSet());
@@ -347,6 +358,6 @@ public final class RestoreService {
   }
 
   private CompletionStage<Void> inTurn(UUID job, Runnable work) {
-    return turns.take(job, () -> CompletableFuture.runAsync(work, node.steps()));
+    return turns.take(job, () -> CompletableFuture.runAsync(work, dependencies.steps()));
   }
 }

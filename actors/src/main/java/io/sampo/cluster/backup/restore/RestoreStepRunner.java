@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Does the work of one step of a restore. Every step can be repeated after a crash. */
-record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
+record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun run) {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreStepRunner.class);
 
   /** How long to wait for points that are hidden until they are indexed. */
@@ -34,7 +34,7 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
   RestoreEntry.Step next() {
     var next = work(run.restore().step());
     if (next.stage() == RestoreStage.FINISHED) {
-      new RestorePreparer(node, run).createUnfilledKeys();
+      new RestorePreparer(dependencies, run).createUnfilledKeys();
       awaitVisible();
     }
     return next;
@@ -46,13 +46,14 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
   private void awaitVisible() {
     var entry = run.entry();
     var visible =
-        node.points()
+        dependencies
+            .points()
             .awaitVisible(entry, run.plan().targets(entry), INDEXING_TIMEOUT)
             .toCompletableFuture();
     if (!run.await(INDEXING_TIMEOUT, _ -> visible.isDone()) || !visible.join()) {
       if (Thread.currentThread().isInterrupted()) {
         throw new RejectedException(
-            new Rejection.ShardUnavailable("peer " + node.self() + " is stopping"));
+            new Rejection.ShardUnavailable("peer " + dependencies.self() + " is stopping"));
       }
       LOG.warn(
           "Some restored points of collection {} stay hidden until they are indexed", entry.name());
@@ -63,7 +64,7 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
     return switch (step.stage()) {
       case VALIDATING -> validate(step);
       case PREPARING -> {
-        new RestorePreparer(node, run).prepare();
+        new RestorePreparer(dependencies, run).prepare();
         yield step.at(RestoreStage.COPYING, step.done());
       }
       case COPYING -> step.done() < step.total() ? copy(step) : endCopying(step);
@@ -117,7 +118,7 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
       return step.at(RestoreStage.PREPARING, step.done());
     }
     var plan = run.plan();
-    long index = node.catalog().state().index();
+    long index = dependencies.catalog().state().index();
     return run.source()
             .install(
                 plan,
@@ -134,9 +135,9 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
         new RestoreTarget(
             run.entry(),
             run.source().retention().shards(),
-            node.points().guardedBy(run::entry),
-            node.incarnations(),
-            node.engines());
+            dependencies.points().guardedBy(run::entry),
+            dependencies.incarnations(),
+            dependencies.engines());
     run.source().write(run.plan(), run.plan().shards().get(step.done()), target);
     return step.at(RestoreStage.COPYING, step.done() + 1);
   }
@@ -185,7 +186,7 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
             .<AliasAction>map(alias -> new AliasAction.Create(alias.getValue(), alias.getKey()))
             .toList();
     if (!aliases.isEmpty() && run.restore().job().next().isEmpty()) {
-      node.commit(new CatalogCommand.ChangeAliases(aliases));
+      dependencies.commit(new CatalogCommand.ChangeAliases(aliases));
     }
     return replicating(step, entry);
   }
@@ -228,7 +229,7 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
                     .anyMatch(
                         replica ->
                             !replica.getValue().isHealthy()
-                                && node.members().isAlive(new PeerId(replica.getKey()))))
+                                && dependencies.members().isAlive(new PeerId(replica.getKey()))))
         .toList();
   }
 
@@ -236,7 +237,7 @@ record RestoreStepRunner(RestoreService.Dependencies node, RestoreRun run) {
     return replicas(entry, shard).entrySet().stream()
         .filter(replica -> replica.getValue() == ReplicaState.ACTIVE)
         .map(replica -> new PeerId(replica.getKey()))
-        .filter(node.members()::isAlive)
+        .filter(dependencies.members()::isAlive)
         .toList();
   }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Creates a collection as a fork of another, and waits until the supervisor has filled it.
  * Thread-safe.
  */
-record CollectionForker(CatalogBackedCollectionsApi.Dependencies node) {
+record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
   private static final String KEY = CollectionSetting.FORK_OF;
 
   /** How long a request without a timeout waits, which is as long as a step waits for a peer. */
@@ -47,14 +47,15 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies node) {
     } catch (RejectedException e) {
       return CompletableFuture.failedStage(e);
     }
-    var catalog = node.catalog();
+    var catalog = dependencies.catalog();
     var limit = Objects.requireNonNullElse(timeout, MAX_WAIT);
-    var started = node.peers().now();
+    var started = dependencies.peers().now();
     var outcome = new RestoreOutcome(start.job(), List.of(name));
     // Listen first: a fork that fails is deleted together with its error.
     var _ = catalog.await(outcome, limit);
     var forked =
-        node.gateway()
+        dependencies
+            .gateway()
             .execute(start, timeout)
             .whenComplete(
                 (_, failure) -> {
@@ -76,16 +77,18 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies node) {
                 _ -> {
                   outcome.requireSuccess();
                   return awaitVisible(
-                      start.uuid(), limit.minus(Duration.between(started, node.peers().now())));
+                      start.uuid(),
+                      limit.minus(Duration.between(started, dependencies.peers().now())));
                 })
             .thenApply(_ -> true);
-    return new CatalogPropagation(catalog, node.peers()).after(forked, timeout);
+    return new CatalogPropagation(catalog, dependencies.peers()).after(forked, timeout);
   }
 
   /** With {@code prevent_unoptimized}, the copied points that have no index yet are hidden. */
   private CompletionStage<Boolean> awaitVisible(UUID fork, Duration limit) {
-    var waiter = new WriteVisibilityWaiter(node.routes(), SystemScheduler.INSTANCE);
-    return node.catalog()
+    var waiter = new WriteVisibilityWaiter(dependencies.routes(), SystemScheduler.INSTANCE);
+    return dependencies
+        .catalog()
         .state()
         .collection(fork)
         .map(entry -> waiter.awaitShards(entry, entry.shardIds(), limit))
@@ -107,12 +110,14 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies node) {
                   + "`, and update the fork afterwards"));
     }
     var source =
-        node.catalog()
+        dependencies
+            .catalog()
             .state()
             .resolve(sourceName)
             .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(sourceName)));
     requireLiveReplicas(source);
-    node.capacity()
+    dependencies
+        .capacity()
         .check(
             source.config().params(),
             source.shards().values().stream()
@@ -120,12 +125,12 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies node) {
                 .toList());
     return new CatalogCommand.StartFork(
         name,
-        node.ids().get(),
+        dependencies.ids().get(),
         source.uuid(),
         metadata.isEmpty() ? null : metadata,
-        ChronoUnit.MICROS.between(Instant.EPOCH, node.clock().instant()),
-        node.ids().get(),
-        node.self());
+        ChronoUnit.MICROS.between(Instant.EPOCH, dependencies.clock().instant()),
+        dependencies.ids().get(),
+        dependencies.self());
   }
 
   private static boolean hasOnlyMetadata(NewCollection request) {
@@ -150,7 +155,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies node) {
 
   /** Rejects a fork that could only wait for a peer. */
   private void requireLiveReplicas(CollectionEntry source) {
-    var alive = node.peers().alive();
+    var alive = dependencies.peers().alive();
     for (var shard : source.shardIds()) {
       if (source.hasActive(shard)
           && alive.stream()
