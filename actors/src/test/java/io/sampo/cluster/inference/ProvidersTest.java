@@ -7,7 +7,7 @@ import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.inference.ProviderMock.Failure;
 import io.sampo.cluster.inference.ProviderSettings.Role;
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;

@@ -12,7 +12,7 @@ import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.backup.archive.ArchiveCalls;
 import io.sampo.cluster.backup.store.FolderSnapshotStore;
 import io.sampo.cluster.backup.store.TestBucket;
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.residency.ResidencySettings;

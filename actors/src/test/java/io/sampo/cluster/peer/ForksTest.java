@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.model.ShardKeySelector;

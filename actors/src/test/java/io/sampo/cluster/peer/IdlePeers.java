@@ -4,7 +4,7 @@ import static io.sampo.cluster.peer.TestNode.PATIENCE;
 import static io.sampo.cluster.peer.TestNode.get;
 
 import io.sampo.cluster.api.points.UpdateFixtures;
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.WriteOptions;

@@ -15,7 +15,7 @@ import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.upkeep.Issue;
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;

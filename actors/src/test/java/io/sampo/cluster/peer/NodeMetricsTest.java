@@ -2,7 +2,7 @@ package io.sampo.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;

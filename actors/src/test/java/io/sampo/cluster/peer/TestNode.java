@@ -5,7 +5,7 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.SnapshotSettings;
 import io.sampo.cluster.backup.store.S3BucketSettings;
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.residency.ResidencySettings;

@@ -7,7 +7,7 @@ import io.sampo.cluster.backup.SnapshotSettings;
 import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.inference.InferenceSettings;
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
+import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;

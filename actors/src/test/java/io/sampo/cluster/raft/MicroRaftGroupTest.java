@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.monitoring.telemetry.TestInstruments;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.storage.keyvalue.KeyValueStore;
 import io.sampo.storage.keyvalue.LevelDbStore;

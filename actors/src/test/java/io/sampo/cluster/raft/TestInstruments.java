@@ -1,4 +1,4 @@
-package io.sampo.cluster.monitoring.telemetry;
+package io.sampo.cluster.raft;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
