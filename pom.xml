@@ -18,6 +18,8 @@
     <module>actors</module>
     <module>http</module>
     <module>grpc</module>
+    <module>node/network</module>
+    <module>node/cli</module>
     <module>node</module>
     <module>tests</module>
   </modules>
@@ -54,10 +56,16 @@
     <jvm.flags>--add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Most tests end before the optimizing compiler pays off. Modules with hot loops override this. -->
     <test.jvm.flags>-XX:TieredStopAtLevel=1 -Dsampo.simd=false</test.jvm.flags>
+    <optimizing.jvm.flags>"@${maven.multiModuleProjectDirectory}/target/jit-options"</optimizing.jvm.flags>
     <test.os.flags/>
     <forkCount>2</forkCount>
     <!-- Slow tests, and those that need Python or namespaces; ./dev long runs them. -->
     <excluded.tags>long</excluded.tags>
+
+    <!-- False in a module whose test fixtures other modules use: it then has a test-jar. -->
+    <fixtures.private>true</fixtures.private>
+    <!-- The one group of the Enforcer's list below that a module may depend on. -->
+    <confined.library>none</confined.library>
 
     <format.mode>check</format.mode>
     <format.skip>true</format.skip>
@@ -76,9 +84,22 @@
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-shard-actors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-transfer-fsm</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.sampo</groupId><artifactId>sampo-actors</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-listener</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-wire</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-raft</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-control</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-data</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-placement</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-standby</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-inference</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-monitoring</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-peer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-grpc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-network</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-node</artifactId><version>${project.version}</version></dependency>
 
       <!-- Besides SLF4J, MicroRaft depends only on a build plug-in, which would pull in an old Maven. -->
@@ -252,10 +273,23 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.2</version>
-        <inherited>false</inherited>
         <executions><execution><goals><goal>enforce</goal></goals><configuration><rules>
           <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+          <bannedDependencies>
+            <message>Each of these libraries belongs to one module.</message>
+            <searchTransitive>false</searchTransitive>
+            <excludes><exclude>io.microraft</exclude><exclude>software.amazon.awssdk</exclude><exclude>dev.hardwood</exclude></excludes>
+            <includes><include>${confined.library}</include></includes>
+          </bannedDependencies>
         </rules></configuration></execution></executions>
+      </plugin>
+      <plugin>
+        <!-- Also made when tests are skipped, as an empty jar: Maven resolves it all the same. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions><execution>
+          <id>fixtures</id><goals><goal>test-jar</goal></goals>
+          <configuration><skip>${fixtures.private}</skip></configuration>
+        </execution></executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.2.0</version>
@@ -310,12 +344,12 @@
       <!-- Long tests, selected by tag or by name, need the optimizing compiler. -->
       <id>tests-by-tag</id>
       <activation><property><name>groups</name></property></activation>
-      <properties><test.jvm.flags>@../target/jit-options</test.jvm.flags></properties>
+      <properties><test.jvm.flags>${optimizing.jvm.flags}</test.jvm.flags></properties>
     </profile>
     <profile>
       <id>tests-by-name</id>
       <activation><property><name>test</name></property></activation>
-      <properties><test.jvm.flags>@../target/jit-options</test.jvm.flags></properties>
+      <properties><test.jvm.flags>${optimizing.jvm.flags}</test.jvm.flags></properties>
     </profile>
     <profile>
       <!-- Huge pages spare short-lived JVMs most of their page faults. -->
@@ -388,7 +422,7 @@
       </build>
     </profile>
     <profile>
-      <!-- For ./dev test: modules that lack the file test.source neither compile nor run their tests. -->
+      <!-- For ./dev test: modules that lack the file test.source run no tests, and compile them only for their fixtures. -->
       <id>other-modules</id>
       <activation>
         <property><name>test.source</name></property>
@@ -396,7 +430,7 @@
       </activation>
       <build>
         <plugins>
-          <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+          <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><skip>${fixtures.private}</skip></configuration></plugin>
           <plugin><artifactId>maven-surefire-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
         </plugins>
       </build>

@@ -3,25 +3,19 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.4.0</version></parent>
   <artifactId>sampo-node</artifactId>
-  <description>The process: command line, configuration, wiring, shutdown.</description>
+  <description>The server process and the distribution: configuration, wiring, shutdown.</description>
   <dependencies>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-peer</artifactId></dependency>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-http</artifactId></dependency>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-grpc</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-cli</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-slf4j_2.13</artifactId></dependency>
     <dependency><groupId>io.kamon</groupId><artifactId>kamon-prometheus_2.13</artifactId></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
-    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-pki_2.13</artifactId></dependency>
-    <dependency><groupId>com.hierynomus</groupId><artifactId>asn-one</artifactId></dependency>
-    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId></dependency>
-    <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId></dependency>
-    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>

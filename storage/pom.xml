@@ -3,13 +3,13 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.4.0</version></parent>
   <artifactId>sampo-storage</artifactId>
-  <description>One node's data: model, vectors, payloads, segments, journal.</description>
+  <description>One node's data: model, vectors, payloads, segments, journal. Also the helpers that all modules share.</description>
   <properties>
     <!-- The vector kernels need the optimizing compiler. -->
-    <test.jvm.flags>@../target/jit-options</test.jvm.flags>
+    <test.jvm.flags>${optimizing.jvm.flags}</test.jvm.flags>
   </properties>
   <dependencies>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>

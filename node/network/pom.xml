@@ -1,0 +1,12 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.4.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>sampo-network</artifactId>
+  <description>Certificates and proxies, for the server and the commands.</description>
+  <dependencies>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-storage</artifactId></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-pki_2.13</artifactId></dependency>
+    <dependency><groupId>com.hierynomus</groupId><artifactId>asn-one</artifactId></dependency>
+  </dependencies>
+</project>
