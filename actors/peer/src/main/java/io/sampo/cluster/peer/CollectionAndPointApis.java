@@ -29,7 +29,6 @@ import io.sampo.cluster.data.collection.SchemaWaiter;
 import io.sampo.cluster.data.read.EditedPointsCheck;
 import io.sampo.cluster.data.read.ReadExecutor;
 import io.sampo.cluster.data.read.ReshardingReadRetrier;
-import io.sampo.cluster.data.routing.PeerReadLatencyReport;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.routing.RoutingTable;
@@ -75,8 +74,7 @@ public record CollectionAndPointApis(
     InternalWriteService updates,
     RestoredPointWriter restoration,
     StampedWriter stamped,
-    Admission admission,
-    Supplier<List<PeerReadLatencyReport>> readLatencies) {
+    Admission admission) {
 
   /**
    * The collaborators and settings of the client APIs.
@@ -221,7 +219,6 @@ public record CollectionAndPointApis(
         updates,
         new RestoredPointWriter(collections, routes),
         new StampedWriter(dependencies.catalog(), routes),
-        admission,
-        routes::readLatencies);
+        admission);
   }
 }

@@ -253,7 +253,7 @@ final class NodeApiFactory {
             events,
             requests,
             resources,
-            apis.readLatencies(),
+            apis.routes()::readLatencies,
             settings.nanoTime(),
             executors.management()));
   }

@@ -7,7 +7,6 @@ import io.sampo.cluster.data.write.RepetitionExemption;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +31,5 @@ public record IncomingUpdate(
   IncomingUpdate withEmbedded(List<UpdateRequest> embedded) {
     return new IncomingUpdate(
         entry, strict, embedded, options.withOriginals(requests), exemption, writer);
-  }
-
-  Optional<Long> maxResidentMemoryPercent() {
-    return Optional.ofNullable(strict).map(StrictMode::maxResidentMemoryPercent);
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.write;
 
+import static io.sampo.storage.model.RejectedException.catching;
+
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -40,16 +42,9 @@ public final class RepetitionExemption {
     if (isExempt) {
       return CompletableFuture.completedStage(null);
     }
-    CompletionStage<?> checked;
-    try {
-      checked = check.get();
-    } catch (RejectedException e) {
-      checked = CompletableFuture.failedStage(e);
-    }
+    CompletionStage<Void> checked = catching(() -> check.get().thenApply(_ -> null));
     var given = key;
-    return given == null
-        ? checked
-        : checked.<Void>thenApply(_ -> null).exceptionallyCompose(error -> exempt(given, error));
+    return given == null ? checked : checked.exceptionallyCompose(error -> exempt(given, error));
   }
 
   private CompletionStage<Void> exempt(String given, Throwable error) {
