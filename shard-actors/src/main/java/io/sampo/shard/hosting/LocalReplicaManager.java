@@ -131,6 +131,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
 
   private final Setup setup;
   private final ReplicaLifecycleTracker hosted = new ReplicaLifecycleTracker();
+  private final ResidencyScheduler scheduler;
   private final ReplicaActorRegistry running;
   private final ReplicaRemover remover;
   private final ReplicaOpener opener;
@@ -154,7 +155,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     context.setLoggerName(LocalReplicaManager.class);
     this.setup = setup;
     var mailbox = new ResidencyController.Mailbox(context.getSelf());
-    var scheduler =
+    scheduler =
         new ResidencyScheduler(setup.residency(), new ReplicaUsage(hosted, setup.registry()));
     running = new ReplicaActorRegistry(context, setup, mailbox);
     remover = new ReplicaRemover(context, timers, setup, scheduler);
@@ -233,7 +234,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       return;
     }
     opened.engine().close();
-    residency.release(id);
+    scheduler.remove(id);
     if (replica != null && isWanted) {
       remover.cannotOpen(replica, ReplicaOpenFailure.superseded());
     } else if (replica != null && !replica.isWanted()) {
@@ -244,7 +245,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   }
 
   private void onOpenFailed(Event.OpenFailed failed) {
-    residency.release(failed.id());
+    scheduler.remove(failed.id());
     var replica = hosted.get(failed.id());
     if (replica == null) {
       return;
@@ -290,7 +291,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
 
   private void onClosed(Event.Closed closed) {
     running.remove(closed.id());
-    residency.release(closed.id());
+    scheduler.remove(closed.id());
     var replica = hosted.get(closed.id());
     var adoption =
         replica == null ? Optional.<ReplicaFileSwapRequest>empty() : replica.takeFileSwapRequest();

@@ -160,11 +160,6 @@ record ResidencyController(
     replica.settle();
   }
 
-  /** Notes that a replica holds no files, and need not be opened. */
-  void release(ReplicaId id) {
-    scheduler.remove(id);
-  }
-
   private void onDemanded(ReplicaId id, boolean isUrgent) {
     var replica = hosted.get(id);
     if (replica != null && (replica.stage() == Stage.CLOSED || replica.stage() == Stage.QUEUED)) {

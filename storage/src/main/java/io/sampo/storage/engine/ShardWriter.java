@@ -1,6 +1,5 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
@@ -135,7 +134,7 @@ final class ShardWriter {
 
   private Segment newSegment(Layout layout) {
     var number = nextSegment++;
-    return Segment.create(number, place(number), layout, SegmentPayloadIndexes.empty(memory));
+    return Segment.create(number, place(number), layout);
   }
 
   /**

@@ -92,8 +92,7 @@ public final class Segment {
     ranges = new ReshardingRowFilterCache(rows::id);
   }
 
-  public static Segment create(
-      int number, SegmentIo place, Layout layout, SegmentPayloadIndexes indexes) {
+  public static Segment create(int number, SegmentIo place, Layout layout) {
     var disk = place.disk();
     disk.createFolder(place.folder());
     var created =
@@ -105,7 +104,7 @@ public final class Segment {
             PayloadFile.create(disk, place.file(SegmentFiles.PAYLOADS)),
             layout.slots().stream().map(field -> VectorFieldStorage.create(place, field)).toList(),
             DeletedRows.create(disk, place.file(SegmentFiles.DELETED)),
-            indexes,
+            SegmentPayloadIndexes.empty(place.memory()),
             false,
             false);
     created.reserveFootprint();

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,11 +65,7 @@ public final class RaftStateFileWriter {
 
   private void refresh() {
     if (waiting.compareAndSet(false, true)) {
-      try {
-        scheduler.later(PAUSE, executor, this::write);
-      } catch (RejectedExecutionException _) {
-        LOG.debug("Not updating raft_state.json because the node is stopping");
-      }
+      scheduler.later(PAUSE, executor, this::write);
     }
   }
 
