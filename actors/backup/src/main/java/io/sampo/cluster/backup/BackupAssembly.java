@@ -111,9 +111,7 @@ public final class BackupAssembly {
             ids);
     var ofBackups = backupDependencies();
     local = new LocalBackups(ofBackups, pinner);
-    archives =
-        new ArchiveService(
-            archiveContext(local), foundation.archivers(), foundation.archiverClient());
+    archives = new ArchiveService(archiveContext(local), foundation.archiverClient());
     restoreClient =
         new PeerRestoreClient(
             foundation.peers(), local::find, services.commands(), services.members());

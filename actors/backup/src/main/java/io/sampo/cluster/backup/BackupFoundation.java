@@ -32,7 +32,6 @@ public record BackupFoundation(
     TemporaryFiles temporary,
     PeerTasks peers,
     ArchiveRepository repository,
-    RunningArchivers archivers,
     ArchiverClient archiverClient,
     ClusterArchiveReader archiveReader,
     MetadataCommandClient commands) {
@@ -62,17 +61,22 @@ public record BackupFoundation(
                 settings.bucket().isPresent()
                     ? Long.MAX_VALUE
                     : settings.archiveRoom().applyAsLong(temporary.folder()));
-    var client = new ArchiverClient(archives, commands, peers, tasks);
+    var archivers =
+        new RunningArchivers(archives, settings.config().get(StorageKeys.ARCHIVE_INTERVAL));
+    var client = new ArchiverClient(archives, archivers, commands, peers, tasks);
     return new BackupFoundation(
         settings,
         store,
         temporary,
         peers,
         repository,
-        new RunningArchivers(archives, settings.config().get(StorageKeys.ARCHIVE_INTERVAL)),
         client,
         new ClusterArchiveReader(archives, repository, peers),
         commands.with(client));
+  }
+
+  public RunningArchivers archivers() {
+    return archiverClient.archivers();
   }
 
   /** Returns true for the metadata keys in which this feature stores its state. */

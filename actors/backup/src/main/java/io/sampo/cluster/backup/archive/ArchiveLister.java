@@ -2,7 +2,6 @@ package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.backup.archive.ArchiveCalls.StoredRange;
-import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,15 +14,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /** Collects the ranges and the status of the archives from all peers. Methods block. */
-record ArchiveLister(
-    ArchiveContext context, Archivers archivers, ArchiverClient client, PeerTasks peers) {
+record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient client) {
   /** Lists all stores. The range of an idle collection goes on beyond its last chunk. */
   ArchiveIndex index(List<ArchiveCalls.Archiving> active) {
     var byChain = new HashMap<UUID, List<StoredRange>>();
     addAll(storedRanges(Set.of()), byChain);
     var responses =
-        peers.askOthers(
-            ArchiveCalls.LIST_RANGES, new ArchiveCalls.ListRanges(Set.copyOf(byChain.keySet())));
+        context
+            .peers()
+            .askOthers(
+                ArchiveCalls.LIST_RANGES,
+                new ArchiveCalls.ListRanges(Set.copyOf(byChain.keySet())));
     responses.byPeer().values().forEach(listing -> addAll(listing.ranges(), byChain));
     for (var archiving : active) {
       var ranges = byChain.get(archiving.chain());
@@ -78,7 +79,8 @@ record ArchiveLister(
     var all = new ArrayList<>(archivers.describe());
     if (all.size() < archivers.collections().size()) {
       for (var listing :
-          peers
+          context
+              .peers()
               .askOthers(ArchiveCalls.LIST_ARCHIVING, new ArchiveCalls.ListArchiving())
               .byPeer()
               .values()) {
@@ -98,7 +100,7 @@ record ArchiveLister(
   }
 
   private ArchiverStatus unknown(CollectionEntry entry) {
-    var peer = archivers.peerOf(entry.uuid()).orElse(null);
+    var peer = client.archivers().archiverOf(entry.uuid()).orElse(null);
     return new ArchiverStatus(
         entry.name(),
         peer,

@@ -32,13 +32,13 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   private final MomentRestorer restorer;
   private final ArchiveVerifier verifier;
 
-  public ArchiveService(ArchiveContext context, RunningArchivers running, ArchiverClient client) {
+  public ArchiveService(ArchiveContext context, ArchiverClient client) {
     this.context = context;
     peers = context.peers();
-    archivers = new Archivers(context, running);
-    lister = new ArchiveLister(context, archivers, client, peers);
+    archivers = new Archivers(context, client.archivers());
+    lister = new ArchiveLister(context, archivers, client);
     restorer = new MomentRestorer(context, lister, client);
-    verifier = new ArchiveVerifier(context, archivers, client, lister);
+    verifier = new ArchiveVerifier(context, client, lister);
   }
 
   /**

@@ -10,8 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks archives on request, and has the damage that any reader finds recorded. Methods block. */
-record ArchiveVerifier(
-    ArchiveContext context, Archivers archivers, ArchiverClient client, ArchiveLister lister) {
+record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLister lister) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveVerifier.class);
 
   VerifiedContent verify(UUID collection, String backup) {
@@ -58,7 +57,7 @@ record ArchiveVerifier(
    */
   void inspect(UUID collection) {
     client.inspect(collection).join();
-    var archiver = archivers.peerOf(collection);
+    var archiver = client.archivers().archiverOf(collection);
     if (archiver.equals(Optional.of(context.self()))) {
       return;
     }

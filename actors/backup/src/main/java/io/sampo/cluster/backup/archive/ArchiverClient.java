@@ -19,7 +19,11 @@ import org.slf4j.LoggerFactory;
 
 /** Keeps the peer that archives a collection in step with commands and with findings. */
 public record ArchiverClient(
-    ArchiveCatalog archives, MetadataCommandClient commands, PeerTasks peers, Executor tasks)
+    ArchiveCatalog archives,
+    RunningArchivers archivers,
+    MetadataCommandClient commands,
+    PeerTasks peers,
+    Executor tasks)
     implements MetadataCommandClient.Interceptor {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiverClient.class);
 
@@ -98,7 +102,7 @@ public record ArchiverClient(
   /** Has the archiver examine its files. Never fails: it then does so within the hour. */
   CompletableFuture<Boolean> inspect(UUID collection) {
     var inspected =
-        archives
+        archivers
             .archiverOf(collection)
             .filter(peer -> peer.equals(peers.self()) || (peers.canAsk(peer) && isUpgraded()))
             .map(
@@ -146,7 +150,7 @@ public record ArchiverClient(
   private boolean awaitBase(UUID collection) {
     long start = peers.scheduler().nanoTime();
     while (peers.scheduler().nanoTime() - start < FIRST_BASE_TIMEOUT.toNanos()) {
-      var peer = archives.archiverOf(collection);
+      var peer = archivers.archiverOf(collection);
       if (peer.isPresent()
           && peers
               .scheduler()
@@ -165,7 +169,7 @@ public record ArchiverClient(
   /** Never fails: the range then ends earlier. */
   CompletableFuture<Boolean> flush(CollectionEntry entry, long untilMillis, Duration limit) {
     var flushed =
-        archives
+        archivers
             .archiverOf(entry.uuid())
             .filter(peers::canAsk)
             .map(

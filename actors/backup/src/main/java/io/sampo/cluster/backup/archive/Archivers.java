@@ -92,10 +92,6 @@ final class Archivers {
     return own.find(collection);
   }
 
-  Optional<PeerId> peerOf(UUID collection) {
-    return Optional.ofNullable(claims.get(collection));
-  }
-
   /** Returns the collections with {@code sampo_changes}, whichever peer archives them. */
   List<CollectionEntry> collections() {
     return archived.stream()

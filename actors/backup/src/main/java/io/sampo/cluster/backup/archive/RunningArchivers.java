@@ -1,6 +1,7 @@
 package io.sampo.cluster.backup.archive;
 
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -40,6 +41,14 @@ public final class RunningArchivers {
    */
   void markStarted() {
     isStarted = true;
+  }
+
+  /**
+   * Returns the peer that archives a collection. Empty until this peer has started archiving: while
+   * its shards are closed, as in recovery mode, a request would wait for an archiver in vain.
+   */
+  Optional<PeerId> archiverOf(UUID collection) {
+    return isStarted ? archives.archiverOf(collection) : Optional.empty();
   }
 
   /** Returns the time from which a replica's operations may not be archived yet. Never blocks. */
