@@ -207,16 +207,17 @@ public final class LocalNode {
             settings.backgroundThreads(),
             settings.buildThreads());
     settings.metrics().watch(executors, settings.memory());
-    var plane = MetadataBootstrap.start(system, settings, self, DISK, executors.joins());
     var node =
-        new LocalNode(system, SharedNodeDependencies.open(settings, self, executors, plane), warm);
-    plane.start(
-        new CollectionSupervisor.Dependencies(
-            plane.metadata().catalog(),
-            node.newJobs(),
-            settings.nanoTime(),
-            CollectionSupervisor.IDLE_TIMEOUT));
-    return plane
+        MetadataBootstrap.start(
+            system,
+            settings,
+            self,
+            DISK,
+            executors.joins(),
+            plane ->
+                assemble(
+                    system, SharedNodeDependencies.open(settings, self, executors, plane), warm));
+    return node.metadataPlane()
         .recovered()
         .thenCompose(_ -> journal(system, node.catalog()))
         .thenApply(
@@ -225,6 +226,21 @@ public final class LocalNode {
               node.openShards();
               return node;
             });
+  }
+
+  /** Builds the node, and starts the supervisors of its jobs. */
+  private static LocalNode assemble(
+      ActorSystem<?> system, SharedNodeDependencies context, CompletionStage<Void> warm) {
+    var node = new LocalNode(system, context, warm);
+    context
+        .plane()
+        .start(
+            new CollectionSupervisor.Dependencies(
+                context.catalog(),
+                node.newJobs(),
+                context.settings().nanoTime(),
+                CollectionSupervisor.IDLE_TIMEOUT));
+    return node;
   }
 
   /** Creates the jobs of the collection supervisors, in the order in which they are advanced. */

@@ -35,6 +35,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,15 +92,20 @@ final class MetadataBootstrap {
   }
 
   /**
-   * Starts Raft and access to the coordinator. Throws a {@link ClusterJoinException}, or a {@code
-   * StorageException} if the log is corrupt.
+   * Starts Raft, and returns the node that {@code assemble} builds on it. Throws a {@link
+   * ClusterJoinException}, or a {@code StorageException} if the log is corrupt.
    */
-  static MetadataServices start(
-      ActorSystem<?> system, LocalNode.Settings settings, PeerId self, Disk disk, Executor joins) {
+  static LocalNode start(
+      ActorSystem<?> system,
+      LocalNode.Settings settings,
+      PeerId self,
+      Disk disk,
+      Executor joins,
+      Function<MetadataServices, LocalNode> assemble) {
     var boot = new MetadataBootstrap(system, settings, self, disk);
     return settings.cluster().isPresent()
-        ? boot.clustered(settings.cluster().get(), joins)
-        : boot.single();
+        ? boot.clustered(settings.cluster().get(), joins, assemble)
+        : assemble.apply(boot.single());
   }
 
   private MetadataServices single() {
@@ -133,22 +139,28 @@ final class MetadataBootstrap {
     RaftStoreInitializer.reinit(store, next, settings.uuids().get(), state);
   }
 
-  private MetadataServices clustered(DistributedModeSettings setup, Executor joins) {
+  private LocalNode clustered(
+      DistributedModeSettings setup,
+      Executor joins,
+      Function<MetadataServices, LocalNode> assemble) {
     PeerAuthActivator.start(
         setup.network().auth(), self, metadata, disk, settings.storagePath(), joins);
     var network =
         PeerNetwork.start(
             setup.network(), settings.get(ClusterKeys.SILENCE_LIMIT), settings.nanoTime());
     try {
-      return clustered(setup, network, joins);
+      return clustered(setup, network, joins, assemble);
     } catch (RuntimeException e) {
       network.close();
       throw e;
     }
   }
 
-  private MetadataServices clustered(
-      DistributedModeSettings setup, PeerNetwork network, Executor joins) {
+  private LocalNode clustered(
+      DistributedModeSettings setup,
+      PeerNetwork network,
+      Executor joins,
+      Function<MetadataServices, LocalNode> assemble) {
     var liveness = new PeerLivenessTracker(settings.get(ClusterKeys.SILENCE_LIMIT));
     liveness.onBeat(new ClockSkewLogger(liveness.clocks(), settings.clock(), settings.nanoTime()));
     var admitted =
@@ -188,8 +200,13 @@ final class MetadataBootstrap {
             removal,
             joined,
             joins);
-    move(setup, start.self(), network, plane);
-    return plane;
+    boolean hasMoved = register(setup, start.self(), plane);
+    var node = assemble.apply(plane);
+    if (hasMoved) {
+      // Taking a dead peer's address needs the coordinator, so the control cluster starts first.
+      move(setup, start.self(), network);
+    }
+    return node;
   }
 
   private Optional<RaftStartMode.Restored> held() {
@@ -304,30 +321,29 @@ final class MetadataBootstrap {
         .toList();
   }
 
-  /** Announces this peer's address to the others if it has changed. */
-  private void move(
-      DistributedModeSettings setup,
-      MemberId member,
-      PeerNetwork network,
-      ClusterMetadataServices plane) {
+  /** Registers the only peer of a cluster. Returns true if others must learn a new address. */
+  private boolean register(
+      DistributedModeSettings setup, MemberId member, ClusterMetadataServices plane) {
     var peers = metadata.state().peers();
     var known = peers.of(self);
     if (removal.isSet()
         || known
             .filter(at -> at.uri().equals(setup.uri()) && at.version().equals(setup.version()))
             .isPresent()) {
-      return;
+      return false;
     }
-    var others = others(peers);
-    if (others.isEmpty()) {
+    if (others(peers).isEmpty()) {
       plane.announce(
           new PeerRegistry.Peer(
               member.value(), setup.uri(), setup.version(), settings.uuids().get()));
-      return;
+      return false;
     }
-    if (known.isPresent() && known.get().uri().equals(setup.uri())) {
-      return; // only the version changed; the next join updates it, and nothing depends on it
-    }
+    // Nothing depends on a changed version, and the next join updates it.
+    return known.filter(at -> at.uri().equals(setup.uri())).isEmpty();
+  }
+
+  /** Announces this peer's new address to the others. */
+  private void move(DistributedModeSettings setup, MemberId member, PeerNetwork network) {
     try {
       joinClient(network)
           .join(
@@ -336,7 +352,7 @@ final class MetadataBootstrap {
               setup.version(),
               member,
               settings.uuids().get(),
-              others,
+              others(metadata.state().peers()),
               ADDRESS_CHANGE_TIMEOUT);
     } catch (JoinClient.JoinFailedException e) {
       if (metadata.state().peers().wasRemoved(member)) {
