@@ -1,6 +1,6 @@
 /**
  * The REST server: connections, limits, encodings and response envelopes. Start with {@link
- * io.sampo.http.RestServer}. Of the cluster, it must know only the API and the listener.
+ * RestServer}. Of the cluster, it must know only the API and the listener.
  */
 @NullMarked
 package io.sampo.http;

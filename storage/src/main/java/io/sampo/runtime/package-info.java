@@ -1,6 +1,6 @@
 /**
- * Helpers that several modules share: futures, time and text. A class belongs here if it has two
- * users and needs only the JDK, Jackson and SLF4J.
+ * Futures, time, retries, JSON mappers and text. A class belongs here if it has two users and needs
+ * only the JDK, Jackson and SLF4J (decision 0060). It must not know any subsystem.
  */
 @NullMarked
 package io.sampo.runtime;

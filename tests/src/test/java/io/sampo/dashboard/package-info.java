@@ -1,4 +1,7 @@
-/** Tests of the dashboard, which drive headless Chromium against server processes. */
+/**
+ * Tests of the dashboard, which drive headless Chromium against server processes. Start with {@link
+ * DashboardClusterTest}.
+ */
 @NullMarked
 package io.sampo.dashboard;
 

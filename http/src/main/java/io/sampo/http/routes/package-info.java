@@ -1,6 +1,6 @@
 /**
  * The REST endpoints by path template. Each parses its request, calls a node API and selects a
- * response writer. Must not know HTTP framing or threads.
+ * response writer. Must not know HTTP framing or threads. Start with {@link PointRoutes}.
  */
 @NullMarked
 package io.sampo.http.routes;

@@ -1,6 +1,6 @@
 /**
- * The server's log and its audit log, both written by Logback. Start with {@link
- * io.sampo.node.logging.Logging}. It must not know which events are logged or audited.
+ * The server's log and its audit log, both written by Logback. Start with {@link Logging}. It must
+ * not know which events are logged or audited.
  */
 @NullMarked
 package io.sampo.node.logging;

@@ -1,7 +1,6 @@
 /**
- * Renders Sampo's own metrics for Prometheus. Start with {@link
- * io.sampo.node.metrics.KamonMetricsRegistry}. It reads status records, and must not know the
- * components that produce them.
+ * Renders Sampo's own metrics for Prometheus. Start with {@link KamonMetricsRegistry}. It reads
+ * status records, and must not know the components that produce them.
  */
 @NullMarked
 package io.sampo.node.metrics;

@@ -1,6 +1,4 @@
-/**
- * TLS for peers and clients: PEM files, keys and engines. Must not depend on settings or topology.
- */
+/** The TLS engines of the client and peer ports. Must not depend on settings or topology. */
 @NullMarked
 package io.sampo.node.tls;
 

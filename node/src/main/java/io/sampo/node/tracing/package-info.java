@@ -1,6 +1,6 @@
 /**
  * Exports the profiles of requests as spans over OTLP. It knows nothing of the requests but their
- * profiles.
+ * profiles. Start with {@link QueuedTraceExporter}.
  */
 @NullMarked
 package io.sampo.node.tracing;

@@ -1,6 +1,6 @@
 /**
  * The stored formats of a replica's events and FSM state. Start with {@link
- * io.sampo.shard.codec.ReplicaEventSerializer}. Must not know of the classes that run a replica.
+ * ReplicaEventSerializer}. Must not know of the classes that run a replica.
  */
 @NullMarked
 package io.sampo.shard.codec;

@@ -1,6 +1,6 @@
 /**
  * The state machine and replication rules of a replica, as pure functions. Must not depend on
- * actors, files or time.
+ * actors, files or time. Start with {@link ReplicaStateMachine}.
  */
 @NullMarked
 package io.sampo.shard.core;

@@ -1,6 +1,6 @@
 /**
  * The interfaces through which other code uses a local replica, one per job. Start with {@link
- * io.sampo.shard.handle.ReplicaHandle}. Must not know how a replica runs.
+ * ReplicaHandle}. Must not know how a replica runs.
  */
 @NullMarked
 package io.sampo.shard.handle;

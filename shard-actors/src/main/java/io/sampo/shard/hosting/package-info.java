@@ -1,6 +1,6 @@
 /**
  * Opens, closes and removes this peer's replicas, and finds them by id. Start with {@link
- * io.sampo.shard.hosting.LocalReplicaManager}. Must not know of replication or of the catalog.
+ * LocalReplicaManager}. Must not know of replication or of the catalog.
  */
 @NullMarked
 package io.sampo.shard.hosting;

@@ -1,4 +1,7 @@
-/** A replica's states, commands, events and decisions: plain data without actors, files or time. */
+/**
+ * A replica's states, commands, events and decisions: plain data without actors, files or time.
+ * Start with {@link ReplicaState}.
+ */
 @NullMarked
 package io.sampo.shard.model;
 

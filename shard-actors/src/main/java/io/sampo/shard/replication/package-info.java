@@ -1,6 +1,7 @@
 /**
- * Replication of a shard: how a write reaches all replicas, which replicas are used, and how a
- * failed one is deactivated and caught up. Must not depend on the client API.
+ * Replication of a shard: elected leaders, how a write reaches all replicas, which replicas are
+ * used, catch-up and anti-entropy. Must not depend on the client API. Start with {@link
+ * WriteLeader}.
  */
 @NullMarked
 package io.sampo.shard.replication;

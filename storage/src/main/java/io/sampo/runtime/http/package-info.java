@@ -1,4 +1,4 @@
-/** URLs, connections and headers of outgoing HTTP requests. */
+/** URLs and connections of outgoing HTTP requests. It must not know what is requested. */
 @NullMarked
 package io.sampo.runtime.http;
 

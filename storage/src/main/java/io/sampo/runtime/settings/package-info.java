@@ -1,6 +1,6 @@
 /**
- * The typed keys that declare a node's settings, and their values. Start with {@link
- * io.sampo.runtime.settings.KeyGroup}. It knows no particular key, and reads no file or variable.
+ * The typed keys that declare a node's settings, and their values. Start with {@link KeyGroup}. It
+ * knows no particular key, and reads no file or variable.
  */
 @NullMarked
 package io.sampo.runtime.settings;

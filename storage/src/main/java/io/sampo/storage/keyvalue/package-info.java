@@ -1,4 +1,7 @@
-/** Small persistent key-value stores on LevelDB. Keys and values are opaque bytes. */
+/**
+ * Small stores on LevelDB, for the WAL's index and the metadata. Keys and values are opaque bytes.
+ * Start with {@link KeyValueStore}.
+ */
 @NullMarked
 package io.sampo.storage.keyvalue;
 

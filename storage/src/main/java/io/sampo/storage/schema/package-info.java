@@ -1,4 +1,7 @@
-/** Collection settings, their defaults and updates. Must not depend on points or requests. */
+/**
+ * Collection settings, their defaults and updates. Must not depend on points or requests. Start
+ * with {@link CollectionConfig} and {@link CollectionSetting}.
+ */
 @NullMarked
 package io.sampo.storage.schema;
 

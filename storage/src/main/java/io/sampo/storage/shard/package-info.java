@@ -1,6 +1,6 @@
 /**
  * The API of a shard's storage engine: operations, read requests and views. Must not depend on how
- * data is stored or searched.
+ * data is stored or searched. Start with {@link ShardEngine} and {@link ShardReadRequest}.
  */
 @NullMarked
 package io.sampo.storage.shard;

@@ -1,4 +1,7 @@
-/** Text analysis for text indexes and BM25: tokenizers, folding, stopwords and stemming. */
+/**
+ * Text analysis for text indexes and BM25: tokenizers, folding, stopwords and stemming. Start with
+ * {@link TextAnalyzer}.
+ */
 @NullMarked
 package io.sampo.storage.text;
 

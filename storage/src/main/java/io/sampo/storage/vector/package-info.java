@@ -1,4 +1,7 @@
-/** Vector storage, encodings and distance kernels. Independent of points, filters and segments. */
+/**
+ * Vector storage, encodings and distance kernels. Independent of points, filters and segments.
+ * Start with {@link DenseVectorEncoding} and {@link DistanceKernels}.
+ */
 @NullMarked
 package io.sampo.storage.vector;
 

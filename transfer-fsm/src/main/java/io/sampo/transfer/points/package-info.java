@@ -1,6 +1,6 @@
 /**
  * Streams a local replica's points to other shards. Must not depend on the catalog or peer
- * protocol.
+ * protocol. Start with {@link ReplicaPointStreamer}.
  */
 @NullMarked
 package io.sampo.transfer.points;

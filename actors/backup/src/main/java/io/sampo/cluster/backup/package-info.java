@@ -1,6 +1,6 @@
 /**
  * Snapshots, backups, restores, forks and archives. It reaches replicas through their handles, and
- * knows no other feature, REST or gRPC. Start with {@link io.sampo.cluster.backup.BackupAssembly}.
+ * knows no other feature, REST or gRPC. Start with {@link BackupAssembly}.
  */
 @NullMarked
 package io.sampo.cluster.backup;

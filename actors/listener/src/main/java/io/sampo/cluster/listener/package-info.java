@@ -1,6 +1,7 @@
 /**
- * Accepts the connections of REST and gRPC clients, and accounts for responses that they have not
- * read yet. It knows nothing of their requests.
+ * Accepts the connections of REST and gRPC clients (decisions 0040, 0057), and accounts for
+ * responses that they have not read yet. It knows nothing of their requests. Start with {@link
+ * ClientListener}.
  */
 @NullMarked
 package io.sampo.cluster.listener;

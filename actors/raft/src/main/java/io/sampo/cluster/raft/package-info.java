@@ -1,4 +1,7 @@
-/** Raft consensus on MicroRaft. Operations are opaque bytes and members are numeric ids. */
+/**
+ * Raft consensus: MicroRaft behind an interface, its store and its workarounds (decision 0007).
+ * Operations are opaque bytes and members are numeric ids. Start with {@link RaftGroup}.
+ */
 @NullMarked
 package io.sampo.cluster.raft;
 

@@ -1,6 +1,6 @@
 /**
- * Standby clusters: following another cluster, serving one, switchover and promotion. This package
- * knows neither REST nor where the other cluster is.
+ * Standby clusters: following another cluster, serving one, switchover and promotion. It knows no
+ * other feature, and not where the other cluster is. Start with {@link StandbyService}.
  */
 @NullMarked
 package io.sampo.cluster.standby;

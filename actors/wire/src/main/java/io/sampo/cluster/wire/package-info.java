@@ -1,6 +1,6 @@
 /**
- * Connections and calls between peers. It knows no metadata and no message of a feature. Start with
- * {@link io.sampo.cluster.wire.PeerClient}.
+ * Connections and calls between peers (decision 0010). It knows no metadata and no message of a
+ * feature. Start with {@link PeerClient} and {@link PeerNetwork}.
  */
 @NullMarked
 package io.sampo.cluster.wire;

@@ -1,6 +1,6 @@
 /**
  * Proximity graphs for approximate nearest-neighbor search: building, file format and search. Must
- * not depend on points, payloads or filters.
+ * not depend on points, payloads or filters. Start with {@link GraphIndex}.
  */
 @NullMarked
 package io.sampo.storage.index.graph;

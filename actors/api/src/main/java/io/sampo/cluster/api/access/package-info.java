@@ -1,7 +1,6 @@
 /**
- * Authentication and authorization shared by REST and gRPC: API keys, JWTs and per-request
- * permissions. It knows neither protocol, nor the points API. Start with {@link
- * io.sampo.cluster.api.access.Rights}.
+ * API keys, JWTs, permissions and the entries of the audit log, for REST and gRPC. It knows neither
+ * protocol, nor the points API. Start with {@link Rights} and {@link RequiredAccess}.
  */
 @NullMarked
 package io.sampo.cluster.api.access;

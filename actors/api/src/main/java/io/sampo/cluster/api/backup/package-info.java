@@ -1,6 +1,6 @@
 /**
  * Snapshots, backups, schedules, archives and restores, as clients see them. Start with {@link
- * io.sampo.cluster.api.backup.SnapshotsApi}. It must not know stores or file formats.
+ * SnapshotsApi}. It must not know stores or file formats.
  */
 @NullMarked
 package io.sampo.cluster.api.backup;

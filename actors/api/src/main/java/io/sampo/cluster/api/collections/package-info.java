@@ -1,6 +1,6 @@
 /**
  * Requests that create, change and describe collections, aliases and shard keys. Start with {@link
- * io.sampo.cluster.api.collections.CollectionsApi}. It must not know the catalog.
+ * CollectionsApi}. It must not know the catalog.
  */
 @NullMarked
 package io.sampo.cluster.api.collections;

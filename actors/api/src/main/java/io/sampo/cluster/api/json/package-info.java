@@ -1,6 +1,6 @@
 /**
- * The JSON of the responses that Qdrant does not have; start with {@link
- * io.sampo.cluster.api.json.ApiJson}. It must not know any particular response, nor HTTP.
+ * The JSON of the responses that Qdrant does not have; start with {@link ApiJson}. It must not know
+ * any particular response, nor HTTP.
  */
 @NullMarked
 package io.sampo.cluster.api.json;

@@ -1,6 +1,6 @@
 /**
  * Telemetry, diagnostics and the overview of the cluster, as REST reports them. Start with {@link
- * io.sampo.cluster.api.monitoring.TelemetryApi}. It must not know how they are collected.
+ * TelemetryApi}. It must not know how they are collected.
  */
 @NullMarked
 package io.sampo.cluster.api.monitoring;

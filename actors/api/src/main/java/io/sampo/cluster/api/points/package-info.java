@@ -1,7 +1,6 @@
 /**
  * The API through which REST and gRPC read and update points, with its requests, results and
- * options. It knows neither protocol, nor shards. Start with {@link
- * io.sampo.cluster.api.points.PointsApi}.
+ * options. It knows neither protocol, nor shards. Start with {@link PointsApi}.
  */
 @NullMarked
 package io.sampo.cluster.api.points;

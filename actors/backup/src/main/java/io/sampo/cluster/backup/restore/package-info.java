@@ -1,4 +1,7 @@
-/** Validates Sampo's and Qdrant's snapshots and restores their shards. */
+/**
+ * Restores and forks: their job, its steps, and snapshots of Sampo and Qdrant as sources. It knows
+ * backups and archives only as a {@link RestoreSource}. Start with {@link RestoreJob}.
+ */
 @NullMarked
 package io.sampo.cluster.backup.restore;
 

@@ -1,6 +1,6 @@
 /**
- * Backup schedules: their storage in the cluster metadata, their timing and their outcomes. Also
- * the peers that archive collections. This package does not know how a backup is made or stored.
+ * Backup schedules: their storage in the cluster metadata, their timing and their outcomes. It must
+ * not know how a backup is made or stored. Start with {@link BackupScheduler}.
  */
 @NullMarked
 package io.sampo.cluster.backup.schedule;

@@ -1,6 +1,6 @@
 /**
  * Runs the tasks of backups, restores, forks and archives on any peer. It knows none of their
- * calls. Start with {@link io.sampo.cluster.backup.task.PeerTasks}.
+ * calls. Start with {@link PeerTasks}.
  */
 @NullMarked
 package io.sampo.cluster.backup.task;

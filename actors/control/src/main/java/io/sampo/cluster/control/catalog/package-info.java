@@ -1,6 +1,7 @@
 /**
- * The catalog of collections, aliases and replica states that Raft replicates: its state, commands,
- * events and rules. Independent of actors.
+ * The catalog of collections, shards, shard keys, aliases and replica states that Raft replicates:
+ * its state (decision 0044), commands, events and rules. Independent of actors. Start with {@link
+ * CatalogStateMachine}.
  */
 @NullMarked
 package io.sampo.cluster.control.catalog;

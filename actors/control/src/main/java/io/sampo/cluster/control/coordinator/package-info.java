@@ -1,6 +1,6 @@
 /**
- * The cluster coordinator, the single writer of the catalog. It applies the catalog's rules and
- * never touches point data.
+ * The single writer of the catalog, with its clients and the supervisors of collections. It never
+ * touches point data. Start with {@link Coordinator}.
  */
 @NullMarked
 package io.sampo.cluster.control.coordinator;

@@ -1,6 +1,6 @@
 /**
- * The coordinator's Pekko Persistence journal and snapshot store on top of the Raft log.
- * Independent of the coordinator's decisions.
+ * The coordinator's fenced Pekko Persistence journal and snapshot store on the Raft log.
+ * Independent of the coordinator's decisions. Start with {@link RaftJournal}.
  */
 @NullMarked
 package io.sampo.cluster.control.journal;

@@ -1,4 +1,7 @@
-/** Cluster membership: joining, removal, readiness, peer status and the cluster management API. */
+/**
+ * Adds and removes peers, chooses the voters, and reports readiness and the status of peers. It
+ * must not know how their replicas are moved. Start with {@link MembershipService}.
+ */
 @NullMarked
 package io.sampo.cluster.control.membership;
 

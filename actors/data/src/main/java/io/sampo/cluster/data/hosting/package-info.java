@@ -1,4 +1,7 @@
-/** Manages which replicas this peer hosts, their folders and their informational files. */
+/**
+ * Derives from the catalog which replicas this peer hosts, and manages their folders and WALs. It
+ * must not know client requests. Start with {@link ReplicaAssignmentPublisher}.
+ */
 @NullMarked
 package io.sampo.cluster.data.hosting;
 

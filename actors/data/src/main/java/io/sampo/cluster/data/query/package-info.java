@@ -1,6 +1,6 @@
 /**
  * Query planning and result merging, free of IO and of any knowledge of shard locations. Start with
- * {@link io.sampo.cluster.data.query.QueryPlan}.
+ * {@link QueryPlan}.
  */
 @NullMarked
 package io.sampo.cluster.data.query;

@@ -1,6 +1,6 @@
 /**
  * The distributed read path: scatters a read to the shards and merges their results. It knows
- * neither admission nor replicas. Start with {@link io.sampo.cluster.data.read.ReadExecutor}.
+ * neither admission nor replicas. Start with {@link ReadExecutor}.
  */
 @NullMarked
 package io.sampo.cluster.data.read;

@@ -1,6 +1,6 @@
 /**
  * Routes a request to a shard and selects the replicas that serve it. It does not split requests or
- * merge the results of shards' reads. Start with {@link io.sampo.cluster.data.routing.ShardRouter}.
+ * merge the results of shards' reads. Start with {@link ShardRouter}.
  */
 @NullMarked
 package io.sampo.cluster.data.routing;

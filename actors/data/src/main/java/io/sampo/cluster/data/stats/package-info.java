@@ -1,4 +1,4 @@
-/** Durations and outcomes of calls, as telemetry reports them. */
+/** Durations and outcomes of calls to remote replicas. It must not know how they are reported. */
 @NullMarked
 package io.sampo.cluster.data.stats;
 

@@ -1,7 +1,7 @@
 /**
  * Strict mode: checks requests against a collection's limits and computes their rate limit cost.
- * Stateless except for {@link io.sampo.cluster.data.strict.RateLimits}, and independent of routing
- * and shards. Start with {@link io.sampo.cluster.data.strict.StrictMode}.
+ * Stateless except for {@link RateLimits}, and independent of routing and shards. Start with {@link
+ * StrictMode}.
  */
 @NullMarked
 package io.sampo.cluster.data.strict;

@@ -1,6 +1,6 @@
 /**
  * The parts of shard transfers that need the catalog: point-in-time copies of the source's files,
- * and point migration for resharding.
+ * and point migration for resharding. It must not know the peer protocol.
  */
 @NullMarked
 package io.sampo.cluster.data.transfer;

@@ -1,6 +1,6 @@
 /**
  * Enforces memory and disk quotas, and finds the issues that are reported to operators. Start with
- * {@link io.sampo.cluster.data.upkeep.QuotaAndIssueServices}. It must not know REST or gRPC.
+ * {@link QuotaAndIssueServices}. It must not know REST or gRPC.
  */
 @NullMarked
 package io.sampo.cluster.data.upkeep;

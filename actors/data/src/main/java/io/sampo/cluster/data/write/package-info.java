@@ -1,6 +1,6 @@
 /**
  * The distributed write path: splits an update by shard and collects the results. It knows neither
- * admission nor replication. Start with {@link io.sampo.cluster.data.write.UpdateExecutor}.
+ * admission nor replication. Start with {@link UpdateExecutor}.
  */
 @NullMarked
 package io.sampo.cluster.data.write;

@@ -1,7 +1,7 @@
 /**
  * Diagnostics for operators: health, memory reports, logging and audit queries. Start with {@link
- * io.sampo.cluster.monitoring.diagnostics.NodeDiagnostics}. It knows other features only through
- * {@code cluster.api}, and must not know REST.
+ * NodeDiagnostics}. It knows other features only through {@code cluster.api}, and must not know
+ * REST.
  */
 @NullMarked
 package io.sampo.cluster.monitoring.diagnostics;

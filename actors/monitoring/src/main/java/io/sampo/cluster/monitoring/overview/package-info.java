@@ -1,7 +1,6 @@
 /**
  * The cluster overview, recent events and request history. Start with {@link
- * io.sampo.cluster.monitoring.overview.ClusterOverviewService}. It must not change the cluster, or
- * know another feature.
+ * ClusterOverviewService}. It must not change the cluster, or know another feature.
  */
 @NullMarked
 package io.sampo.cluster.monitoring.overview;

@@ -1,6 +1,7 @@
 /**
- * Replica repair and rebalancing: observes the cluster, runs the planner and submits its steps to
- * the coordinator. Independent of the transfer mechanics and the REST API.
+ * Replica repair, rebalancing and automatic splits: observes the cluster, runs the planner and
+ * submits its steps to the coordinator. Independent of the transfer mechanics and the REST API.
+ * Start with {@link Balancer}.
  */
 @NullMarked
 package io.sampo.cluster.placement.balance;

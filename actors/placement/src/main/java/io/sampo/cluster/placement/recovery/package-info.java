@@ -1,4 +1,7 @@
-/** Decides which Dead replicas to recover, from where and when. Does not run the transfers. */
+/**
+ * Decides which Dead replicas to recover, from where and when. Does not run the transfers. Start
+ * with {@link RecoveryScheduler}.
+ */
 @NullMarked
 package io.sampo.cluster.placement.recovery;
 

@@ -1,6 +1,6 @@
 /**
- * Online resharding: the old and new hash rings, and the actor that runs the stages. Independent of
- * the peer protocol.
+ * The job that changes a collection's number of shards, stage by stage. Independent of the peer
+ * protocol. Start with {@link ReshardingJob}.
  */
 @NullMarked
 package io.sampo.cluster.placement.resharding;

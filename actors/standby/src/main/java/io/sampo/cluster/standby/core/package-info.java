@@ -1,6 +1,6 @@
 /**
- * The protocol by which a collection follows another, as pure functions. This package knows no
- * network, storage or clock.
+ * The protocol by which a collection follows another, as pure functions. It knows no network,
+ * storage or clock. Start with {@link FollowerStateMachine}.
  */
 @NullMarked
 package io.sampo.cluster.standby.core;

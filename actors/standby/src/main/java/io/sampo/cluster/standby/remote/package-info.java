@@ -1,6 +1,6 @@
 /**
- * The messages between a standby and its source, and the client that sends them. This package does
- * not know what a follower does with them.
+ * The messages between a standby and its source, and the client that sends them. It does not know
+ * what a follower does with them. Start with {@link SourceRequest}.
  */
 @NullMarked
 package io.sampo.cluster.standby.remote;

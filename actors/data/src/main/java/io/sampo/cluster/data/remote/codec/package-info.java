@@ -1,4 +1,7 @@
-/** Messages and wire formats of the peer protocol, independent of senders and handlers. */
+/**
+ * The requests to other peers' replicas and their wire formats, independent of senders and
+ * handlers. Start with {@link ShardRequest}.
+ */
 @NullMarked
 package io.sampo.cluster.data.remote.codec;
 

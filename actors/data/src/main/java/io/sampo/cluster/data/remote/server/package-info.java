@@ -1,4 +1,7 @@
-/** Serves the requests of other peers for local replicas. Independent of REST and gRPC. */
+/**
+ * Serves the requests of other peers for local replicas. Independent of REST and gRPC. Start with
+ * {@link ShardServer}.
+ */
 @NullMarked
 package io.sampo.cluster.data.remote.server;
 
