@@ -128,11 +128,13 @@ class DesignCardTest {
         .noneMatch(name -> name.startsWith("io.sampo.cluster.data."));
   }
 
-  @Test
-  void everyClassThatTheDocumentNamesExists() {
+  @ParameterizedTest
+  @CsvSource({"docs/INTERNALS.md", "docs/contributing/node.md", "docs/contributing/data.md"})
+  void everyClassThatTheDocumentNamesExists(String document) {
+    var text = Sources.read(Sources.root().resolve(document));
     var known = new ArrayList<>(List.of("SHA256SUMS"));
     Sources.all().forEach(file -> known.add(file.getFileName().toString().replace(".java", "")));
 
-    assertThat(CLASS_NAME.matcher(INTERNALS).results().map(it -> it.group(1))).isSubsetOf(known);
+    assertThat(CLASS_NAME.matcher(text).results().map(it -> it.group(1))).isSubsetOf(known);
   }
 }
