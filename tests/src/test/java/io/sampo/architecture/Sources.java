@@ -5,12 +5,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Lists and reads the source files of this project. */
 final class Sources {
-  private static final List<String> MODULES =
-      List.of("storage", "shard-actors", "transfer-fsm", "actors", "http", "grpc", "node", "tests");
+  private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
 
   private Sources() {}
 
@@ -28,14 +28,21 @@ final class Sources {
 
   /** Returns the Java files under {@code src/main} of all modules. */
   static List<Path> ofProduct() {
-    return MODULES.stream()
-        .flatMap(module -> java(root().resolve(module).resolve("src/main")))
-        .toList();
+    return modules(root()).flatMap(module -> java(module.resolve("src/main"))).toList();
   }
 
   /** Returns all Java files, including tests. */
   static List<Path> all() {
-    return MODULES.stream().flatMap(module -> java(root().resolve(module).resolve("src"))).toList();
+    return modules(root()).flatMap(module -> java(module.resolve("src"))).toList();
+  }
+
+  /** Returns the directories of the Maven modules below a project, at any depth. */
+  private static Stream<Path> modules(Path project) {
+    return MODULE
+        .matcher(read(project.resolve("pom.xml")))
+        .results()
+        .map(found -> project.resolve(found.group(1)))
+        .flatMap(module -> Stream.concat(Stream.of(module), modules(module)));
   }
 
   private static Stream<Path> java(Path folder) {

@@ -100,7 +100,7 @@ class TidyTest {
     var others =
         Stream.of(
                 "shard-actors/src/main",
-                "actors/src/main",
+                "actors/control/src/main",
                 "node/src/main",
                 "bin",
                 "tests/src/test")
