@@ -94,7 +94,8 @@ final class BackupScheduleCommands {
   static final class ListAll extends ClientCommand {
     @Override
     CommandExitCode run(Session session) throws AdminException, InterruptedException {
-      var schedules = new BackupClient(session.client()).schedules();
+      var json = new BackupClient(session.client()).schedules();
+      var schedules = session.client().bind(json, ScheduleStatus[].class);
       var table =
           new Table("NAME", "EVERY", "KEEP", "STATE", "LAST BACKUP", "NEXT RUN", "COLLECTIONS")
               .alignRight("EVERY", "KEEP");
@@ -113,10 +114,10 @@ final class BackupScheduleCommands {
           session.terminal().note(schedule.name() + ": " + schedule.lastError());
         }
       }
-      if (schedules.isEmpty()) {
+      if (schedules.length == 0) {
         session.terminal().note("No schedules. Create one with 'sampo backup schedule set'.");
       }
-      session.result(schedules, table.lines());
+      session.result(json, table.lines());
       return CommandExitCode.OK;
     }
 

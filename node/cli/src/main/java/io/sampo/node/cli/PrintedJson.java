@@ -1,7 +1,6 @@
 package io.sampo.node.cli;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,7 +8,6 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.RestoresApi;
-import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.runtime.JsonMappers;
 import java.io.UncheckedIOException;
@@ -27,14 +25,10 @@ final class PrintedJson {
           .addMixIn(ArchivesApi.Status.class, WithoutInternals.class)
           .addMixIn(RestoresApi.Status.class, WithoutInternals.class)
           .addMixIn(StandbyStatus.Copy.class, WithoutInternals.class)
-          .addMixIn(ScheduleStatus.class, WithoutNulls.class)
           .build();
 
   @JsonIgnoreProperties({"id", "at", "peer_id", "unsent"})
   private interface WithoutInternals {}
-
-  @JsonInclude(JsonInclude.Include.NON_NULL)
-  private interface WithoutNulls {}
 
   private PrintedJson() {}
 

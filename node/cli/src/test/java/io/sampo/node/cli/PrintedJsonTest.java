@@ -30,7 +30,7 @@ class PrintedJsonTest {
         "[{'name': 'b', 'creation_time': '2026-01-02T03:04:00', 'collections': ['c'], 'size': 9, 'added': 4, 'started_at': '2026-01-02T03:03:59Z', 'future': 1}]");
     server.results("POST /backups/b/verify", "{'shards': 1, 'files': 2, 'size': 3}");
     var schedules =
-        "[{'name':'s','collections':[],'interval_sec':60,'offset_sec':0,'keep_last':7,'verify':false,'next_run_at':'2026-01-02T03:04:00Z','age_sec':5,'overdue':false,'last_error':'full'}]";
+        "[{'name':'s','collections':[],'interval_sec':60,'offset_sec':0,'keep_last':7,'verify':false,'next_run_at':'2026-01-02T03:04:00Z','age_sec':5,'overdue':false,'last_error':'full','future':1}]";
     server.results("GET /backups/schedules", schedules);
 
     assertThat(json("backup list"))

@@ -1,8 +1,8 @@
 package io.sampo.node.cli.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.cluster.api.backup.BackupsApi.Verification;
-import io.sampo.cluster.api.backup.ScheduleStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -48,8 +48,9 @@ public record BackupClient(RestClient client) {
     return client.post(path(name) + "/verify", Map.of(), timeout, Verification.class);
   }
 
-  public List<ScheduleStatus> schedules() throws AdminException, InterruptedException {
-    return List.of(client.get("/backups/schedules", ScheduleStatus[].class));
+  /** Returns the schedules with their state, as the REST API describes them. */
+  public JsonNode schedules() throws AdminException, InterruptedException {
+    return client.get("/backups/schedules");
   }
 
   public void putSchedule(String name, Map<String, ?> schedule)

@@ -196,7 +196,8 @@ public final class RestClient implements AutoCloseable {
     return body.path("result");
   }
 
-  private <T> T bind(JsonNode result, Class<T> type) throws AdminException {
+  /** Reads a result into its record or an array of them. */
+  public <T> T bind(JsonNode result, Class<T> type) throws AdminException {
     try {
       return ApiJson.read(result, type);
     } catch (JsonProcessingException e) {
