@@ -126,11 +126,11 @@ public final class RestServer {
             .join(Flow.of(HttpRequest.class).mapAsync(PIPELINED_REQUESTS, handler::handle)));
   }
 
-  /** Disables Pekko's body limit, timeouts and strict path parsing; Sampo enforces its own. */
   private static String metricsPrefix(RestSettings settings) {
     return settings.config().get(ServiceKeys.METRICS_PREFIX).orElse("");
   }
 
+  /** Disables Pekko's body limit, timeouts and strict path parsing; Sampo enforces its own. */
   private static ServerSettings serverSettings(ActorSystem<?> system, RestSettings settings) {
     var parser =
         ParserSettings.forServer(system)

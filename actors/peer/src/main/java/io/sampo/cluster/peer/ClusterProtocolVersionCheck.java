@@ -11,7 +11,6 @@ import io.sampo.storage.model.PeerId;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,11 +51,8 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
   }
 
   @Override
-  public Optional<String> unsupportedBy(int protocol) {
-    return others()
-        .filter(peer -> protocolOf(peer) < protocol)
-        .map(peer -> "%s at %s".formatted(peer.memberId().peer(), peer.uri()))
-        .findFirst();
+  public boolean allPeersSupport(int protocol) {
+    return others().allMatch(peer -> protocolOf(peer) >= protocol);
   }
 
   /** Writes the file if a version has changed. Blocks, and only warns of a failure. */

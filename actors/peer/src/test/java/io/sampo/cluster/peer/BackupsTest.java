@@ -228,7 +228,13 @@ class BackupsTest {
                 .gateway()
                 .execute(
                     new CatalogCommand.StartResharding(
-                        entry(node).uuid(), new UUID(0, 1), up, null, List.of(node.id())),
+                        entry(node).uuid(),
+                        new UUID(0, 1),
+                        up,
+                        null,
+                        List.of(node.id()),
+                        null,
+                        true),
                     null));
         // One of each size, which changes as points are copied and deleted.
         while (entry(node).resharding() != null) {

@@ -49,13 +49,13 @@ class ClusterProtocolVersionCheckTest {
   void aPeerReadsAllOnlyWhenItHasSaidSo() throws Exception {
     var readers = versions(here);
     announce(1, member(1), here.uri());
-    assertThat(readers.unsupportedBy(PeerProtocolVersions.CURRENT)).isEmpty();
+    assertThat(readers.allPeersSupport(PeerProtocolVersions.CURRENT)).isTrue();
 
     announce(2, member(2), there.uri());
-    assertThat(readers.unsupportedBy(PeerProtocolVersions.CURRENT)).contains("2 at " + there.uri());
+    assertThat(readers.allPeersSupport(PeerProtocolVersions.CURRENT)).isFalse();
 
     connect();
-    assertThat(readers.unsupportedBy(PeerProtocolVersions.CURRENT)).isEmpty();
+    assertThat(readers.allPeersSupport(PeerProtocolVersions.CURRENT)).isTrue();
   }
 
   @Test
@@ -66,11 +66,11 @@ class ClusterProtocolVersionCheckTest {
 
     try (var restarted = TestPeer.start()) {
       var versions = versions(restarted);
-      assertThat(versions.unsupportedBy(PeerProtocolVersions.CURRENT)).isEmpty();
+      assertThat(versions.allPeersSupport(PeerProtocolVersions.CURRENT)).isTrue();
 
       var rejoined = MemberId.of(new PeerId(2), 1);
       announce(2, rejoined, there.uri());
-      assertThat(versions.unsupportedBy(PeerProtocolVersions.CURRENT)).isPresent();
+      assertThat(versions.allPeersSupport(PeerProtocolVersions.CURRENT)).isFalse();
     }
   }
 
@@ -79,7 +79,7 @@ class ClusterProtocolVersionCheckTest {
     announce(1, member(2), there.uri());
     Files.writeString(storage.resolve("peer_protocols"), "\0\0ä\n2 99999999999\n");
 
-    assertThat(versions(here).unsupportedBy(PeerProtocolVersions.CURRENT)).isPresent();
+    assertThat(versions(here).allPeersSupport(PeerProtocolVersions.CURRENT)).isFalse();
   }
 
   private ClusterProtocolVersionCheck versions(TestPeer peer) {

@@ -53,7 +53,9 @@ class DroppedBeforeReshardingTest {
             new UUID(0, 1),
             true,
             null,
-            List.of(other.id(), cluster.peers().getLast().id())));
+            List.of(other.id(), cluster.peers().getLast().id()),
+            null,
+            true));
     var ring = new HashRing(cluster.consensus().collection().shardIds());
     var own = acknowledged.stream().filter(id -> ring.owner(id).equals(SHARD.shard())).toList();
     assertThat(cluster.consensus().collection().resharding()).isNull();
@@ -122,7 +124,7 @@ class DroppedBeforeReshardingTest {
 
   private static CatalogCommand addShard(SimulatedPeer peer) {
     return new CatalogCommand.StartResharding(
-        SHARD.collection(), peer.newId(), true, null, List.of(peer.id()));
+        SHARD.collection(), peer.newId(), true, null, List.of(peer.id()), null, true);
   }
 
   private static Set<PointId> shown(SimulatedPeer peer) {

@@ -106,7 +106,8 @@ class ReshardingSimTest {
               shards > from,
               null,
               peers,
-              resize));
+              resize,
+              true));
       cluster.pass(2 * SECOND);
       for (int second = 0; second < 60 && consensus.collection().resharding() != null; second++) {
         cluster.pass(SECOND);
@@ -143,7 +144,9 @@ class ReshardingSimTest {
             new UUID(0, 1),
             true,
             null,
-            List.of(new PeerId(2))));
+            List.of(new PeerId(2)),
+            null,
+            true));
     cluster.pass(5 * SECOND + SECOND / 100); // metadata is delivered every 100 ms
     away.start();
     clients.readAt(away);

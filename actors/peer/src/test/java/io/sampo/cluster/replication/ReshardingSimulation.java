@@ -143,7 +143,8 @@ final class ReshardingSimulation {
     boolean up =
         resize == null ? from <= random.nextInt(1, MAX_STEPWISE_SHARDS) : resize.to() > from;
     operators.ask(
-        new CatalogCommand.StartResharding(entry.uuid(), new UUID(0, 1), up, null, first, resize));
+        new CatalogCommand.StartResharding(
+            entry.uuid(), new UUID(0, 1), up, null, first, resize, true));
   }
 
   private CatalogCommand.StartResharding.Resize randomResize(CollectionEntry entry) {

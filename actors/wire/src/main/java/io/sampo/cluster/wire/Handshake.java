@@ -15,8 +15,8 @@ import java.util.Optional;
 /// | proof | initiator | its nonce, and its proof over both nonces |
 /// | proof | acceptor | its proof over both nonces; empty if the initiator's was wrong |
 ///
-/// Peers that run release efaf6ca cannot authenticate. They ignore the body of an echo frame and
-/// send only empty echo frames, so no proof is sent to them.
+/// A peer without a key ignores the body of an echo frame and sends only empty ones, so it gets no
+/// proof.
 final class Handshake {
   private static final byte[] NOTHING = new byte[0];
   private static final String HINT =

@@ -6,7 +6,7 @@ import static io.sampo.cluster.control.catalog.CatalogFixtures.entry;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -23,8 +23,7 @@ class SnapshotHeaderTest {
   void eachPointIsRestoredOnlyFromItsOwnerInTheReadRing() {
     var replicas = Map.of(1L, ReplicaState.ACTIVE);
     var start =
-        new CatalogCommand.StartResharding(
-            COLLECTION_ID, new UUID(5, 6), true, null, List.of(new PeerId(1)));
+        CatalogFixtures.reshard(COLLECTION_ID, new UUID(5, 6), true, null, List.of(new PeerId(1)));
     var growing = entry(after(with(List.of(replicas, replicas), List.of()), start));
     var ring = new HashRing(List.of(new ShardId(0), new ShardId(1)));
 

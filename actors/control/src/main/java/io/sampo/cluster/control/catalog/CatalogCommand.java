@@ -184,7 +184,8 @@ public sealed interface CatalogCommand {
    * @param peers the peers for the first new shard or, when scaling down, the peer reported for the
    *     operation
    * @param resize {@code null} to add or remove one shard, whatever the current count
-   * @param fenced true to give the new shards an incarnation, which all peers must support
+   * @param fenced true to give the new shards an incarnation; false only from a 0.3.0 peer that has
+   *     not reached all others
    */
   record StartResharding(
       UUID collection,
@@ -203,27 +204,6 @@ public sealed interface CatalogCommand {
      *     those of the first
      */
     public record Resize(int from, int to, List<List<PeerId>> furtherPeers) {}
-
-    /** Creates the command that adds or removes one shard. */
-    public StartResharding(
-        UUID collection, UUID uuid, boolean up, @Nullable ShardKey key, List<PeerId> peers) {
-      this(collection, uuid, up, key, peers, null);
-    }
-
-    /** Creates a command whose new shards get no incarnation. */
-    public StartResharding(
-        UUID collection,
-        UUID uuid,
-        boolean up,
-        @Nullable ShardKey key,
-        List<PeerId> peers,
-        @Nullable Resize resize) {
-      this(collection, uuid, up, key, peers, resize, false);
-    }
-
-    public StartResharding withFencing(boolean supported) {
-      return new StartResharding(collection, uuid, up, key, peers, resize, supported);
-    }
 
     /** Returns the peers of each new shard. */
     public List<List<PeerId>> placement() {
@@ -335,14 +315,11 @@ public sealed interface CatalogCommand {
    * become Dead. That is rejected if another peer has an in-sync replica.
    *
    * @param collection the collection's id
-   * @param renewal a change of the shard's incarnation, which all peers must support
+   * @param renewal a change of the shard's incarnation; {@code null} only from a 0.3.0 peer that
+   *     has not reached all others
    */
   record ReviveShard(UUID collection, ShardId shard, PeerId peer, @Nullable Renewal renewal)
       implements CatalogCommand {
-    public ReviveShard(UUID collection, ShardId shard, PeerId peer) {
-      this(collection, shard, peer, null);
-    }
-
     /** A change of a shard's incarnation. */
     public sealed interface Renewal {
       /**

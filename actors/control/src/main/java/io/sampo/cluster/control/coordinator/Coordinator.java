@@ -233,7 +233,7 @@ public final class Coordinator
         VectorVersionRules.record(
             state,
             ReshardingReplicaStateRules.align(state, decision).change(request.id()),
-            readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_4).isEmpty());
+            readers.allPeersSupport(PeerProtocolVersions.RELEASE_0_4));
     return MetadataChangeLimits.rejection(state, request.command(), change)
         .map(
             rejection ->

@@ -114,16 +114,9 @@ public final class MetadataCommandClient {
   }
 
   private CompletionStage<Boolean> submit(CatalogCommand command, Duration allowed) {
-    var call = new Call(ids.get(), withFencing(command), allowed);
+    var call = new Call(ids.get(), command, allowed);
     call.attempt();
     return call.result;
-  }
-
-  /** Lets a resharding give its new shards an incarnation. */
-  private static CatalogCommand withFencing(CatalogCommand command) {
-    return command instanceof CatalogCommand.StartResharding start
-        ? start.withFencing(true)
-        : command;
   }
 
   /**
@@ -139,7 +132,7 @@ public final class MetadataCommandClient {
 
   /** Returns true if all peers are known to have this protocol version or a later one. */
   public boolean allPeersSupport(int protocol) {
-    return readers.unsupportedBy(protocol).isEmpty();
+    return readers.allPeersSupport(protocol);
   }
 
   /** One command in flight, with its retries. */

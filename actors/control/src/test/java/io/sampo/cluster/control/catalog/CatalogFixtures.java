@@ -3,12 +3,14 @@ package io.sampo.cluster.control.catalog;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardKey;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Builds catalog states of one collection, {@code c}, with given replica states. */
 public final class CatalogFixtures {
@@ -43,8 +45,19 @@ public final class CatalogFixtures {
     return state.resolve("c").orElseThrow();
   }
 
-  /** Returns the command that reshards to a count, with any new shards on peer 1. */
+  /** Returns the command that adds one shard without an incarnation, or removes one. */
+  public static CatalogCommand.StartResharding reshard(
+      UUID collection, UUID uuid, boolean up, @Nullable ShardKey key, List<PeerId> peers) {
+    return new CatalogCommand.StartResharding(collection, uuid, up, key, peers, null, false);
+  }
+
+  /** As {@link #resize(int, int, boolean)}, with new shards that get no incarnation. */
   public static CatalogCommand.StartResharding resize(int from, int to) {
+    return resize(from, to, false);
+  }
+
+  /** Returns the command that reshards to a count, with any new shards on peer 1. */
+  public static CatalogCommand.StartResharding resize(int from, int to, boolean fenced) {
     var peers = List.of(new PeerId(1));
     return new CatalogCommand.StartResharding(
         COLLECTION_ID,
@@ -53,7 +66,8 @@ public final class CatalogFixtures {
         null,
         peers,
         new CatalogCommand.StartResharding.Resize(
-            from, to, Collections.nCopies(Math.max(0, to - from - 1), peers)));
+            from, to, Collections.nCopies(Math.max(0, to - from - 1), peers)),
+        fenced);
   }
 
   /** Returns a catalog with that many shards, each Active on peer 1. */

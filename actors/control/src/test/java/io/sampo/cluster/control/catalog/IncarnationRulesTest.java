@@ -105,11 +105,11 @@ class IncarnationRulesTest {
   }
 
   @Test
-  void addedShardsGetAnIncarnationOnlyIfAllPeersSupportIt() {
+  void addedShardsGetAnIncarnationOnlyIfTheCommandIsFenced() {
     var state = CatalogFixtures.withShards(1);
 
     assertThat(entry(after(state, resize(1, 3))).epochs()).isEmpty();
-    var fenced = entry(after(state, resize(1, 3).withFencing(true)));
+    var fenced = entry(after(state, resize(1, 3, true)));
     assertThat(fenced.epochs()).containsOnlyKeys(1, 2);
     assertThat(fenced.epochsOf(new ShardId(2)).minIncarnation(new PeerId(1)))
         .isGreaterThan(state.index());

@@ -133,8 +133,7 @@ public final class RandomHistory {
     if (running == null) {
       var key = entry.keyOf(shard).orElse(null);
       return new CatalogCommand.StartResharding(
-              id, uuid(), random.nextBoolean(), key, List.of(peer()))
-          .withFencing(true);
+          id, uuid(), random.nextBoolean(), key, List.of(peer()), null, true);
     }
     if (running.stage().mayEnd()) {
       return new CatalogCommand.EndResharding(id, running.number());

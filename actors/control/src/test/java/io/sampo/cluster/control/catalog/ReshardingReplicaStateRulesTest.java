@@ -15,7 +15,6 @@ import io.sampo.cluster.control.catalog.CatalogCommand.DeclareDead;
 import io.sampo.cluster.control.catalog.CatalogCommand.FinishTransfer;
 import io.sampo.cluster.control.catalog.CatalogCommand.OpenTransfer;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetReplicaStates;
-import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -48,7 +47,7 @@ class ReshardingReplicaStateRulesTest {
   }
 
   private void start(boolean up) {
-    execute(new StartResharding(COLLECTION_ID, COLLECTION_ID, up, null, List.of(ONE, TWO)));
+    execute(CatalogFixtures.reshard(COLLECTION_ID, COLLECTION_ID, up, null, List.of(ONE, TWO)));
     if (up) {
       for (var peer : List.of(ONE, TWO)) {
         execute(
@@ -111,7 +110,7 @@ class ReshardingReplicaStateRulesTest {
     execute(ShardKeyFixtures.key(ShardKeyFixtures.SEVEN, ACTIVE, List.of(List.of(1))));
 
     execute(
-        new StartResharding(
+        CatalogFixtures.reshard(
             entry(state).uuid(), new UUID(5, 6), false, ShardKeyFixtures.A, List.of(ONE)));
 
     assertThat(List.of(states(1), states(2), states(3)))

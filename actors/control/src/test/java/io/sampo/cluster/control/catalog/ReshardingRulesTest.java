@@ -36,7 +36,8 @@ class ReshardingRulesTest {
   }
 
   private static StartResharding start(boolean up, @Nullable ShardKey key) {
-    return new StartResharding(COLLECTION_ID, NAME, up, key, List.of(new PeerId(2), new PeerId(1)));
+    return CatalogFixtures.reshard(
+        COLLECTION_ID, NAME, up, key, List.of(new PeerId(2), new PeerId(1)));
   }
 
   private static ReshardingEntry running(CatalogState state) {
@@ -212,7 +213,8 @@ class ReshardingRulesTest {
       state =
           after(
               state,
-              new StartResharding(life, NAME, true, ShardKeyFixtures.A, List.of(new PeerId(1))));
+              CatalogFixtures.reshard(
+                  life, NAME, true, ShardKeyFixtures.A, List.of(new PeerId(1))));
       numbers.add(running(state).shard());
       assertThat(entry(state).key(ShardKeyFixtures.A).orElseThrow().shards())
           .containsExactly(1, running(state).shard());

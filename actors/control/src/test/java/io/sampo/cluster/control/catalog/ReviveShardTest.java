@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class ReviveShardTest {
   private static CatalogCommand revive(long peer) {
-    return new CatalogCommand.ReviveShard(COLLECTION_ID, new ShardId(0), new PeerId(peer));
+    return new CatalogCommand.ReviveShard(COLLECTION_ID, new ShardId(0), new PeerId(peer), null);
   }
 
   @Test

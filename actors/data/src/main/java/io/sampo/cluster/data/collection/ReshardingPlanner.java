@@ -82,7 +82,8 @@ final class ReshardingPlanner {
         up,
         start.key(),
         placement.getFirst(),
-        start.shardNumber() == null ? null : resize);
+        start.shardNumber() == null ? null : resize,
+        true);
   }
 
   /** Returns the peers of each new shard. Preference counts first, then zones, then load. */

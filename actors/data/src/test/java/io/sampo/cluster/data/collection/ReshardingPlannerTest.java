@@ -40,6 +40,11 @@ class ReshardingPlannerTest {
     assertThat(command.peers()).containsExactly(new PeerId(3), new PeerId(1));
   }
 
+  @Test
+  void newShardsGetAnIncarnation() {
+    assertThat(fromTwoShards(ReshardingControlRequest.Start.to(3, null)).fenced()).isTrue();
+  }
+
   private static CatalogCommand.StartResharding fromTwoShards(
       ReshardingControlRequest.Start start) {
     var peers = List.of(new PeerId(1), new PeerId(2), new PeerId(3));

@@ -93,7 +93,7 @@ class ChangeOrderTest {
   }
 
   private void startResharding(int from, int to) {
-    commit(CatalogFixtures.resize(from, to).withFencing(true));
+    commit(CatalogFixtures.resize(from, to, true));
     if (to > from) {
       catalog.publish(CatalogFixtures.opened(catalog.state()));
     }

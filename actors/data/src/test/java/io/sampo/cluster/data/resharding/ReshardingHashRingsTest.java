@@ -5,7 +5,6 @@ import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
-import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ReshardingStage;
@@ -44,7 +43,8 @@ class ReshardingHashRingsTest {
             CatalogFixtures.with(
                 up ? List.of(replicas, replicas) : List.of(replicas, replicas, replicas),
                 List.of()),
-            new StartResharding(COLLECTION_ID, new UUID(1, 2), up, null, List.of(new PeerId(1))));
+            CatalogFixtures.reshard(
+                COLLECTION_ID, new UUID(1, 2), up, null, List.of(new PeerId(1))));
     state = CatalogFixtures.opened(state);
     var all = new ArrayList<ReshardingHashRings>();
     all.add(of(state));

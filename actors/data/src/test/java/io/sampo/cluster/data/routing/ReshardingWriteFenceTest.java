@@ -9,7 +9,6 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogCommand.AbortResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.EndResharding;
-import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
@@ -56,7 +55,7 @@ class ReshardingWriteFenceTest {
   }
 
   private void start(boolean up) {
-    agree(new StartResharding(COLLECTION_ID, new UUID(1, 2), up, null, List.of(new PeerId(1))));
+    agree(CatalogFixtures.reshard(COLLECTION_ID, new UUID(1, 2), up, null, List.of(new PeerId(1))));
     catalog.publish(CatalogFixtures.opened(catalog.state()));
   }
 

@@ -70,9 +70,7 @@ class ClusterEventLogTest {
 
   @Test
   void anAbortedReshardingIsNeitherFinishedNorAChangeOfSettings() {
-    apply(
-        new CatalogCommand.StartResharding(
-            COLLECTION_ID, new UUID(1, 1), true, null, List.of(TWO)));
+    apply(CatalogFixtures.reshard(COLLECTION_ID, new UUID(1, 1), true, null, List.of(TWO)));
     apply(new CatalogCommand.AbortResharding(COLLECTION_ID, 0, "test"));
     assertThat(changes())
         .extracting(ClusterEvent.Change::kind)

@@ -64,8 +64,7 @@ class CollectionOverviewBuilderTest {
         CatalogFixtures.entry(
             CatalogFixtures.after(
                 before,
-                new CatalogCommand.StartResharding(
-                    COLLECTION_ID, new UUID(1, 1), up, null, List.of(ONE))));
+                CatalogFixtures.reshard(COLLECTION_ID, new UUID(1, 1), up, null, List.of(ONE))));
     return new TransferOrReshardingProgress(
         Duration.ofSeconds(10),
         new CollectionOverviewBuilder(entry, Set.of(ONE), Map.of(ONE, report))

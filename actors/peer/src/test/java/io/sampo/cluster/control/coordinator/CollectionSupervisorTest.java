@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
@@ -165,8 +166,7 @@ class CollectionSupervisorTest {
   private static CatalogState startResharding(CatalogState state) {
     return after(
         state,
-        new CatalogCommand.StartResharding(
-            COLLECTION_ID, new UUID(5, 6), true, null, List.of(new PeerId(1))));
+        CatalogFixtures.reshard(COLLECTION_ID, new UUID(5, 6), true, null, List.of(new PeerId(1))));
   }
 
   /** A member of the control cluster whose workflows count their calls and never finish. */

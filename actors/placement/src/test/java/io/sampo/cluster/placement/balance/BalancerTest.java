@@ -9,6 +9,7 @@ import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.catalog.Allocations;
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.job.ClockedScheduler;
@@ -271,7 +272,7 @@ class BalancerTest {
   @Test
   void lostReplicasAreReplacedWhileAReshardingWaitsForThem() {
     collection(2);
-    execute(new CatalogCommand.StartResharding(LIFE, CLUSTER, false, null, List.of(new PeerId(1))));
+    execute(CatalogFixtures.reshard(LIFE, CLUSTER, false, null, List.of(new PeerId(1))));
     here.remove(new PeerId(2));
 
     look(balancer(BalanceMode.PLAN), 630);

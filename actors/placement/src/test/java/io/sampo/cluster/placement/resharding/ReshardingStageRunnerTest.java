@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetReplicaStates;
-import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.MigratedShard;
@@ -125,7 +124,8 @@ class ReshardingStageRunnerTest {
     state =
         CatalogFixtures.after(
             state,
-            new StartResharding(COLLECTION_ID, new UUID(1, 2), up, null, List.of(new PeerId(1))));
+            CatalogFixtures.reshard(
+                COLLECTION_ID, new UUID(1, 2), up, null, List.of(new PeerId(1))));
   }
 
   private static void runInline(TransferActor transfer) {
