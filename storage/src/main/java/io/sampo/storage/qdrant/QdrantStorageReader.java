@@ -8,7 +8,7 @@ import io.sampo.storage.qdrant.source.DiskFolder;
 import io.sampo.storage.qdrant.source.ImportMemoryTracker;
 import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.TarArchiveOpener;
+import io.sampo.storage.qdrant.source.TarOpener;
 import io.sampo.storage.qdrant.source.TarIndex;
 import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import io.sampo.storage.snapshot.BadSnapshotException;
@@ -73,7 +73,7 @@ public final class QdrantStorageReader implements AutoCloseable {
       var root =
           ImmutableFileOperations.isFolder(source)
               ? new DiskFolder("", source, arena)
-              : TarArchiveOpener.open(source, scratch, arena, heap);
+              : TarOpener.open(source, scratch, arena, heap);
       this.kind = read(root).or(() -> readBelow(root)).orElseThrow(QdrantStorageReader::notQdrant);
       // Qdrant can retain the alias of a deleted collection.
       aliases
@@ -115,7 +115,7 @@ public final class QdrantStorageReader implements AutoCloseable {
    * is not a Sampo snapshot.
    */
   public static boolean isSnapshot(byte[] start) {
-    return TarArchiveOpener.firstName(start).filter(name -> !name.equals(SAMPO_HEADER)).isPresent();
+    return TarOpener.firstName(start).filter(name -> !name.equals(SAMPO_HEADER)).isPresent();
   }
 
   /** Returns true if the file may be a Qdrant snapshot: an archive that is not a Sampo snapshot. */

@@ -39,7 +39,7 @@ public record UnpackedSnapshot(Path folder) {
   /** Opens the snapshot at this path, a tar file or a directory, as a tar stream. */
   public static InputStream open(Path place) {
     return at(place)
-        .<InputStream>map(UnpackedSnapshot::archive)
+        .<InputStream>map(UnpackedSnapshot::tar)
         .orElseGet(() -> ImmutableFileOperations.read(place));
   }
 
@@ -73,10 +73,10 @@ public record UnpackedSnapshot(Path folder) {
 
   /** Returns the size of the snapshot as an archive. */
   public long sizeBytes() {
-    return archive().sizeBytes();
+    return tar().sizeBytes();
   }
 
-  private SnapshotTarStream archive() {
+  private SnapshotTarStream tar() {
     var lines = new String(DISK.read(folder.resolve(CONTENTS)), StandardCharsets.UTF_8).lines();
     return new SnapshotTarStream(folder, lines.map(this::entry).toList());
   }

@@ -84,7 +84,7 @@ final class ClusterMetadataServices implements MetadataServices {
 
   private final RaftGroup group;
   private final ClusterStateHolder metadata;
-  private final MetadataCommandClient gateway;
+  private final MetadataCommandClient commands;
   private final PeerLivenessTracker liveness;
   private final ControlPlane<Coordinator.Command> control;
   private final RegisteredPeers registered;
@@ -165,7 +165,7 @@ final class ClusterMetadataServices implements MetadataServices {
             metadata,
             liveness,
             peers,
-            command -> gateway().execute(command, PROPOSAL_TIMEOUT));
+            command -> commands().execute(command, PROPOSAL_TIMEOUT));
     network.onMessage(PeerRpcService.RAFT, group::receive);
     RaftProposalForwarder.serve(controlCalls, group);
     this.log =
@@ -181,7 +181,7 @@ final class ClusterMetadataServices implements MetadataServices {
                 this::belongsInControlCluster,
                 settings.nanoTime(),
                 settings.metrics()::controlPlaneRestarted));
-    this.gateway =
+    this.commands =
         new MetadataCommandClient(
             group,
             RelayingCoordinatorClient.start(
@@ -219,7 +219,7 @@ final class ClusterMetadataServices implements MetadataServices {
             new MembershipService.Dependencies(
                 group,
                 log,
-                gateway,
+                commands,
                 metadata,
                 controlCalls,
                 cluster,
@@ -326,7 +326,7 @@ final class ClusterMetadataServices implements MetadataServices {
     return List.of(
         RecoveryScheduler.supervised(care.recoveries()),
         ReshardingJob.supervised(
-            new PeerReshardingClient(remote, metadata.catalog(), this::gateway, peers)));
+            new PeerReshardingClient(remote, metadata.catalog(), this::commands, peers)));
   }
 
   @Override
@@ -336,7 +336,7 @@ final class ClusterMetadataServices implements MetadataServices {
             metadata,
             log,
             remote,
-            this::gateway,
+            this::commands,
             peers,
             supervisors,
             care::balance,
@@ -362,7 +362,7 @@ final class ClusterMetadataServices implements MetadataServices {
     new PeerRequestHandlers(
             network,
             metadata.catalog(),
-            gateway,
+            commands,
             remote,
             client(self, executors.gathers()),
             throttle,
@@ -410,7 +410,7 @@ final class ClusterMetadataServices implements MetadataServices {
                 self,
                 group,
                 metadata,
-                gateway,
+                commands,
                 status,
                 readiness,
                 report,
@@ -495,8 +495,8 @@ final class ClusterMetadataServices implements MetadataServices {
   }
 
   @Override
-  public MetadataCommandClient gateway() {
-    return gateway;
+  public MetadataCommandClient commands() {
+    return commands;
   }
 
   @Override

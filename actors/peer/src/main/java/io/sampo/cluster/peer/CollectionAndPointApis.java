@@ -86,7 +86,7 @@ public record CollectionAndPointApis(
   public record Dependencies(
       Catalog catalog,
       ReplicaRegistry replicas,
-      MetadataCommandClient gateway,
+      MetadataCommandClient commands,
       ClusterMembershipView peers,
       Predicate<PeerId> inOwnZone,
       RemoteShardClient others,
@@ -142,7 +142,7 @@ public record CollectionAndPointApis(
             new CatalogBackedCollectionsApi.Dependencies(
                 dependencies.catalog(),
                 routes,
-                dependencies.gateway(),
+                dependencies.commands(),
                 dependencies.peers(),
                 infos,
                 new SchemaWaiter(
@@ -163,7 +163,7 @@ public record CollectionAndPointApis(
                 dependencies.capacity(),
                 new ReshardingRequestHandler(
                     dependencies.catalog(),
-                    dependencies.gateway(),
+                    dependencies.commands(),
                     dependencies.peers(),
                     dependencies.self(),
                     mover,

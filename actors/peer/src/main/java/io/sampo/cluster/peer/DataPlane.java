@@ -162,8 +162,8 @@ final class DataPlane {
         new ReplicationComponents.Dependencies(
             self,
             committed,
-            plane.gateway()::declareDead,
-            new CatalogLeaderElector(plane.gateway()),
+            plane.commands()::declareDead,
+            new CatalogLeaderElector(plane.commands()),
             plane.peers(),
             registry,
             client,
@@ -267,7 +267,7 @@ final class DataPlane {
     var reporter =
         new ReplicaStateReporter(
             catalog,
-            plane.gateway(),
+            plane.commands(),
             host,
             self,
             settings.get(StorageKeys.IS_LISTENER),
@@ -292,7 +292,7 @@ final class DataPlane {
 
   private boolean mayCompareVectors() {
     return plane.peers().isUpToDate()
-        && plane.gateway().allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
+        && plane.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
   }
 
   /** Flushes and closes all shards. */

@@ -41,7 +41,7 @@ interface MetadataServices {
 
   ClusterStateHolder metadata();
 
-  MetadataCommandClient gateway();
+  MetadataCommandClient commands();
 
   ClusterMembershipView peers();
 

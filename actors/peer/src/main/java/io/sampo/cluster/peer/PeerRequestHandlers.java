@@ -36,7 +36,7 @@ import java.util.function.LongSupplier;
 record PeerRequestHandlers(
     PeerNetwork network,
     Catalog catalog,
-    MetadataCommandClient gateway,
+    MetadataCommandClient commands,
     PeerShardRequestClient others,
     ReplicaClient client,
     TransferRateLimiter throttle,

@@ -29,7 +29,7 @@ record SharedNodeDependencies(
         BackupFoundation.open(
             settings.snapshots(),
             new ArchiveCatalog(plane.metadata().catalog(), plane.peers(), settings.clock()),
-            plane.gateway(),
+            plane.commands(),
             new PeerTasks(calls, plane.peers(), SystemScheduler.INSTANCE),
             settings.memory(),
             settings.uuids(),

@@ -44,7 +44,7 @@ import org.apache.pekko.actor.typed.Props;
 record StandaloneMetadataServices(
     RaftGroup group,
     ClusterStateHolder metadata,
-    MetadataCommandClient gateway,
+    MetadataCommandClient commands,
     ClusterMembershipView peers,
     RemoteCallMetricsRecorder calls,
     ActorSystem<?> system,

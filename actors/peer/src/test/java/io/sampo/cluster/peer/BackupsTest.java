@@ -225,7 +225,7 @@ class BackupsTest {
         TestNode.get(
             node.node()
                 .metadataPlane()
-                .gateway()
+                .commands()
                 .execute(
                     new CatalogCommand.StartResharding(
                         entry(node).uuid(),

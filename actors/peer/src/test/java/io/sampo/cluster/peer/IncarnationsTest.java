@@ -177,7 +177,7 @@ class IncarnationsTest {
   }
 
   private void execute(CatalogCommand command) {
-    get(peer(1).node().metadataPlane().gateway().execute(command, TestNode.PATIENCE));
+    get(peer(1).node().metadataPlane().commands().execute(command, TestNode.PATIENCE));
   }
 
   private List<ReplicaPromotionApi.Replica> replicas(int id) {

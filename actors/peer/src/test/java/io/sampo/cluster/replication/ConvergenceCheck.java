@@ -63,7 +63,7 @@ record ConvergenceCheck(SimulatedCluster cluster) {
                 to.id(),
                 true,
                 TransferMethod.SNAPSHOT);
-        to.process().run(() -> to.life().gateway.execute(copy, Duration.ofSeconds(1)));
+        to.process().run(() -> to.life().commands.execute(copy, Duration.ofSeconds(1)));
       }
     }
   }

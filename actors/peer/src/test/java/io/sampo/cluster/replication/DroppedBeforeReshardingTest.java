@@ -70,7 +70,7 @@ class DroppedBeforeReshardingTest {
               alone.id(),
               true,
               TransferMethod.SNAPSHOT);
-      other.process().run(() -> other.life().gateway.execute(copy, Duration.ofSeconds(5)));
+      other.process().run(() -> other.life().commands.execute(copy, Duration.ofSeconds(5)));
     }
     cluster.network().heal();
     alone.start();
@@ -93,7 +93,7 @@ class DroppedBeforeReshardingTest {
     var points = write(cluster, source);
     source
         .process()
-        .run(() -> source.life().gateway.execute(addShard(alone), Duration.ofSeconds(5)));
+        .run(() -> source.life().commands.execute(addShard(alone), Duration.ofSeconds(5)));
     BooleanSupplier filled =
         () ->
             alone
@@ -132,7 +132,7 @@ class DroppedBeforeReshardingTest {
   }
 
   private static void ask(SimulatedCluster cluster, SimulatedPeer peer, CatalogCommand command) {
-    peer.process().run(() -> peer.life().gateway.execute(command, Duration.ofSeconds(5)));
+    peer.process().run(() -> peer.life().commands.execute(command, Duration.ofSeconds(5)));
     cluster.pass(5 * SECOND);
   }
 

@@ -26,7 +26,7 @@ class LateHandOverTest {
     cluster.pass(Duration.ofSeconds(1).toNanos());
     dropped.crash();
     var drop = new CatalogCommand.DropReplica(SHARD.collection(), SHARD.shard(), dropped.id());
-    other.process().run(() -> other.life().gateway.execute(drop, Duration.ofSeconds(5)));
+    other.process().run(() -> other.life().commands.execute(drop, Duration.ofSeconds(5)));
     cluster.pass(Duration.ofMinutes(minutesDown).toNanos());
 
     cluster.network().heal();

@@ -47,7 +47,7 @@ class OldDataTest {
 
   private void execute(CatalogCommand command) {
     var other = cluster.peers().getLast();
-    other.process().run(() -> other.life().gateway.execute(command, PATIENCE));
+    other.process().run(() -> other.life().commands.execute(command, PATIENCE));
     cluster.pass(4_000 * MILLI);
   }
 

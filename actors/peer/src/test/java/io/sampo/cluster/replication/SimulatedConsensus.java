@@ -192,7 +192,7 @@ final class SimulatedConsensus {
               new RecoveryScheduler.Dependencies(
                   () -> ShardTransferSettings.DEFAULT,
                   peer.life()::silence,
-                  recover -> peer.life().gateway.execute(recover, PROPOSAL_TIMEOUT),
+                  recover -> peer.life().commands.execute(recover, PROPOSAL_TIMEOUT),
                   cluster.time()::nowNanos));
       process.execute(this::tend);
     }

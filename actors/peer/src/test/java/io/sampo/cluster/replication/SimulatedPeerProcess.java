@@ -86,7 +86,7 @@ final class SimulatedPeerProcess {
   final ReplicaRegistry registry;
   final SimulatedPeerView view;
   final ReplicaSetTracker sets;
-  final MetadataCommandClient gateway;
+  final MetadataCommandClient commands;
   final ShardTransferClusterClient transfers;
   final ReshardingClusterClient reshardings;
   final RoutingTable routes;
@@ -116,15 +116,15 @@ final class SimulatedPeerProcess {
     var committed = new CatalogReplicaMetadataView(catalog);
     sets = new ReplicaSetTracker(committed, peer.id(), !lacks(SafetyMechanism.FENCING));
     var client = client();
-    gateway = gateway();
+    commands = commands();
     replication =
         ReplicationComponents.of(
             sets,
             new ReplicationComponents.Dependencies(
                 peer.id(),
                 committed,
-                gateway::declareDead,
-                new CatalogLeaderElector(gateway),
+                commands::declareDead,
+                new CatalogLeaderElector(commands),
                 view,
                 registry,
                 client,
@@ -134,7 +134,7 @@ final class SimulatedPeerProcess {
                 process));
     routes = routes();
     dispatcher = new ShardUpdateDispatcher(routes, process);
-    reshardings = line.reshardings(catalog, gateway, view, process);
+    reshardings = line.reshardings(catalog, commands, view, process);
     transfers = transfers();
     replicas =
         new SimulatedReplicas(
@@ -249,7 +249,7 @@ final class SimulatedPeerProcess {
         });
   }
 
-  private MetadataCommandClient gateway() {
+  private MetadataCommandClient commands() {
     return new MetadataCommandClient(
         new FakeGroup(FakeGroup.leading(peer.member()))
             .see(() -> FakeGroup.following(peer.member(), cluster.consensus().leaderOf(peer))),
@@ -292,7 +292,7 @@ final class SimulatedPeerProcess {
   }
 
   private ShardTransferClusterClient transfers() {
-    var whole = line.transfers(catalog, () -> gateway, view);
+    var whole = line.transfers(catalog, () -> commands, view);
     var step =
         lacks(SafetyMechanism.KNOWN)
             ? "awaitActiveReplicas"
@@ -368,7 +368,7 @@ final class SimulatedPeerProcess {
         if (registry.isSuperseded(entry.replica(shard))
             && entry.stateAt(peer.id(), shard).filter(ReplicaState::isActive).isPresent()
             && entry.hasInSyncReplicaElsewhere(peer.id(), shard, List.of())) {
-          gateway.execute(
+          commands.execute(
               new CatalogCommand.SetReplicaStates(
                   entry.uuid(), List.of(shard), peer.id(), ReplicaState.ACTIVE, ReplicaState.DEAD),
               Duration.ofSeconds(5));

@@ -135,7 +135,7 @@ final class SimulatedRestore {
     var life = entry.life();
     return cluster.lacks(SafetyMechanism.INCARNATION)
         ? CompletableFuture.completedFuture(null)
-        : new RestoreIncarnation(entry.id(), life.catalog, life.gateway, life.routes)
+        : new RestoreIncarnation(entry.id(), life.catalog, life.commands, life.routes)
             .begin(SHARD)
             .thenCompose(
                 _ -> life.view.awaitCatalog(life.catalog.state().index(), Duration.ofSeconds(5)));

@@ -154,6 +154,6 @@ final class SimulatedShardClients {
 
   void ask(CatalogCommand command) {
     cluster.trace("wanted is", command);
-    byAnyPeer(entry -> entry.life().gateway.execute(command, COMMAND_TIMEOUT));
+    byAnyPeer(entry -> entry.life().commands.execute(command, COMMAND_TIMEOUT));
   }
 }

@@ -125,7 +125,7 @@ class TakenAloneTest {
     void drop() {
       for (var peer : alone) {
         var drop = new CatalogCommand.DropReplica(SHARD.collection(), SHARD.shard(), peer.id());
-        other.process().run(() -> other.life().gateway.execute(drop, Duration.ofSeconds(5)));
+        other.process().run(() -> other.life().commands.execute(drop, Duration.ofSeconds(5)));
       }
       cluster.pass(2 * SECOND);
     }

@@ -140,6 +140,6 @@ class TransferStagesSimTest {
             peer(cluster, Party.TARGET).id(),
             false,
             method);
-    source.process().run(() -> source.life().gateway.execute(move, Duration.ofSeconds(5)));
+    source.process().run(() -> source.life().commands.execute(move, Duration.ofSeconds(5)));
   }
 }

@@ -58,7 +58,7 @@ class UndisturbedMoveSimTest {
               to.id(),
               false,
               TransferMethod.SNAPSHOT);
-      from.process().run(() -> from.life().gateway.execute(start, Duration.ofSeconds(5)));
+      from.process().run(() -> from.life().commands.execute(start, Duration.ofSeconds(5)));
       var outcomes = new ArrayList<String>();
       int written = 0;
       for (int millis = 0;

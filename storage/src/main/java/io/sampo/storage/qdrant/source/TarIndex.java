@@ -79,7 +79,7 @@ public final class TarIndex {
     } catch (IOException | IllegalArgumentException _) {
       throw archive.damaged("a tar header is invalid");
     }
-    return new FolderInTarArchive(archive.path(), index.files, "");
+    return new FolderInTar(archive.path(), index.files, "");
   }
 
   private void readEntries() throws IOException {

@@ -75,7 +75,7 @@ public final class MembershipService implements AutoCloseable {
   public record Dependencies(
       RaftGroup group,
       RaftProposalClient log,
-      MetadataCommandClient gateway,
+      MetadataCommandClient commands,
       ClusterStateHolder metadata,
       PeerClient client,
       UUID cluster,
@@ -216,7 +216,7 @@ public final class MembershipService implements AutoCloseable {
       LOG.info("Peer {} replaces peer {}, which had the same address", peer, before);
       await(
           dependencies
-              .gateway()
+              .commands()
               .execute(new CatalogCommand.RemovePeer(before, holds), STEP_TIMEOUT),
           STEP_TIMEOUT);
     }
@@ -230,7 +230,7 @@ public final class MembershipService implements AutoCloseable {
             .contains(peer)) {
       // Clear the drain flag left from the peer's removal, so the peer is not drained again.
       await(
-          dependencies.gateway().execute(BalancerState.drain(peer, false), STEP_TIMEOUT),
+          dependencies.commands().execute(BalancerState.drain(peer, false), STEP_TIMEOUT),
           STEP_TIMEOUT);
     }
     await(

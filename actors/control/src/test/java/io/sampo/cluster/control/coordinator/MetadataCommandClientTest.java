@@ -56,7 +56,7 @@ class MetadataCommandClientTest {
   /** How far each read of the fake clock advances it, so that real waits last only milliseconds. */
   private Duration perLook = Duration.ZERO;
 
-  private final MetadataCommandClient gateway =
+  private final MetadataCommandClient commands =
       new MetadataCommandClient(
           group,
           (request, _) -> {
@@ -81,7 +81,7 @@ class MetadataCommandClientTest {
   }
 
   private boolean execute() {
-    return gateway.execute(COMMAND, null).toCompletableFuture().join();
+    return commands.execute(COMMAND, null).toCompletableFuture().join();
   }
 
   private void assertRejected(String text) {
@@ -109,7 +109,7 @@ class MetadataCommandClientTest {
   @Test
   void aCallerCanAllowLessTime() {
     responses.add(() -> respond(DONE));
-    gateway.execute(COMMAND, Duration.ofSeconds(3)).toCompletableFuture().join();
+    commands.execute(COMMAND, Duration.ofSeconds(3)).toCompletableFuture().join();
     assertThat(asked.getFirst().deadline()).isEqualTo(NOW.plusSeconds(3));
   }
 
@@ -174,7 +174,7 @@ class MetadataCommandClientTest {
   @Test
   void theResponseWaitsForThisPeersOwnCatalog() {
     responses.add(() -> respond(new Response(new CommandOutcome(true, null), 1)));
-    var result = gateway.execute(COMMAND, null).toCompletableFuture();
+    var result = commands.execute(COMMAND, null).toCompletableFuture();
     assertThat(result).isNotDone();
 
     catalog.publish(

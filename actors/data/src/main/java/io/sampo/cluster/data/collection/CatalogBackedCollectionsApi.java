@@ -81,7 +81,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   public record Dependencies(
       Catalog catalog,
       RoutingTable routes,
-      MetadataCommandClient gateway,
+      MetadataCommandClient commands,
       ClusterMembershipView peers,
       CollectionInfoCollector infos,
       SchemaWaiter schemas,
@@ -108,12 +108,12 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         new ShardReadinessWaiter(
             dependencies.catalog(), dependencies.peers(), dependencies.host(), dependencies.self());
     this.propagation = new CatalogPropagation(dependencies.catalog(), dependencies.peers());
-    this.legacy = new LegacySchemaWriter(dependencies.routes(), dependencies.gateway());
+    this.legacy = new LegacySchemaWriter(dependencies.routes(), dependencies.commands());
     this.keys =
         new ShardKeyManager(
             dependencies.catalog(),
             legacy,
-            dependencies.gateway(),
+            dependencies.commands(),
             dependencies.peers(),
             shards,
             dependencies.capacity(),
@@ -246,7 +246,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
     }
     var allowed = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
     return dependencies
-        .gateway()
+        .commands()
         .execute(command, timeout)
         .thenCompose(
             created -> usable(collection, command.uuid(), allowed).thenApply(_ -> created));
@@ -324,7 +324,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
 
   private CompletionStage<Boolean> executeEverywhere(
       CatalogCommand command, @Nullable Duration timeout) {
-    return propagation.after(dependencies.gateway().execute(command, timeout), timeout);
+    return propagation.after(dependencies.commands().execute(command, timeout), timeout);
   }
 
   @Override
@@ -380,7 +380,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         collection,
         entry ->
             dependencies
-                .gateway()
+                .commands()
                 .execute(
                     ReplicaChangeCommandFactory.command(
                         entry,
@@ -468,7 +468,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   private CompletionStage<UpdateResult> changeSchema(
       String collection, CatalogCommand command, UpdateOperation operation, WriteOptions options) {
     return propagation
-        .after(dependencies.gateway().execute(command, null), options.timeout())
+        .after(dependencies.commands().execute(command, null), options.timeout())
         .thenCompose(
             _ ->
                 about(

@@ -55,7 +55,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
     var _ = catalog.await(outcome, limit);
     var forked =
         dependencies
-            .gateway()
+            .commands()
             .execute(start, timeout)
             .whenComplete(
                 (_, failure) -> {

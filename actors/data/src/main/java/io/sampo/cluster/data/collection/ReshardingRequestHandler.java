@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReshardingRequestHandler(
     Catalog catalog,
-    MetadataCommandClient gateway,
+    MetadataCommandClient commands,
     ClusterMembershipView peers,
     PeerId self,
     ReshardingPointMigrator mover,
@@ -62,7 +62,7 @@ public record ReshardingRequestHandler(
   private CompletionStage<Boolean> start(
       CollectionEntry entry, ReshardingControlRequest.Start start, Duration timeout) {
     if (!rollsBack(entry)) {
-      return gateway.execute(admission.command(entry, start), timeout);
+      return commands.execute(admission.command(entry, start), timeout);
     }
     var half = timeout.dividedBy(2);
     return awaitRollback(entry, half)
@@ -78,7 +78,7 @@ public record ReshardingRequestHandler(
                         "an aborted resharding of collection %s is still being rolled back, which needs all replicas; try again later"
                             .formatted(entry.name())));
               }
-              return gateway.execute(admission.command(current, start), half);
+              return commands.execute(admission.command(current, start), half);
             });
   }
 
@@ -92,7 +92,7 @@ public record ReshardingRequestHandler(
           new RejectedException(ReshardingRules.notInProgress(entry)));
     }
     var wait = Collections.min(List.of(timeout.dividedBy(2), MAX_ROLLBACK_WAIT));
-    return gateway
+    return commands
         .execute(new CatalogCommand.AbortResharding(entry.uuid(), 0, "user request"), timeout)
         .thenCompose(result -> awaitRollback(entry, wait).thenCompose(_ -> whenKnown(result)));
   }

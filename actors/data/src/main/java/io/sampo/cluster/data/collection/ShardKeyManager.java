@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 record ShardKeyManager(
     Catalog catalog,
     LegacySchemaWriter legacy,
-    MetadataCommandClient gateway,
+    MetadataCommandClient commands,
     ClusterMembershipView peers,
     ShardReadinessWaiter shards,
     ShardCreationMemoryCheck capacity,
@@ -70,7 +70,7 @@ record ShardKeyManager(
     }
     var group = ShardReadinessWaiter.Group.of(entry.uuid(), wanted.key());
     boolean waits = wanted.initial() == null;
-    return gateway
+    return commands
         .execute(wrap.apply(command), timeout)
         .thenCompose(
             created ->
@@ -144,6 +144,6 @@ record ShardKeyManager(
   }
 
   CompletionStage<Boolean> delete(String collection, ShardKey key, @Nullable Duration timeout) {
-    return gateway.execute(new CatalogCommand.DropShardKey(collection, key), timeout);
+    return commands.execute(new CatalogCommand.DropShardKey(collection, key), timeout);
   }
 }

@@ -35,7 +35,7 @@ public final class ReplicaStateReporter {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Catalog catalog;
-  private final MetadataCommandClient gateway;
+  private final MetadataCommandClient commands;
   private final ActorRef<LocalReplicaManager.Command> host;
   private final PeerId self;
   private final boolean listener;
@@ -50,7 +50,7 @@ public final class ReplicaStateReporter {
 
   public ReplicaStateReporter(
       Catalog catalog,
-      MetadataCommandClient gateway,
+      MetadataCommandClient commands,
       ActorRef<LocalReplicaManager.Command> host,
       PeerId self,
       boolean listener,
@@ -59,7 +59,7 @@ public final class ReplicaStateReporter {
       Scheduler scheduler,
       Executor executor) {
     this.catalog = catalog;
-    this.gateway = gateway;
+    this.commands = commands;
     this.host = host;
     this.self = self;
     this.listener = listener;
@@ -88,7 +88,7 @@ public final class ReplicaStateReporter {
   /** Returns the next command of each collection that has none in flight. */
   private synchronized List<CatalogCommand.SetReplicaStates> takeDue() {
     pending.follow(catalog.state());
-    var commands = new ArrayList<CatalogCommand.SetReplicaStates>();
+    var reports = new ArrayList<CatalogCommand.SetReplicaStates>();
     for (var entry : pending.collections()) {
       if (busy.contains(entry.uuid())) {
         continue;
@@ -99,15 +99,15 @@ public final class ReplicaStateReporter {
       due.forEach(change -> replicaIds(change).forEach(pending::add));
       if (!due.isEmpty()) {
         busy.add(entry.uuid());
-        commands.add(due.getFirst());
+        reports.add(due.getFirst());
       }
     }
-    return commands;
+    return reports;
   }
 
   private void report(CatalogCommand.SetReplicaStates change) {
     opened(change)
-        .thenComposeAsync(_ -> gateway.execute(change, LIMIT), executor)
+        .thenComposeAsync(_ -> commands.execute(change, LIMIT), executor)
         .whenComplete(
             (_, failure) -> {
               finish(change.collection());

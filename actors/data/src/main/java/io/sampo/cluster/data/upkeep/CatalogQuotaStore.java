@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Stores the quota configuration under a reserved key of the cluster metadata. */
-public record CatalogQuotaStore(Catalog catalog, MetadataCommandClient gateway)
+public record CatalogQuotaStore(Catalog catalog, MetadataCommandClient commands)
     implements NodeQuotaEnforcer.Store {
   /** The metadata key, which is hidden from key listings. */
   public static final String KEY = "sampo/quotas";
@@ -19,6 +19,6 @@ public record CatalogQuotaStore(Catalog catalog, MetadataCommandClient gateway)
 
   @Override
   public CompletionStage<Boolean> write(String json) {
-    return gateway.execute(new CatalogCommand.SetKey(KEY, json), null);
+    return commands.execute(new CatalogCommand.SetKey(KEY, json), null);
   }
 }

@@ -127,7 +127,7 @@ class MembershipServiceTest {
     return new MembershipService.Dependencies(
         group,
         log,
-        gateway(),
+        commands(),
         metadata,
         network.client(),
         CLUSTER,
@@ -140,7 +140,7 @@ class MembershipServiceTest {
         () -> {});
   }
 
-  private MetadataCommandClient gateway() {
+  private MetadataCommandClient commands() {
     return new MetadataCommandClient(
         group,
         (request, _) -> {
@@ -165,7 +165,7 @@ class MembershipServiceTest {
   }
 
   private void execute(CatalogCommand command) {
-    assertThat(gateway().execute(command, null).toCompletableFuture().join()).isTrue();
+    assertThat(commands().execute(command, null).toCompletableFuture().join()).isTrue();
   }
 
   private Admitted join(PeerId peer, String uri, @Nullable MemberId member, long token)

@@ -71,7 +71,7 @@ public final class DistributedClusterApi implements ClusterApi {
       PeerId self,
       RaftGroup group,
       ClusterStateHolder metadata,
-      MetadataCommandClient gateway,
+      MetadataCommandClient commands,
       PeerStatusService status,
       ReadinessCheck readiness,
       CollectionClusterInfoProvider report,
@@ -153,11 +153,11 @@ public final class DistributedClusterApi implements ClusterApi {
             ? dependencies.balancer().replacement(peer)
             : Optional.<CatalogCommand>empty();
     return order
-        .map(replacement -> dependencies.gateway().execute(replacement, timeout))
+        .map(replacement -> dependencies.commands().execute(replacement, timeout))
         .orElseGet(() -> CompletableFuture.completedStage(true))
         .thenCompose(
             _ ->
-                dependencies.gateway().execute(new CatalogCommand.RemovePeer(peer, force), timeout))
+                dependencies.commands().execute(new CatalogCommand.RemovePeer(peer, force), timeout))
         .thenCompose(removed -> awaitVoterRemoval(peer, removed));
   }
 
@@ -221,7 +221,7 @@ public final class DistributedClusterApi implements ClusterApi {
                       + " state, use /cluster/plan, /cluster/peer, /quotas or /backups/schedules")
                   .formatted(RESERVED_PREFIX)));
     }
-    var done = dependencies.gateway().execute(new CatalogCommand.SetKey(key, value), timeout);
+    var done = dependencies.commands().execute(new CatalogCommand.SetKey(key, value), timeout);
     if (!wait) {
       return CompletableFuture.completedFuture(true);
     }

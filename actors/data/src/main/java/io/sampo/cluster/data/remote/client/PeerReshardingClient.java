@@ -30,33 +30,33 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
   private final ShardTransport peers;
   private final Catalog catalog;
   private final Scheduler scheduler;
-  private final Supplier<MetadataCommandClient> gateway;
+  private final Supplier<MetadataCommandClient> commands;
   private final ClusterMembershipView others;
 
   public PeerReshardingClient(
       PeerShardRequestClient peers,
       Catalog catalog,
-      Supplier<MetadataCommandClient> gateway,
+      Supplier<MetadataCommandClient> commands,
       ClusterMembershipView others) {
-    this(peers, catalog, gateway, others, SystemScheduler.INSTANCE);
+    this(peers, catalog, commands, others, SystemScheduler.INSTANCE);
   }
 
   PeerReshardingClient(
       ShardTransport peers,
       Catalog catalog,
-      Supplier<MetadataCommandClient> gateway,
+      Supplier<MetadataCommandClient> commands,
       ClusterMembershipView others,
       Scheduler scheduler) {
     this.peers = peers;
     this.catalog = catalog;
     this.scheduler = scheduler;
-    this.gateway = gateway;
+    this.commands = commands;
     this.others = others;
   }
 
   @Override
   public CompletionStage<Void> commit(CatalogCommand command) {
-    return gateway.get().execute(command, COMMIT_TIMEOUT).thenApply(_ -> null);
+    return commands.get().execute(command, COMMIT_TIMEOUT).thenApply(_ -> null);
   }
 
   @Override

@@ -37,20 +37,20 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
 
   private final ShardTransport peers;
   private final Catalog catalog;
-  private final Supplier<MetadataCommandClient> gateway;
+  private final Supplier<MetadataCommandClient> commands;
   private final ClusterMembershipView others;
   private final CommandBatcher commits;
 
   public PeerTransferClient(
       ShardTransport peers,
       Catalog catalog,
-      Supplier<MetadataCommandClient> gateway,
+      Supplier<MetadataCommandClient> commands,
       ClusterMembershipView others) {
     this.peers = peers;
     this.catalog = catalog;
-    this.gateway = gateway;
+    this.commands = commands;
     this.others = others;
-    this.commits = new CommandBatcher(command -> gateway.get().execute(command, COMMIT_TIMEOUT));
+    this.commits = new CommandBatcher(command -> commands.get().execute(command, COMMIT_TIMEOUT));
   }
 
   @Override
@@ -185,7 +185,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
    * replicating them to the transfer's target.
    */
   private CompletionStage<Void> markDead(Transfer transfer, PeerId peer) {
-    return gateway
+    return commands
         .get()
         .execute(
             new CatalogCommand.SetReplicaStates(

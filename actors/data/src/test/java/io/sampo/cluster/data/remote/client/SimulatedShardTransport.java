@@ -86,17 +86,17 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
 
   /** Returns the real transfer port, using this transport. */
   public ShardTransferClusterClient transfers(
-      Catalog catalog, Supplier<MetadataCommandClient> gateway, ClusterMembershipView others) {
-    return new PeerTransferClient(this, catalog, gateway, others);
+      Catalog catalog, Supplier<MetadataCommandClient> commands, ClusterMembershipView others) {
+    return new PeerTransferClient(this, catalog, commands, others);
   }
 
   /** Returns the real resharding port, using this transport. */
   public ReshardingClusterClient reshardings(
       Catalog catalog,
-      MetadataCommandClient gateway,
+      MetadataCommandClient commands,
       ClusterMembershipView others,
       Scheduler scheduler) {
-    return new PeerReshardingClient(this, catalog, () -> gateway, others, scheduler);
+    return new PeerReshardingClient(this, catalog, () -> commands, others, scheduler);
   }
 
   /** Returns remote replicas that forward writes as the real implementation does. */

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param files all files of the archive by path
  * @param prefix the folder's path with a trailing slash, or empty for the root
  */
-record FolderInTarArchive(String path, NavigableMap<String, SourceFile> files, String prefix)
+record FolderInTar(String path, NavigableMap<String, SourceFile> files, String prefix)
     implements SourceFolder {
   @Override
   public List<String> names() {
@@ -24,7 +24,7 @@ record FolderInTarArchive(String path, NavigableMap<String, SourceFile> files, S
 
   @Override
   public SourceFolder folder(String name) {
-    return new FolderInTarArchive(pathOf(name), files, prefix + name + "/");
+    return new FolderInTar(pathOf(name), files, prefix + name + "/");
   }
 
   @Override

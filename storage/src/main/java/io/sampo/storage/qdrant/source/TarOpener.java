@@ -16,13 +16,13 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.tar.TarUtils;
 
 /** Opens a tar archive on disk, which may be compressed with gzip. */
-public final class TarArchiveOpener {
+public final class TarOpener {
   private static final int CHUNK_BYTES = 1 << 16;
 
   /** Decompression leaves 1/20 of the disk free for live data. */
   private static final int RESERVED_SHARE = 20;
 
-  private TarArchiveOpener() {}
+  private TarOpener() {}
 
   /** Returns the name of the first entry, or empty if these bytes are not an archive's start. */
   public static Optional<String> firstName(byte[] start) {
