@@ -50,9 +50,8 @@ record KubernetesPeerLauncher(NodeSettings settings, Pod pod, StatefulSet set) {
     var bootstrap = explicit.isPresent() ? explicit : discover().map(this::uri);
     var arguments =
         new ClusterArguments(Optional.of(self), bootstrap, given.reinit(), given.warnings());
-    var node = Node.start(settings, arguments, snapshots);
-    node.runsInPod(new ScaleDownPeerDrainer(pod, set, Ticker.SYSTEM));
-    return node;
+    return Node.start(
+        settings, arguments, snapshots, new ScaleDownPeerDrainer(pod, set, Ticker.SYSTEM));
   }
 
   private Optional<String> discover() throws StartFailure {

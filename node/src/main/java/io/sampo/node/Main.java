@@ -87,7 +87,7 @@ public final class Main {
       var node =
           pod.isPresent()
               ? pod.get().start(cluster, snapshots)
-              : Node.start(loaded.settings(), cluster, snapshots);
+              : Node.start(loaded.settings(), cluster, snapshots, null);
       shutdown.stops(node);
       // Write the ready marker file once the shards are loaded. The container's entrypoint starts
       // recovery mode only if the process crashes before this file exists.

@@ -17,7 +17,6 @@ import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.cluster.peer.DistributedModeSettings;
 import io.sampo.cluster.peer.LocalNode;
 import io.sampo.cluster.peer.NodeMetrics;
-import io.sampo.cluster.standby.StandbyService;
 import io.sampo.cluster.standby.remote.HttpRemote;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.RemoteSettings;
@@ -44,6 +43,7 @@ import io.sampo.node.telemetry.MemoryAndDiskUsageMeter;
 import io.sampo.node.telemetry.ProcessTelemetryReader;
 import io.sampo.node.tls.ApiTlsEngineFactory;
 import io.sampo.node.tls.MutualTlsEngineFactory;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
 import java.io.IOException;
@@ -102,9 +102,10 @@ final class ModuleSettingsFactory {
         UUID::randomUUID,
         () -> peerId.orElseGet(() -> new SecureRandom().nextLong(1, PEER_ID_BOUND)),
         CollectionConfigWriter::bytes,
-        System::nanoTime,
+        SystemScheduler.INSTANCE,
         metrics,
         memory,
+        remotes(settings),
         cluster);
   }
 
@@ -241,8 +242,7 @@ final class ModuleSettingsFactory {
       KamonMetricsRegistry metrics,
       AuditLog audit,
       RequestHistory history,
-      TraceExporter traces,
-      StandbyService standby) {
+      TraceExporter traces) {
     var clock = InstantSource.system();
     var slowRequests =
         new SlowRequestLog(
@@ -280,7 +280,7 @@ final class ModuleSettingsFactory {
                     .thenApply(
                         health ->
                             metrics.text(process, health, collections, anonymity)
-                                + metrics.text(standby.ownStatus(), anonymity))));
+                                + metrics.text(node.standby().ownStatus(), anonymity))));
   }
 
   static GrpcSettings grpc(
@@ -303,7 +303,7 @@ final class ModuleSettingsFactory {
   }
 
   /** Returns clients of the other clusters, by name. */
-  static Map<String, Remote> remotes(NodeSettings settings) {
+  private static Map<String, Remote> remotes(NodeSettings settings) {
     var connector = new OutboundConnector(settings.outbound(), System::nanoTime);
     var listings = new OutboundConnector(settings.outbound(), System::nanoTime);
     return settings.remotes().stream()

@@ -89,26 +89,32 @@ final class Node {
   private final ActorSystem<Void> system;
   private final List<ServerBinding> servers = new ArrayList<>();
   private final KamonMetricsRegistry metrics = KamonMetricsRegistry.start();
+
+  /** Closes what requests write to, after the servers have stopped. */
+  private final List<Runnable> closers = new ArrayList<>();
+
+  /** In a Kubernetes pod, drains this peer before it stops if a scale-down removes the pod. */
+  private final @Nullable ScaleDownPeerDrainer scaleDown;
+
   private @Nullable LocalNode local;
   private @Nullable ServerBinding metricsServer;
-  private @Nullable ScaleDownPeerDrainer scaleDown;
   private @Nullable Warmup warmup;
-  private @Nullable QueuedTraceExporter traces;
-  private AuditLog audit = AuditLog.NONE;
 
   /** True while all servers are listening. */
   private volatile boolean serving;
 
   private volatile boolean stopping;
 
-  private Node(StorageLock storageLock, ActorSystem<Void> system) {
+  private Node(
+      StorageLock storageLock, ActorSystem<Void> system, @Nullable ScaleDownPeerDrainer scaleDown) {
     this.storageLock = storageLock;
     this.system = system;
+    this.scaleDown = scaleDown;
   }
 
   /** Starts a node without restoring snapshots. */
   static Node start(NodeSettings settings, ClusterArguments arguments) throws StartFailure {
-    return start(settings, arguments, StartupSnapshotRestore.NONE);
+    return start(settings, arguments, StartupSnapshotRestore.NONE, null);
   }
 
   /**
@@ -116,7 +122,10 @@ final class Node {
    * this method returns when all shards can serve requests.
    */
   static Node start(
-      NodeSettings settings, ClusterArguments arguments, StartupSnapshotRestore snapshots)
+      NodeSettings settings,
+      ClusterArguments arguments,
+      StartupSnapshotRestore snapshots,
+      @Nullable ScaleDownPeerDrainer scaleDown)
       throws StartFailure {
     var storageLock = StorageLock.take(settings.storagePath());
     // Start the actor system while the metadata is being read. Both take about the same time.
@@ -133,7 +142,7 @@ final class Node {
       var _ = system.thenAccept(ActorSystem::terminate);
       throw e;
     }
-    var node = new Node(storageLock, system.join());
+    var node = new Node(storageLock, system.join(), scaleDown);
     try {
       node.open(
           settings,
@@ -146,7 +155,7 @@ final class Node {
       HeapHeadroomSwitch.start();
       return node;
     } catch (StartFailure | RuntimeException e) {
-      node.stop();
+      node.stop(null); // a peer that failed to start is never drained
       throw e;
     }
   }
@@ -183,19 +192,18 @@ final class Node {
     local = opened;
     var host = settings.get(ServiceKeys.HOST);
     var existence = new ValueExistsLookup(opened.internalPoints());
-    if (settings.get(AuditKeys.ENABLED)) {
-      audit = JsonAuditLog.open(settings.config(), InstantSource.system());
-    }
+    var audit =
+        settings.get(AuditKeys.ENABLED)
+            ? JsonAuditLog.open(settings.config(), InstantSource.system())
+            : AuditLog.NONE;
+    closers.add(audit::close);
     var history = new RequestHistory(InstantSource.system());
-    var overview =
-        opened.startOverview(history, new PeerResourceMeter(settings.storagePath(), history));
-    var exporter = startTracing(settings);
-    var standby = opened.startStandby(ModuleSettingsFactory.remotes(settings));
     var telemetry =
         ModuleSettingsFactory.telemetry(
-            settings, opened, metrics, audit, history, exporter, standby);
+            settings, opened, metrics, audit, history, startTracing(settings));
+    var resources = new PeerResourceMeter(settings.storagePath(), history);
     var api =
-        opened.startApi(audit, Logging.control(settings.config()), overview, standby, telemetry);
+        opened.startApi(audit, Logging.control(settings.config()), history, resources, telemetry);
     if (settings.get(StorageKeys.WARM_UP)) {
       warmup =
           new Warmup(
@@ -279,7 +287,7 @@ final class Node {
             new OutboundConnector(settings.outbound(), System::nanoTime),
             Version.SAMPO,
             new TraceMetrics(metrics.instruments()));
-    traces = started;
+    closers.add(started::close);
     return started;
   }
 
@@ -402,16 +410,12 @@ final class Node {
             });
   }
 
-  /**
-   * Marks this peer as running in a Kubernetes pod. {@link #stop} then drains the peer first if the
-   * pod is being removed by a scale-down.
-   */
-  void runsInPod(ScaleDownPeerDrainer drain) {
-    scaleDown = drain;
-  }
-
   /** Lets in-flight requests finish, closes the storage, and returns when the node has stopped. */
   void stop() {
+    stop(scaleDown);
+  }
+
+  private void stop(@Nullable ScaleDownPeerDrainer drainer) {
     stopping = true;
     LOG.info("Stopping");
     if (warmup != null) {
@@ -419,14 +423,13 @@ final class Node {
     }
     var opened = local;
     if (opened != null) {
-      drainIfScaledDown(opened);
+      if (drainer != null) {
+        drainIfScaledDown(opened, drainer);
+      }
       await(opened.handOver(), "the part in the cluster");
     }
-    close(List.copyOf(servers));
-    audit.close();
-    if (traces != null) {
-      traces.close();
-    }
+    close(List.copyOf(servers), drainer == null ? IDLE_CLOSE_DELAY : IDLE_CLOSE_DELAY_IN_POD);
+    closers.forEach(Runnable::run);
     if (opened != null) {
       await(opened.stop(), "the storage");
     }
@@ -440,13 +443,12 @@ final class Node {
     LOG.info("Stopped");
   }
 
-  private void drainIfScaledDown(LocalNode opened) {
-    if (scaleDown == null) {
-      return;
-    }
+  private void drainIfScaledDown(LocalNode opened, ScaleDownPeerDrainer drainer) {
     var clientServers = servers.stream().filter(server -> !server.equals(metricsServer)).toList();
     try {
-      scaleDown.run(new LocalPeerDrainer(opened.cluster(), () -> close(clientServers)));
+      drainer.run(
+          new LocalPeerDrainer(
+              opened.cluster(), () -> close(clientServers, IDLE_CLOSE_DELAY_IN_POD)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
@@ -454,13 +456,13 @@ final class Node {
     }
   }
 
-  private void close(List<ServerBinding> closing) {
+  private void close(List<ServerBinding> closing, Duration idleDelay) {
     servers.removeAll(closing);
     endAll(closing, ServerBinding::unbind);
     // Disable keep-alive only after the ports are unbound. Otherwise, clients would reconnect
     // during the unbind, and those new connections would be dropped.
     serving = false;
-    awaitLastRequests(scaleDown == null ? IDLE_CLOSE_DELAY : IDLE_CLOSE_DELAY_IN_POD);
+    awaitLastRequests(idleDelay);
     endAll(closing, server -> server.terminate(SHUTDOWN_GRACE));
   }
 

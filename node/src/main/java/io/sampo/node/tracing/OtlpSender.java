@@ -5,6 +5,7 @@ import io.opentelemetry.sdk.common.export.HttpResponse;
 import io.opentelemetry.sdk.common.export.HttpSender;
 import io.opentelemetry.sdk.common.export.HttpSenderConfig;
 import io.opentelemetry.sdk.common.export.MessageWriter;
+import io.sampo.runtime.Backoff;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.http.RetryAfter;
 import java.io.ByteArrayOutputStream;
@@ -33,7 +34,9 @@ record OtlpSender(HttpSenderConfig config, HttpConnector connector, Consumer<byt
   /** The statuses after which OTLP allows a retry. */
   private static final Set<Integer> TRANSIENT = Set.of(429, 502, 503, 504);
 
-  private static final Duration FIRST_BACKOFF = Duration.ofMillis(500);
+  /** The timeout of an export ends its retries long before the longest pause. */
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(500), Duration.ofDays(1));
+
   private static final int MAX_RESPONSE_BYTES = 64 << 10;
 
   @SuppressWarnings("ArrayRecordComponent") // responses are never compared
@@ -76,8 +79,8 @@ record OtlpSender(HttpSenderConfig config, HttpConnector connector, Consumer<byt
 
   private Response postWithRetries(byte[] body) throws IOException, InterruptedException {
     long deadlineNanos = System.nanoTime() + config.getTimeout().toNanos();
-    for (long backoffNanos = FIRST_BACKOFF.toNanos(); ; backoffNanos *= 2) {
-      long pauseNanos = backoffNanos;
+    for (int attempt = 1; ; attempt++) {
+      long pauseNanos = BACKOFF.after(attempt).toNanos();
       try {
         var response = post(body);
         pauseNanos = Math.max(pauseNanos, response.retryAfter().toNanos());

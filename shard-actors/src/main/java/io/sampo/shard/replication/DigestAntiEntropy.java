@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +85,6 @@ public final class DigestAntiEntropy {
       ReplicaClient client,
       Digests digests,
       Listener listener,
-      LongSupplier nanoTime,
       Scheduler scheduler,
       Executor executor) {}
 
@@ -149,7 +147,7 @@ public final class DigestAntiEntropy {
   }
 
   private long nanos() {
-    return dependencies.nanoTime().getAsLong();
+    return dependencies.scheduler().nanoTime();
   }
 
   /**

@@ -7,7 +7,6 @@ import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 
 /**
  * Reconciles replicas when this peer regains a quorum. With a write consistency factor of 1, both
@@ -32,7 +31,6 @@ public final class NetworkPartitionReconciler {
   private final ClusterMembershipView peers;
   private final StaleReplicaReadGuard caughtUp;
   private final Executor executor;
-  private final LongSupplier nanoTime;
   private final Scheduler scheduler;
   private final PacedTaskQueue requests;
   private final long startNanos;
@@ -53,7 +51,6 @@ public final class NetworkPartitionReconciler {
       ReplicaClient client,
       ClusterMembershipView peers,
       StaleReplicaReadGuard caughtUp,
-      LongSupplier nanoTime,
       Scheduler scheduler,
       Executor executor) {
     this.replicas = replicas;
@@ -61,9 +58,8 @@ public final class NetworkPartitionReconciler {
     this.client = client;
     this.peers = peers;
     this.caughtUp = caughtUp;
-    this.nanoTime = nanoTime;
     this.scheduler = scheduler;
-    this.startNanos = nanoTime.getAsLong();
+    this.startNanos = scheduler.nanoTime();
     this.executor = executor;
     requests = new PacedTaskQueue(scheduler, executor);
   }
@@ -87,7 +83,7 @@ public final class NetworkPartitionReconciler {
     }
     boolean starts =
         before == QuorumState.NOT_YET
-            && nanoTime.getAsLong() - startNanos
+            && scheduler.nanoTime() - startNanos
                 < ReplicaReadinessRule.UNREACHABLE_TIMEOUT.toNanos();
     return starts ? QuorumState.NOT_YET : QuorumState.ALONE;
   }

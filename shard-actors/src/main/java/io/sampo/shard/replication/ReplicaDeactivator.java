@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +32,6 @@ public final class ReplicaDeactivator {
   private final ReplicaMetadataView committed;
   private final DeadProposer declaring;
   private final ClusterMembershipView peers;
-  private final LongSupplier nanoTime;
   private final Scheduler scheduler;
   private final Map<Target, Attempts> attempts = new ConcurrentHashMap<>();
 
@@ -63,13 +61,11 @@ public final class ReplicaDeactivator {
       ReplicaMetadataView committed,
       DeadProposer declaring,
       ClusterMembershipView peers,
-      LongSupplier nanoTime,
       Scheduler scheduler) {
     this.sets = sets;
     this.committed = committed;
     this.declaring = declaring;
     this.peers = peers;
-    this.nanoTime = nanoTime;
     this.scheduler = scheduler;
   }
 
@@ -163,7 +159,7 @@ public final class ReplicaDeactivator {
 
   private void propose(ReplicaId replica, PeerId peer, ReplicaState from) {
     var target = new Target(replica, peer);
-    long now = nanoTime.getAsLong();
+    long now = scheduler.nanoTime();
     var begun = new boolean[1];
     attempts.compute(
         target,
@@ -209,7 +205,7 @@ public final class ReplicaDeactivator {
         (_, before) ->
             before.running() || before.count() <= 1
                 ? before
-                : new Attempts(0, nanoTime.getAsLong(), false));
+                : new Attempts(0, scheduler.nanoTime(), false));
     propose(replica, peer, state);
   }
 
@@ -219,6 +215,6 @@ public final class ReplicaDeactivator {
 
   private Attempts pause(Attempts before) {
     return new Attempts(
-        before.count(), nanoTime.getAsLong() + BACKOFF.after(before.count()).toNanos(), false);
+        before.count(), scheduler.nanoTime() + BACKOFF.after(before.count()).toNanos(), false);
   }
 }

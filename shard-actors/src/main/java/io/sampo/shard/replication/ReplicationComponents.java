@@ -4,7 +4,6 @@ import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 
 /** The components that keep this peer's replicas consistent with those of other peers. */
 public record ReplicationComponents(
@@ -32,7 +31,6 @@ public record ReplicationComponents(
       ClusterMembershipView peers,
       ReplicaRegistry replicas,
       ReplicaClient client,
-      LongSupplier nanoTime,
       Runnable foundDifference,
       Scheduler scheduler,
       Executor executor) {}
@@ -46,7 +44,6 @@ public record ReplicationComponents(
             dependencies.agreed(),
             dependencies.declaring(),
             dependencies.peers(),
-            dependencies.nanoTime(),
             dependencies.scheduler());
     var catchUp = new WalCatchUp(dependencies.replicas(), sets, dependencies.client());
     var caughtUp =
@@ -56,7 +53,6 @@ public record ReplicationComponents(
             catchUp,
             deactivation,
             dependencies.peers(),
-            dependencies.nanoTime(),
             dependencies.scheduler(),
             dependencies.executor());
     var exchange =
@@ -78,7 +74,7 @@ public record ReplicationComponents(
             dependencies.replicas(),
             sets,
             dependencies.client(),
-            dependencies.nanoTime(),
+            dependencies.scheduler()::nanoTime,
             dependencies.executor()),
         caughtUp,
         new AntiEntropy(
@@ -95,7 +91,6 @@ public record ReplicationComponents(
             dependencies.client(),
             dependencies.peers(),
             caughtUp,
-            dependencies.nanoTime(),
             dependencies.scheduler(),
             dependencies.executor()),
         new WriteLeader(

@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 
 /**
  * Prevents stale reads from a replica that was offline. Before it serves, the replica fetches
@@ -46,7 +45,6 @@ public final class StaleReplicaReadGuard {
   private final WalCatchUp catchUp;
   private final ReplicaDeactivator deactivation;
   private final ClusterMembershipView peers;
-  private final LongSupplier nanoTime;
   private final Scheduler scheduler;
   private final Executor executor;
   private final PacedTaskQueue attempts;
@@ -72,10 +70,8 @@ public final class StaleReplicaReadGuard {
       WalCatchUp catchUp,
       ReplicaDeactivator deactivation,
       ClusterMembershipView peers,
-      LongSupplier nanoTime,
       Scheduler scheduler,
       Executor executor) {
-    this.nanoTime = nanoTime;
     this.scheduler = scheduler;
     this.replicas = replicas;
     this.sets = sets;
@@ -167,7 +163,7 @@ public final class StaleReplicaReadGuard {
                 // needed only at startup, when it is not yet known which peers are alive.
                 confirm(
                     id,
-                    nanoTime.getAsLong()
+                    scheduler.nanoTime()
                         - ReplicaReadinessRule.UNREACHABLE_TIMEOUT
                             .dividedBy(3)
                             .multipliedBy(2)
@@ -177,7 +173,7 @@ public final class StaleReplicaReadGuard {
   }
 
   private void confirm(ReplicaId id) {
-    confirm(id, nanoTime.getAsLong());
+    confirm(id, scheduler.nanoTime());
   }
 
   /**
@@ -322,7 +318,7 @@ public final class StaleReplicaReadGuard {
             local.get().demotions() != demotions,
             connectivity(),
             peers.isUpToDate(),
-            Duration.ofNanos(nanoTime.getAsLong() - since));
+            Duration.ofNanos(scheduler.nanoTime() - since));
     var own = sets.of(id).states().get(sets.self());
     if (own == null) {
       attempt(id);
@@ -358,7 +354,7 @@ public final class StaleReplicaReadGuard {
   private void recheck(ReplicaId id) {
     if (replicas.find(id).filter(ReplicaStatus::isCaughtUp).isPresent()
         && staleSince.putIfAbsent(
-                id, nanoTime.getAsLong() - ReplicaReadinessRule.STARTUP_TIMEOUT.toNanos())
+                id, scheduler.nanoTime() - ReplicaReadinessRule.STARTUP_TIMEOUT.toNanos())
             == null) {
       attempt(id);
     }

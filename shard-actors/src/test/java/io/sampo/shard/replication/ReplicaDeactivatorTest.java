@@ -5,6 +5,7 @@ import static io.sampo.shard.replication.ThreeReplicas.SELF;
 import static io.sampo.shard.replication.ThreeReplicas.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
@@ -34,8 +36,7 @@ class ReplicaDeactivatorTest {
             return CompletableFuture.failedFuture(new TimeoutException("not now"));
           },
           ClusterMembershipView.alone(SELF),
-          () -> nanos,
-          SystemScheduler.INSTANCE);
+          new TestScheduler());
 
   private void claim() {
     assertThat(deactivation.deactivate(SHARD, OTHER, "it missed a write")).isNotNull();
@@ -75,5 +76,28 @@ class ReplicaDeactivatorTest {
   void nothingIsClaimedOfAReplicaThatIsUsed() {
     deactivation.hurry(SHARD, OTHER);
     assertThat(claims).isEmpty();
+  }
+
+  /** Runs tasks in real time, but reads the time from {@code nanos}. */
+  private final class TestScheduler implements Scheduler {
+    @Override
+    public long nanoTime() {
+      return nanos;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      SystemScheduler.INSTANCE.execute(task);
+    }
+
+    @Override
+    public void later(Duration delay, Executor executor, Runnable task) {
+      SystemScheduler.INSTANCE.later(delay, executor, task);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
+      return SystemScheduler.INSTANCE.within(limit, future);
+    }
   }
 }

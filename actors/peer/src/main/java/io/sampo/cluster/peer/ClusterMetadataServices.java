@@ -53,14 +53,11 @@ import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.model.PeerId;
-import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import io.sampo.transfer.files.TransferRateLimiter;
 import java.time.Duration;
@@ -93,7 +90,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private final MembershipService membership;
   private final LocalNode.Settings settings;
   private final PeerId self;
-  private final DistributedModeSettings setup;
+  private final NodeExecutors executors;
   private final PeerNetwork network;
   private final PeerRaftTransport transport;
   private final RaftProposalClient log;
@@ -109,15 +106,12 @@ final class ClusterMetadataServices implements MetadataServices {
   private final PeerClient controlCalls;
 
   private final PeerShardRequestClient remote;
+  private final PeerStatusService status;
   private final RecoveryAndBalancerWiring care;
   private volatile boolean removed;
   private volatile boolean cold;
 
-  /**
-   * Starts heartbeats and membership on a running Raft group.
-   *
-   * @param joins the executor for join requests, which block for seconds
-   */
+  /** Starts heartbeats and membership on a running Raft group. */
   ClusterMetadataServices(
       DistributedModeSettings setup,
       LocalNode.Settings settings,
@@ -130,7 +124,7 @@ final class ClusterMetadataServices implements MetadataServices {
       PeerRaftTransport transport,
       PeerRemovedMarkerFile removal,
       boolean joined,
-      Executor joins) {
+      NodeExecutors executors) {
     this.group = group;
     this.metadata = metadata;
     this.settings = settings;
@@ -138,8 +132,10 @@ final class ClusterMetadataServices implements MetadataServices {
     this.liveness = liveness;
     this.network = network;
     this.transport = transport;
-    this.setup = setup;
+    this.executors = executors;
     this.joined = joined;
+    this.removal = removal;
+    this.removed = removal.isSet();
     this.readers = new ClusterProtocolVersionCheck(self, metadata, network, settings.storagePath());
     this.registered = new RegisteredPeers(self, metadata, network);
     this.heartbeats = new HeartbeatExchange(liveness, registered);
@@ -149,7 +145,7 @@ final class ClusterMetadataServices implements MetadataServices {
     this.calls = new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime());
     this.peers =
         new HeartbeatMembershipView(
-            self, group, metadata, liveness, () -> removed, settings.clock(), settings.nanoTime());
+            self, group, metadata, liveness, () -> removed, settings.clock(), settings.scheduler());
     this.directory =
         new PeerDirectory(
             self,
@@ -158,19 +154,11 @@ final class ClusterMetadataServices implements MetadataServices {
             peer -> metadata.state().peers().of(peer).map(PeerRegistry.Peer::uri));
     this.controlCalls = PeerClient.over(network, directory, Runnable::run);
     this.remote = new PeerShardRequestClient(network, metadata, calls);
-    this.care =
-        new RecoveryAndBalancerWiring(
-            self,
-            settings,
-            metadata,
-            liveness,
-            peers,
-            command -> commands().execute(command, PROPOSAL_TIMEOUT));
     network.onMessage(PeerRpcService.RAFT, group::receive);
     RaftProposalForwarder.serve(controlCalls, group);
     this.log =
         new RaftProposalClient(
-            group, this::propose, settings.nanoTime(), settings.metrics().raft());
+            group, this::propose, settings.scheduler(), settings.metrics().raft());
     this.control =
         new ControlPlane<>(
             new ControlPlane.Dependencies(
@@ -179,7 +167,7 @@ final class ClusterMetadataServices implements MetadataServices {
                 new RaftBackedPekkoMembershipStore(group, metadata, log),
                 liveness,
                 this::belongsInControlCluster,
-                settings.nanoTime(),
+                settings.scheduler(),
                 settings.metrics()::controlPlaneRestarted));
     this.commands =
         new MetadataCommandClient(
@@ -193,9 +181,29 @@ final class ClusterMetadataServices implements MetadataServices {
             metadata.catalog(),
             self,
             settings.clock(),
-            settings.nanoTime(),
             settings.uuids(),
-            SystemScheduler.INSTANCE);
+            settings.scheduler());
+    this.status =
+        new PeerStatusService(
+            new PeerStatusService.Dependencies(
+                group,
+                metadata,
+                controlCalls,
+                self,
+                setup.version(),
+                settings.clock(),
+                settings.nanoTime()));
+    this.care =
+        new RecoveryAndBalancerWiring(
+            self,
+            settings,
+            group,
+            metadata,
+            liveness,
+            peers,
+            command -> commands.execute(command, PROPOSAL_TIMEOUT),
+            () -> status.replicaLoads(PROPOSAL_TIMEOUT),
+            executors.management());
     this.heartbeatSender =
         HeartbeatSender.start(
             network,
@@ -227,12 +235,10 @@ final class ClusterMetadataServices implements MetadataServices {
                     settings.get(ClusterKeys.MAX_VOTERS),
                     settings.get(ClusterKeys.SILENCE_LIMIT),
                     settings.nanoTime()),
-                peer -> peers().isAlive(peer),
+                peers::isAlive,
                 care::replace,
                 readers::store),
-            joins);
-    this.removal = removal;
-    this.removed = removal.isSet();
+            executors.joins());
   }
 
   /** Registers this peer in the log, retrying until it is committed. */
@@ -248,7 +254,7 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public boolean isAwake() {
-    return liveness.isAwake(settings.nanoTime().getAsLong());
+    return liveness.isAwake(settings.scheduler().nanoTime());
   }
 
   @Override
@@ -270,10 +276,7 @@ final class ClusterMetadataServices implements MetadataServices {
   public Optional<RemoteFileDownloader> files() {
     var files =
         new PatientFileClient(
-            new PeerFileClient(remote),
-            this::activePeers,
-            peers::isAlive,
-            SystemScheduler.INSTANCE);
+            new PeerFileClient(remote), this::activePeers, peers::isAlive, settings.scheduler());
     return Optional.of(new RemoteFileDownloader(files, throttle));
   }
 
@@ -296,8 +299,7 @@ final class ClusterMetadataServices implements MetadataServices {
   public Supplier<CompletionStage<Map<PeerId, PeerUsage>>> share(
       NodeQuotaEnforcer own, Executor executor) {
     var exchange =
-        new PeerQuotaUsageService(
-            controlCalls, metadata.catalog(), peers, SystemScheduler.INSTANCE);
+        new PeerQuotaUsageService(controlCalls, metadata.catalog(), peers, settings.scheduler());
     exchange.serve(own, executor);
     return exchange::askAll;
   }
@@ -313,7 +315,7 @@ final class ClusterMetadataServices implements MetadataServices {
     liveness.onBeat(
         () -> {
           // Skip this right after startup or a process pause, when all other peers seem down.
-          if (!liveness.hasJustResumed(settings.nanoTime().getAsLong())) {
+          if (!liveness.hasJustResumed(settings.scheduler().nanoTime())) {
             observer.accept(
                 new PeerLivenessSnapshot(
                     peers.known(), peers.alive(), group.view().leader().map(MemberId::peer)));
@@ -326,7 +328,8 @@ final class ClusterMetadataServices implements MetadataServices {
     return List.of(
         RecoveryScheduler.supervised(care.recoveries()),
         ReshardingJob.supervised(
-            new PeerReshardingClient(remote, metadata.catalog(), this::commands, peers)));
+            new PeerReshardingClient(
+                remote, metadata.catalog(), commands, peers, settings.scheduler())));
   }
 
   @Override
@@ -336,10 +339,10 @@ final class ClusterMetadataServices implements MetadataServices {
             metadata,
             log,
             remote,
-            this::commands,
+            commands,
             peers,
             supervisors,
-            care::balance,
+            care.balancer()::act,
             readers,
             settings);
     control.start(launcher::start);
@@ -352,24 +355,18 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public void serve(
-      ReplicaRegistry replicas,
-      ReplicationComponents replication,
-      LocalReplicaFileStore files,
-      InternalWriteService updates,
-      FeedPeer feed,
-      IssueRegistry issues,
-      PeerRequestHandlers.Threads executors) {
+      DataPlane data, InternalWriteService updates, FeedPeer feed, IssueRegistry issues) {
     new PeerRequestHandlers(
             network,
             metadata.catalog(),
-            commands,
             remote,
             client(self, executors.gathers()),
             throttle,
             new ReplicaDivergenceReporter(self, issues, settings.metrics()::foundDifference),
-            settings.nanoTime(),
-            settings.memory())
-        .start(replicas, replication, files, updates, feed, executors);
+            settings,
+            executors)
+        .start(data, updates, feed);
+    var replication = data.replication();
     liveness.onStall(replication.caughtUp()::markAllStale);
     liveness.onBeat(replication.partitionHealing()::check);
     group.listen(
@@ -378,54 +375,48 @@ final class ClusterMetadataServices implements MetadataServices {
             replication.caughtUp().markAllStale();
           }
         });
+    status.serve(data.registry(), executors.management());
+    care.balancer().start();
+    LocalPeerRemovalDetector.start(group, metadata, status, settings.scheduler(), this::leave);
   }
 
   @Override
-  public Optional<ClusterApi> operations(
+  public ClusterApi operations(
       CollectionClusterInfoProvider report,
       ReplicaRegistry replicas,
-      CompletionStage<Void> loaded,
-      Executor management) {
-    var status =
-        PeerStatusService.start(
-            new PeerStatusService.Dependencies(
-                group,
-                metadata,
-                replicas,
-                controlCalls,
-                self,
-                setup.version(),
-                settings.clock(),
-                settings.nanoTime(),
-                management));
-    var balancing = care.start(group, () -> status.replicaLoads(PROPOSAL_TIMEOUT), management);
-    LocalPeerRemovalDetector.start(group, metadata, status, settings.nanoTime(), this::leave);
+      CompletionStage<Void> loaded) {
     var readiness =
         ReadinessCheck.start(
             new ReadinessCheck.Dependencies(
-                group, metadata, status, self, replicas, peers::isAlive, joined));
-    return Optional.of(
-        new DistributedClusterApi(
-            new DistributedClusterApi.Dependencies(
-                self,
                 group,
                 metadata,
-                commands,
                 status,
-                readiness,
-                report,
-                balancing,
-                () -> care.voters(group),
-                new TransferProgressTracker(
-                    metadata.catalog(),
-                    replicas,
-                    replicas(),
-                    new PeerFileClient(remote),
-                    self,
-                    SystemScheduler.INSTANCE),
-                transport::failures,
-                BackupFoundation::ownsKey,
-                SystemScheduler.INSTANCE)));
+                self,
+                replicas,
+                peers::isAlive,
+                joined,
+                settings.scheduler()));
+    return new DistributedClusterApi(
+        new DistributedClusterApi.Dependencies(
+            self,
+            group,
+            metadata,
+            commands,
+            status,
+            readiness,
+            report,
+            care.balancer(),
+            care::voters,
+            new TransferProgressTracker(
+                metadata.catalog(),
+                replicas,
+                replicas(),
+                new PeerFileClient(remote),
+                self,
+                settings.scheduler()),
+            transport::failures,
+            BackupFoundation::ownsKey,
+            settings.scheduler()));
   }
 
   /** Stops taking part in the cluster after this peer was removed. */
@@ -446,7 +437,7 @@ final class ClusterMetadataServices implements MetadataServices {
   }
 
   private void beat() {
-    long now = settings.nanoTime().getAsLong();
+    long now = settings.scheduler().nanoTime();
     liveness.tick(now);
     boolean isRelayed = isRelayed();
     network.onHeartbeat(isRelayed);
@@ -459,7 +450,7 @@ final class ClusterMetadataServices implements MetadataServices {
     return new Heartbeat(
         view.self(),
         settings.clock().instant().toEpochMilli(),
-        TimeUnit.NANOSECONDS.toMillis(settings.nanoTime().getAsLong() - view.tickNanos()),
+        TimeUnit.NANOSECONDS.toMillis(settings.scheduler().nanoTime() - view.tickNanos()),
         view.condition() instanceof RaftMemberStatus.Condition.Working && view.leader().isPresent(),
         metadata.catalog().state().index(),
         control.announced(),

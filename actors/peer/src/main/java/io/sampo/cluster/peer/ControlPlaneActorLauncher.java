@@ -30,7 +30,7 @@ record ControlPlaneActorLauncher(
     ClusterStateHolder metadata,
     RaftProposalClient log,
     PeerShardRequestClient others,
-    Supplier<MetadataCommandClient> commands,
+    MetadataCommandClient commands,
     ClusterMembershipView peers,
     CollectionSupervisor.Dependencies supervisors,
     Supplier<CompletionStage<Void>> balance,
@@ -40,7 +40,8 @@ record ControlPlaneActorLauncher(
   /** Starts the singletons and Cluster Sharding here, and returns the coordinator's proxy. */
   ActorRef<Coordinator.Command> start(ActorSystem<Void> system) {
     RaftJournalExtension.of(system).connect(log, metadata, settings.uuids().get());
-    var transfers = new PeerTransferClient(others, metadata.catalog(), commands, peers);
+    var transfers =
+        new PeerTransferClient(others, metadata.catalog(), commands, peers, settings.scheduler());
     var region = new CollectionSupervisorShardRegion(system, supervisors);
     var singletons = ClusterSingleton.get(system);
     singletons.init(SingletonActor.of(BalancerActor.create(balance), "balancer"));

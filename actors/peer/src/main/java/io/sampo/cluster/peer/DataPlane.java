@@ -1,6 +1,7 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.backup.archive.RunningArchivers;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
@@ -10,6 +11,7 @@ import io.sampo.cluster.data.hosting.CollectionFolderMigration;
 import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
 import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
 import io.sampo.cluster.data.hosting.DeferredReplicaDeleter;
+import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.LocalShardEngineFactory;
 import io.sampo.cluster.data.hosting.PekkoWalTruncator;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
@@ -19,7 +21,6 @@ import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.cluster.data.upkeep.RepairedVectors;
 import io.sampo.cluster.wire.PeerProtocolVersions;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.ReadPolicy;
 import io.sampo.shard.actor.ReplicaSettings;
 import io.sampo.shard.handle.ReplicaHandle;
@@ -45,6 +46,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -85,24 +87,27 @@ final class DataPlane {
   private final RepairedVectors repairs;
   private final ExpiredPointDeleter expiredPoints;
   private final RecallSampler recall;
+  private final Executor moves;
 
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
   DataPlane(
       ActorSystem<?> system,
-      SharedNodeDependencies shared,
-      Disk disk,
-      ReshardingMergeThrottle moving) {
-    settings = shared.settings();
-    self = shared.self();
-    executors = shared.executors();
-    plane = shared.plane();
-    catalog = shared.catalog();
-    retention =
-        new HistoryRetention(
-            catalog::state, shared.backups().archivers()::unarchivedSince, settings.clock());
+      LocalNode.Settings settings,
+      PeerId self,
+      NodeExecutors executors,
+      MetadataServices plane,
+      RunningArchivers archivers,
+      Disk disk) {
+    this.settings = settings;
+    this.self = self;
+    this.executors = executors;
+    this.plane = plane;
+    catalog = plane.metadata().catalog();
+    retention = new HistoryRetention(catalog::state, archivers::unarchivedSince, settings.clock());
     JournalExtension.install(system, retention::sinceMillis, settings.metrics().journal());
-    schemas = new CatalogSchemas(catalog, this::mayCompareVectors, SystemScheduler.INSTANCE);
-    registry = new ReplicaRegistry(SystemScheduler.INSTANCE, settings.memory(), schemas);
+    schemas = new CatalogSchemas(catalog, this::mayCompareVectors, settings.scheduler());
+    registry = new ReplicaRegistry(settings.scheduler(), settings.memory(), schemas);
+    IncarnationFence.start(catalog, registry, self);
     settings.metrics().watch(registry);
     folders = new ShardFolders(settings.storagePath());
     CollectionFolderMigration.run(folders, catalog.state());
@@ -114,7 +119,7 @@ final class DataPlane {
             settings.configJson(),
             catalog::state,
             executors.chores(),
-            SystemScheduler.INSTANCE);
+            settings.scheduler());
     client = plane.client(self, executors.gathers());
     var committed = new CatalogReplicaMetadataView(catalog);
     var sets = new ReplicaSetTracker(committed, self, FENCING);
@@ -133,6 +138,8 @@ final class DataPlane {
     repairs = new RepairedVectors(settings.clock());
     scrubber =
         Scrubber.start(settings.get(StorageKeys.SCRUB_BYTES_PER_SECOND), settings.nanoTime());
+    var moving = new ReshardingMergeThrottle(settings.nanoTime());
+    moves = moving.watching(executors.moves());
     var space = diskSpace();
     var idle =
         new IdleTimeIndexingExecutor(
@@ -167,9 +174,8 @@ final class DataPlane {
             plane.peers(),
             registry,
             client,
-            settings.nanoTime(),
             settings.metrics()::foundDifference,
-            SystemScheduler.INSTANCE,
+            settings.scheduler(),
             executors.gathers()));
   }
 
@@ -181,7 +187,7 @@ final class DataPlane {
             plane.peers(),
             this::now,
             settings.metrics()::deletedExpired,
-            SystemScheduler.INSTANCE,
+            settings.scheduler(),
             executors.chores()));
   }
 
@@ -254,7 +260,7 @@ final class DataPlane {
     retention.markComplete();
     var departing =
         new DeferredReplicaDeleter(
-            registry, client, plane.peers(), self, SystemScheduler.INSTANCE, executors.chores());
+            registry, client, plane.peers(), self, settings.scheduler(), executors.chores());
     var desired =
         new ReplicaAssignmentPublisher(
             catalog,
@@ -273,7 +279,7 @@ final class DataPlane {
             settings.get(StorageKeys.IS_LISTENER),
             settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
             registry,
-            SystemScheduler.INSTANCE,
+            settings.scheduler(),
             executors.joins());
     schemas
         .startComparingAll()
@@ -306,6 +312,11 @@ final class DataPlane {
 
   ExpiredPointDeleter expiredPoints() {
     return expiredPoints;
+  }
+
+  /** Returns the executor that reads and writes the points that resharding moves. */
+  Executor moves() {
+    return moves;
   }
 
   RecallSampler recall() {

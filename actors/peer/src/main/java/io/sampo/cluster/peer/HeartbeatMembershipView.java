@@ -8,6 +8,7 @@ import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -18,10 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -37,13 +36,13 @@ record HeartbeatMembershipView(
     PeerLivenessTracker liveness,
     BooleanSupplier removed,
     InstantSource clock,
-    LongSupplier nanoTime)
+    Scheduler scheduler)
     implements ClusterMembershipView {
   private static final Duration CATALOG_POLL = Duration.ofMillis(20);
 
   @Override
   public List<PeerId> alive() {
-    long now = nanoTime.getAsLong();
+    long now = scheduler.nanoTime();
     var others =
         metadata.state().peers().known().values().stream()
             .map(PeerRegistry.Peer::memberId)
@@ -65,7 +64,7 @@ record HeartbeatMembershipView(
             .state()
             .peers()
             .of(peer)
-            .filter(at -> liveness.isAlive(at.memberId(), nanoTime.getAsLong()))
+            .filter(at -> liveness.isAlive(at.memberId(), scheduler.nanoTime()))
             .isPresent();
   }
 
@@ -75,7 +74,7 @@ record HeartbeatMembershipView(
         .state()
         .peers()
         .of(peer)
-        .flatMap(at -> liveness.heartbeat(at.memberId(), nanoTime.getAsLong()))
+        .flatMap(at -> liveness.heartbeat(at.memberId(), scheduler.nanoTime()))
         .filter(Heartbeat::cold)
         .isPresent();
   }
@@ -99,12 +98,12 @@ record HeartbeatMembershipView(
   @Override
   public Instant bounded(Instant local) {
     return Instant.ofEpochMilli(
-        liveness.clocks().bounded(local.toEpochMilli(), nanoTime.getAsLong()));
+        liveness.clocks().bounded(local.toEpochMilli(), scheduler.nanoTime()));
   }
 
   @Override
   public Map<PeerId, Duration> clockSkews() {
-    return liveness.clocks().skews(clock.millis(), nanoTime.getAsLong());
+    return liveness.clocks().skews(clock.millis(), scheduler.nanoTime());
   }
 
   @Override
@@ -125,7 +124,7 @@ record HeartbeatMembershipView(
 
   @Override
   public boolean hasQuorum() {
-    long now = nanoTime.getAsLong();
+    long now = scheduler.nanoTime();
     var voters = group.view().voters();
     long heard =
         voters.stream()
@@ -147,14 +146,14 @@ record HeartbeatMembershipView(
 
   @Override
   public boolean mayHaveMissedMetadata() {
-    long now = nanoTime.getAsLong();
+    long now = scheduler.nanoTime();
     return liveness.hasJustResumed(now)
         && !(liveness.hasFreshHeartbeatsSinceResume(now, clock.millis()) && isUpToDate());
   }
 
   /** Returns the latest heartbeats of all other live peers. */
   private Stream<Heartbeat> heartbeats() {
-    long now = nanoTime.getAsLong();
+    long now = scheduler.nanoTime();
     return metadata.state().peers().known().values().stream()
         .map(PeerRegistry.Peer::memberId)
         .filter(member -> !member.peer().equals(self))
@@ -170,18 +169,17 @@ record HeartbeatMembershipView(
   @Override
   public CompletionStage<Void> awaitCatalog(long index, Duration limit) {
     var done = new CompletableFuture<Void>();
-    check(index, nanoTime.getAsLong() + limit.toNanos(), done);
+    check(index, scheduler.nanoTime() + limit.toNanos(), done);
     return done;
   }
 
   private void check(long index, long deadlineNanos, CompletableFuture<Void> done) {
     if (heartbeats().allMatch(heartbeat -> heartbeat.catalogIndex() >= index)) {
       done.complete(null);
-    } else if (nanoTime.getAsLong() > deadlineNanos) {
+    } else if (scheduler.nanoTime() > deadlineNanos) {
       done.completeExceptionally(new TimeoutException("not all peers have the metadata"));
     } else {
-      CompletableFuture.delayedExecutor(CATALOG_POLL.toMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> check(index, deadlineNanos, done));
+      scheduler.later(CATALOG_POLL, () -> check(index, deadlineNanos, done));
     }
   }
 }

@@ -45,12 +45,15 @@ public final class JitWarmupDataSource {
   public record Target(
       String collection, ShardId shard, String vector, int dimensions, boolean indexed) {}
 
-  private final SharedNodeDependencies context;
+  private final PeerId self;
+  private final MetadataServices plane;
   private final ReplicaRegistry replicas;
   private final PointsApi points;
 
-  JitWarmupDataSource(SharedNodeDependencies context, ReplicaRegistry replicas, PointsApi points) {
-    this.context = context;
+  JitWarmupDataSource(
+      PeerId self, MetadataServices plane, ReplicaRegistry replicas, PointsApi points) {
+    this.self = self;
+    this.plane = plane;
     this.replicas = replicas;
     this.points = points;
   }
@@ -78,7 +81,7 @@ public final class JitWarmupDataSource {
         || replica.stats().info().indexedVectors() < MIN_INDEXED_VECTORS) {
       return List.of();
     }
-    var collection = context.catalog().state().collection(id.collection()).orElse(null);
+    var collection = plane.metadata().catalog().state().collection(id.collection()).orElse(null);
     if (collection == null) {
       return List.of();
     }
@@ -155,7 +158,7 @@ public final class JitWarmupDataSource {
    * Returns true while this peer recovers, sends or receives a replica, or points are resharded.
    */
   public boolean isMovingData() {
-    return isMovingData(context.catalog().state(), context.self());
+    return isMovingData(plane.metadata().catalog().state(), self);
   }
 
   static boolean isMovingData(CatalogState catalog, PeerId peer) {
@@ -174,6 +177,6 @@ public final class JitWarmupDataSource {
    * replicas for reads.
    */
   public void announceWarmingUp(boolean cold) {
-    context.plane().announceWarmingUp(cold);
+    plane.announceWarmingUp(cold);
   }
 }

@@ -8,33 +8,56 @@ import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
+import io.sampo.cluster.api.monitoring.DiagnosticsApi;
 import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
 import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.RequestHistory;
+import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
-import io.sampo.cluster.api.standby.StandbyApi;
+import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.backup.BackupAssembly;
+import io.sampo.cluster.backup.BackupFoundation;
 import io.sampo.cluster.backup.SnapshotOperationCounters;
 import io.sampo.cluster.backup.SnapshotSettings;
+import io.sampo.cluster.backup.archive.ArchiveCatalog;
+import io.sampo.cluster.backup.restore.RestoreService;
+import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.job.CollectionJob;
+import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.data.collection.CollectionDefaults;
+import io.sampo.cluster.data.feed.CatalogBarrier;
 import io.sampo.cluster.data.feed.ChangeStream;
 import io.sampo.cluster.data.feed.ClusterFeed;
 import io.sampo.cluster.data.feed.FeedArchive;
+import io.sampo.cluster.data.feed.FeedPeers;
 import io.sampo.cluster.data.feed.LocalFeed;
 import io.sampo.cluster.data.feed.OperationFeed;
-import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.RaftStateFileWriter;
+import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
+import io.sampo.cluster.data.hosting.WalOperationReader;
+import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
+import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
+import io.sampo.cluster.data.upkeep.IssueRegistry;
+import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.inference.InferenceService;
 import io.sampo.cluster.inference.InferenceSettings;
+import io.sampo.cluster.monitoring.diagnostics.AuditSearch;
+import io.sampo.cluster.monitoring.diagnostics.MemoryReporter;
+import io.sampo.cluster.monitoring.diagnostics.NodeDiagnostics;
 import io.sampo.cluster.monitoring.diagnostics.NodeHealthProbe;
+import io.sampo.cluster.monitoring.overview.ClusterEventLog;
+import io.sampo.cluster.monitoring.overview.ClusterOverviewService;
 import io.sampo.cluster.monitoring.overview.PeerResources;
 import io.sampo.cluster.monitoring.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.monitoring.telemetry.CollectionTelemetryCollector;
@@ -43,7 +66,7 @@ import io.sampo.cluster.standby.Site;
 import io.sampo.cluster.standby.StandbyService;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.wire.PeerClient;
-import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.residency.ResidencySettings;
@@ -66,7 +89,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -86,7 +109,8 @@ public final class LocalNode {
    * @param residency when replicas close
    * @param usage measures this machine's resource usage
    * @param peerIds generates the peer id at the first startup
-   * @param nanoTime a monotonic clock
+   * @param scheduler runs all delayed tasks, and is the monotonic clock
+   * @param remotes the clients of other clusters, by name
    * @param cluster the settings for distributed mode; empty for a standalone node
    * @param metrics the node's instruments
    * @param memory the budget that requests, unapplied writes and indexes reserve from
@@ -104,13 +128,18 @@ public final class LocalNode {
       Supplier<UUID> uuids,
       LongSupplier peerIds,
       Function<CollectionConfig, byte[]> configJson,
-      LongSupplier nanoTime,
+      Scheduler scheduler,
       NodeMetrics metrics,
       MemoryBudget memory,
+      Map<String, Remote> remotes,
       Optional<DistributedModeSettings> cluster) {
 
     <T> T get(ConfigKey<T> key) {
       return config.get(key);
+    }
+
+    LongSupplier nanoTime() {
+      return scheduler::nanoTime;
     }
 
     Path storagePath() {
@@ -145,11 +174,19 @@ public final class LocalNode {
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
-  private final SharedNodeDependencies context;
+  private final Settings settings;
+  private final PeerId self;
+  private final NodeExecutors executors;
+  private final MetadataServices plane;
+  private final Catalog catalog;
+  private final PeerClient calls;
+
+  /** The metadata client for whatever changes collections, which archives must follow. */
+  private final MetadataCommandClient commands;
+
   private final DataPlane data;
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
   private final CompletableFuture<Void> serving = new CompletableFuture<>();
-  private final CompletableFuture<Void> stopping = new CompletableFuture<>();
   private final CollectionLoadTimes openings;
   private final QuotaAndIssueServices upkeep;
   private final InferenceApi inference;
@@ -162,30 +199,198 @@ public final class LocalNode {
   private final BackupAssembly backups;
   private final ShardIncarnations incarnations;
   private final NodeHealthProbe health;
+  private final StandbyService standby;
 
+  /** Constructs the services from the bottom up. Each gets only services that exist already. */
   private LocalNode(
-      ActorSystem<?> system, SharedNodeDependencies context, CompletionStage<Void> warm) {
-    this.context = context;
-    var moving = new ReshardingMergeThrottle(context.settings().nanoTime());
-    data = new DataPlane(system, context, DISK, moving);
-    var factory = new NodeApiFactory(context, data);
-    upkeep = factory.upkeep();
-    inference = factory.inference();
-    apis = factory.collectionsAndPoints(upkeep, inference);
-    localFeed = factory.localFeed(system, apis);
-    feed = factory.feed(localFeed, context.backups().archiveReader());
-    changes =
-        new ChangeStream(context.catalog(), feed, apis.admission(), context.executors().gathers());
-    servePeers(moving);
-    cluster = factory.cluster(loaded.thenCompose(_ -> warm));
-    openings = new CollectionLoadTimes(context.settings().nanoTime());
+      ActorSystem<?> system,
+      Settings settings,
+      PeerId self,
+      NodeExecutors executors,
+      MetadataServices plane,
+      CompletionStage<Void> warm) {
+    this.settings = settings;
+    this.self = self;
+    this.executors = executors;
+    this.plane = plane;
+    catalog = plane.metadata().catalog();
+    calls = plane.newPeerClient(self, executors.gathers());
+    var foundation =
+        BackupFoundation.open(
+            settings.snapshots(),
+            new ArchiveCatalog(catalog, plane.peers(), settings.clock()),
+            plane.commands(),
+            new PeerTasks(calls, plane.peers(), settings.scheduler()),
+            settings.memory(),
+            settings.uuids(),
+            executors.gathers());
+    commands = foundation.commands();
+    data = new DataPlane(system, settings, self, executors, plane, foundation.archivers(), DISK);
+    upkeep = newUpkeep();
+    inference = newInference();
+    apis =
+        CollectionAndPointApis.of(
+            settings, self, executors, plane, commands, data, upkeep, inference);
+    localFeed =
+        new LocalFeed(
+            catalog,
+            data.registry(),
+            new WalOperationReader(system),
+            apis.updates()::awaitCommitted,
+            settings.scheduler(),
+            executors.gathers());
+    feed = newFeed(foundation.archiveReader());
+    changes = new ChangeStream(catalog, feed, apis.admission(), executors.gathers());
+    var report =
+        new CollectionClusterInfoProvider(
+            catalog, data.registry(), self, executors.management(), executors.reads());
+    cluster = plane.operations(report, data.registry(), loaded.thenCompose(_ -> warm));
+    openings = new CollectionLoadTimes(settings.nanoTime());
     var counts = new SnapshotOperationCounters();
-    telemetry = factory.telemetry(openings, counts);
-    var positions = factory.positions();
-    incarnations = factory.incarnations(apis.routes(), positions);
-    backups = factory.backups(apis, feed, incarnations, counts);
+    telemetry =
+        new CollectionTelemetryCollector(
+            new CollectionTelemetryCollector.Dependencies(
+                self,
+                catalog,
+                data.registry(),
+                plane.calls(),
+                openings,
+                counts,
+                executors.management()));
+    var positions =
+        new ReplicaLagTracker(
+            self,
+            catalog::state,
+            data.registry(),
+            calls,
+            () -> plane.peers().bounded(settings.clock().instant()),
+            executors.management());
+    incarnations =
+        new ShardIncarnations(self, catalog, commands, apis.routes(), plane.peers(), positions);
+    backups = newBackups(foundation, counts);
+    health = newHealth(positions, backups.snapshots());
+    standby = newStandby();
+  }
 
-    health = factory.health(cluster, positions, backups.snapshots());
+  /** Creates the services that enforce resource quotas and collect reports for the issues API. */
+  private QuotaAndIssueServices newUpkeep() {
+    var quotas =
+        new NodeQuotaEnforcer(
+            new QuotaConfig(
+                settings.get(StorageKeys.QUOTAS_ENABLED),
+                settings.get(StorageKeys.QUOTA_MEMORY_PERCENT).orElse(null),
+                settings.get(StorageKeys.QUOTA_DISK_PERCENT).orElse(null),
+                settings.get(StorageKeys.QUOTA_MARGIN_PERCENT).orElse(null)),
+            new CatalogQuotaStore(catalog, commands),
+            settings.usage(),
+            settings.nanoTime());
+    return new QuotaAndIssueServices(
+        quotas,
+        new PeerQuotaChecker(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
+        new IssueRegistry(
+            catalog::state,
+            data.registry()::find,
+            plane.peers()::clockSkews,
+            data.recall()::reports,
+            data.repairs(),
+            settings.clock(),
+            settings.get(ServiceKeys.SLOW_QUERY_TIME)));
+  }
+
+  private InferenceApi newInference() {
+    return new InferenceService(
+        settings.inference(),
+        new InferenceService.Dependencies(
+            executors.gathers(),
+            settings.metrics().inference(),
+            settings.memory().limitBytes(),
+            settings.get(StorageKeys.SEARCH_TIMEOUT),
+            settings.scheduler(),
+            settings.clock()));
+  }
+
+  private ClusterFeed newFeed(FeedArchive archive) {
+    return new ClusterFeed(
+        catalog,
+        new CatalogBarrier(catalog, commands),
+        new FeedPeers(
+            self, plane.peers(), peer -> peer.equals(self) ? localFeed : plane.feedOf(peer)),
+        archive,
+        () -> plane.peers().bounded(settings.clock().instant()),
+        settings.scheduler(),
+        executors.gathers());
+  }
+
+  private BackupAssembly newBackups(BackupFoundation foundation, SnapshotOperationCounters counts) {
+    return BackupAssembly.open(
+        foundation,
+        new BackupAssembly.Dependencies(
+            new RestoreService.Dependencies(
+                self,
+                catalog,
+                commands,
+                plane.peers(),
+                data.registry(),
+                apis.collections(),
+                apis.restoration(),
+                incarnations,
+                new TemporaryShardEngineFactory(
+                    executors.reads(),
+                    settings.clock(),
+                    settings.memory(),
+                    settings.uuids(),
+                    data.repairs()::add),
+                settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
+                settings.scheduler(),
+                executors.restores()),
+            data.files(),
+            plane.files(),
+            plane.client(self, executors.gathers()),
+            feed,
+            apis.stamped(),
+            settings.memory(),
+            counts,
+            settings.clock(),
+            settings.uuids(),
+            executors.gathers(),
+            executors.backups(),
+            executors.copies()));
+  }
+
+  private NodeHealthProbe newHealth(ReplicaLagTracker lag, SnapshotsApi snapshots) {
+    return new NodeHealthProbe(
+        new NodeHealthProbe.Dependencies(
+            self,
+            catalog,
+            data.registry(),
+            cluster,
+            plane.peers(),
+            lag,
+            snapshots.backups().schedules(),
+            snapshots.archives(),
+            data.recall(),
+            executors.management()));
+  }
+
+  private StandbyService newStandby() {
+    return new StandbyService(
+        new Site(
+            self,
+            catalog,
+            commands,
+            plane.peers(),
+            () -> plane.group().view().leader().map(MemberId::peer),
+            apis.routes(),
+            apis.collections(),
+            apis.stamped(),
+            feed,
+            data.replication().verifier(),
+            calls,
+            settings.clock(),
+            settings.scheduler(),
+            settings.uuids(),
+            executors.gathers()),
+        settings.remotes());
   }
 
   /**
@@ -213,85 +418,54 @@ public final class LocalNode {
             settings,
             self,
             DISK,
-            executors.joins(),
-            plane ->
-                assemble(
-                    system, SharedNodeDependencies.open(settings, self, executors, plane), warm));
-    return node.metadataPlane()
+            executors,
+            plane -> new LocalNode(system, settings, self, executors, plane, warm).startAsPeer());
+    return node.plane
         .recovered()
         .thenCompose(_ -> journal(system, node.catalog()))
-        .thenApply(
-            _ -> {
-              node.exportRaftState();
-              node.openShards();
-              return node;
-            });
+        .thenRun(node::exportRaftState)
+        .thenRun(node::openShards)
+        .thenApply(_ -> node);
   }
 
-  /** Builds the node, and starts the supervisors of its jobs. */
-  private static LocalNode assemble(
-      ActorSystem<?> system, SharedNodeDependencies context, CompletionStage<Void> warm) {
-    var node = new LocalNode(system, context, warm);
-    context
-        .plane()
-        .start(
-            new CollectionSupervisor.Dependencies(
-                context.catalog(),
-                node.newJobs(),
-                context.settings().nanoTime(),
-                CollectionSupervisor.IDLE_TIMEOUT));
-    return node;
+  /** Starts serving other peers, then the control plane with the supervisors of the jobs. */
+  private LocalNode startAsPeer() {
+    plane.serve(data, apis.updates(), localFeed, upkeep.issues());
+    plane.start(
+        new CollectionSupervisor.Dependencies(
+            catalog, newJobs(), settings.nanoTime(), CollectionSupervisor.IDLE_TIMEOUT));
+    return this;
   }
 
   /** Creates the jobs of the collection supervisors, in the order in which they are advanced. */
   private List<CollectionJob> newJobs() {
-    var jobs = new ArrayList<>(context.plane().newPlacementJobs());
+    var jobs = new ArrayList<>(plane.newPlacementJobs());
     jobs.add(backups.newRestoreJob().after(serving));
     jobs.add(backups.newScheduler().after(serving));
     return List.copyOf(jobs);
   }
 
-  private void servePeers(ReshardingMergeThrottle moving) {
-    var executors = context.executors();
-    context
-        .plane()
-        .serve(
-            data.registry(),
-            data.replication(),
-            data.files(),
-            apis.updates(),
-            localFeed,
-            upkeep.issues(),
-            new PeerRequestHandlers.Threads(
-                executors.reads(),
-                executors.management(),
-                executors.gathers(),
-                moving.watching(executors.moves())));
-  }
-
   private void exportRaftState() {
-    var file = context.settings().storagePath().resolve("raft_state.json");
-    var plane = context.plane();
+    var file = settings.storagePath().resolve("raft_state.json");
     new RaftStateFileWriter(
             DISK,
             file,
-            context.self(),
+            self,
             plane.group(),
             plane.metadata(),
-            SystemScheduler.INSTANCE,
-            executors().chores())
+            settings.scheduler(),
+            executors.chores())
         .follow();
   }
 
   private void openShards() {
-    var catalog = context.catalog();
     openings.know(catalog.state());
     catalog.listenToCollections(openings::know);
     data.registry().onOpened(openings::opened);
-    IncarnationFence.start(catalog, data.registry(), context.self());
     data.openShards(loaded);
     loaded.whenComplete(
         (_, _) -> {
+          standby.start();
           backups.start();
           serving.complete(null);
         });
@@ -324,26 +498,20 @@ public final class LocalNode {
   }
 
   CatalogState catalog() {
-    return context.catalog().state();
-  }
-
-  /** Shows {@code guard} each change of collections before this peer knows it. For tests. */
-  void guardCatalog(Consumer<CatalogState> guard) {
-    context.catalog().guardCollections(guard);
+    return catalog.state();
   }
 
   /** Creates a change stream that reads old operations from another archive. For tests. */
   ChangesApi changesFrom(FeedArchive archive) {
-    var other = new NodeApiFactory(context, data).feed(localFeed, archive);
-    return new ChangeStream(context.catalog(), other, apis.admission(), executors().gathers());
+    return new ChangeStream(catalog, newFeed(archive), apis.admission(), executors.gathers());
   }
 
   PeerClient calls() {
-    return context.calls();
+    return calls;
   }
 
   MetadataServices metadataPlane() {
-    return context.plane();
+    return plane;
   }
 
   DataPlane dataPlane() {
@@ -351,11 +519,11 @@ public final class LocalNode {
   }
 
   NodeExecutors executors() {
-    return context.executors();
+    return executors;
   }
 
   public PeerId self() {
-    return context.self();
+    return self;
   }
 
   public CollectionsApi collections() {
@@ -380,7 +548,7 @@ public final class LocalNode {
   }
 
   public JitWarmupDataSource warmup() {
-    return new JitWarmupDataSource(context, data.registry(), apis.internalPoints());
+    return new JitWarmupDataSource(self, plane, data.registry(), apis.internalPoints());
   }
 
   public SnapshotsApi snapshots() {
@@ -407,12 +575,19 @@ public final class LocalNode {
     return health;
   }
 
-  /** Starts serving diagnostic queries to other peers, and returns all that clients can call. */
+  public StandbyService standby() {
+    return standby;
+  }
+
+  /**
+   * Returns all that clients can call. It starts the services that report on the process around
+   * this node: they record cluster events, and serve other peers' requests for diagnostics.
+   */
   public NodeApi startApi(
       AuditLog audit,
       RuntimeLoggingConfigurator logging,
-      ClusterOverviewApi overview,
-      StandbyApi standby,
+      RequestHistory requests,
+      Supplier<PeerResources> resources,
       TelemetryApi nodeTelemetry) {
     return new NodeApi(
         collections(),
@@ -423,47 +598,43 @@ public final class LocalNode {
         incarnations,
         backups.snapshots(),
         upkeep,
-        new NodeApiFactory(context, data).diagnostics(audit, logging),
-        overview,
+        startDiagnostics(audit, logging),
+        startOverview(requests, resources),
         standby,
         nodeTelemetry);
   }
 
-  /**
-   * Starts the cluster overview service, which records cluster events and answers other peers'
-   * requests for statistics. Returns its client-facing API.
-   */
-  public ClusterOverviewApi startOverview(
-      RequestHistory requests, Supplier<PeerResources> resources) {
-    return new NodeApiFactory(context, data).overview(apis, cluster, requests, resources);
+  private DiagnosticsApi startDiagnostics(AuditLog audit, RuntimeLoggingConfigurator logging) {
+    // Memory reports and audit searches can take seconds, so each gets its own thread. They limit
+    // their concurrency themselves.
+    Executor ownThread = task -> Thread.ofPlatform().daemon().name("sampo-diagnostics").start(task);
+    return new NodeDiagnostics(
+        new MemoryReporter(catalog, data.registry(), calls, ownThread),
+        new AuditSearch(audit, calls, ownThread),
+        data.recall(),
+        logging);
   }
 
-  /** Starts following a remote whenever the cluster is a standby, and returns the API for that. */
-  public StandbyService startStandby(Map<String, Remote> remotes) {
-    var plane = context.plane();
-    var settings = context.settings();
-    var service =
-        new StandbyService(
-            new Site(
-                self(),
-                context.catalog(),
-                context.commands(),
-                plane.peers(),
-                () -> plane.group().view().leader().map(MemberId::peer),
-                apis.routes(),
-                apis.collections(),
-                apis.stamped(),
-                feed,
-                data.replication().verifier(),
-                context.calls(),
-                settings.clock(),
-                SystemScheduler.INSTANCE,
-                settings.uuids(),
-                executors().gathers()),
-            remotes);
-    stopping.thenRun(service::stop);
-    loaded.whenComplete((_, _) -> service.start());
-    return service;
+  private ClusterOverviewApi startOverview(
+      RequestHistory requests, Supplier<PeerResources> resources) {
+    var events = new ClusterEventLog(catalog.state(), plane.peers().known(), settings.clock());
+    catalog.listen(state -> events.observe(state, plane.peers().known()));
+    plane.observePeers(events::observe);
+    return new ClusterOverviewService(
+        new ClusterOverviewService.Dependencies(
+            self,
+            catalog,
+            data.registry(),
+            cluster,
+            plane.peers(),
+            plane::coordinatorHost,
+            calls,
+            events,
+            requests,
+            resources,
+            apis.routes()::readLatencies,
+            settings.nanoTime(),
+            executors.management()));
   }
 
   /**
@@ -472,17 +643,17 @@ public final class LocalNode {
    */
   public CompletionStage<Void> handOver() {
     changes.stopWaiting();
-    return context.plane().handOver();
+    return plane.handOver();
   }
 
   /** Flushes and closes all shards. Call it before terminating the actor system. */
   public CompletionStage<Void> stop() {
-    stopping.complete(null);
+    standby.stop();
     return backups
         .stop()
         .thenCompose(_ -> data.stop())
-        .thenCompose(_ -> context.plane().stop())
-        .thenRun(executors()::stop);
+        .thenCompose(_ -> plane.stop())
+        .thenRun(executors::stop);
   }
 
   private static PeerId peerId(Settings settings) {

@@ -34,7 +34,6 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
@@ -60,7 +59,7 @@ final class MetadataBootstrap {
   private final Disk disk;
   private final PeerRemovedMarkerFile removal;
   private final StaleShardArchiver formerData;
-  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata;
 
   private MetadataBootstrap(
       ActorSystem<?> system, LocalNode.Settings settings, PeerId self, Disk disk) {
@@ -69,6 +68,7 @@ final class MetadataBootstrap {
     this.self = self;
     this.folder = folder(settings.storagePath());
     this.disk = disk;
+    this.metadata = new ClusterStateHolder(ClusterState.EMPTY, settings.scheduler());
     this.removal = new PeerRemovedMarkerFile(disk, settings.storagePath().resolve("removed"));
     this.formerData = new StaleShardArchiver(disk, settings.storagePath());
   }
@@ -100,11 +100,11 @@ final class MetadataBootstrap {
       LocalNode.Settings settings,
       PeerId self,
       Disk disk,
-      Executor joins,
+      NodeExecutors executors,
       Function<MetadataServices, LocalNode> assemble) {
     var boot = new MetadataBootstrap(system, settings, self, disk);
     return settings.cluster().isPresent()
-        ? boot.clustered(settings.cluster().get(), joins, assemble)
+        ? boot.clustered(settings.cluster().get(), executors, assemble)
         : assemble.apply(boot.single());
   }
 
@@ -141,15 +141,15 @@ final class MetadataBootstrap {
 
   private LocalNode clustered(
       DistributedModeSettings setup,
-      Executor joins,
+      NodeExecutors executors,
       Function<MetadataServices, LocalNode> assemble) {
     PeerAuthActivator.start(
-        setup.network().auth(), self, metadata, disk, settings.storagePath(), joins);
+        setup.network().auth(), self, metadata, disk, settings.storagePath(), executors.joins());
     var network =
         PeerNetwork.start(
             setup.network(), settings.get(ClusterKeys.SILENCE_LIMIT), settings.nanoTime());
     try {
-      return clustered(setup, network, joins, assemble);
+      return clustered(setup, network, executors, assemble);
     } catch (RuntimeException e) {
       network.close();
       throw e;
@@ -159,7 +159,7 @@ final class MetadataBootstrap {
   private LocalNode clustered(
       DistributedModeSettings setup,
       PeerNetwork network,
-      Executor joins,
+      NodeExecutors executors,
       Function<MetadataServices, LocalNode> assemble) {
     var liveness = new PeerLivenessTracker(settings.get(ClusterKeys.SILENCE_LIMIT));
     liveness.onBeat(new ClockSkewLogger(liveness.clocks(), settings.clock(), settings.nanoTime()));
@@ -176,7 +176,7 @@ final class MetadataBootstrap {
         new PeerRaftTransport(network, metadata, liveness, settings.clock(), settings.nanoTime());
     var group =
         removal.isSet()
-            ? new DisabledRaftGroup(start.self(), settings.nanoTime().getAsLong())
+            ? new DisabledRaftGroup(start.self(), settings.scheduler().nanoTime())
             : MetadataRaftGroupFactory.start(
                 folder,
                 start,
@@ -199,7 +199,7 @@ final class MetadataBootstrap {
             transport,
             removal,
             joined,
-            joins);
+            executors);
     boolean hasMoved = register(setup, start.self(), plane);
     var node = assemble.apply(plane);
     if (hasMoved) {

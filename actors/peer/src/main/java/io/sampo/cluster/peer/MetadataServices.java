@@ -19,9 +19,7 @@ import io.sampo.cluster.wire.PeerClient;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.model.PeerId;
-import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.util.List;
 import java.util.Map;
@@ -58,19 +56,12 @@ interface MetadataServices {
   ReplicaClient client(PeerId self, Executor executor);
 
   /**
-   * Starts serving other peers' requests for the local replicas.
+   * Starts serving other peers' requests for the local replicas, and watching the cluster.
    *
-   * @param files access to the local replicas' files
    * @param issues receives reports of diverged replicas
    */
-  void serve(
-      ReplicaRegistry replicas,
-      ReplicationComponents replication,
-      LocalReplicaFileStore files,
-      InternalWriteService updates,
-      FeedPeer feed,
-      IssueRegistry issues,
-      PeerRequestHandlers.Threads executors);
+  default void serve(
+      DataPlane data, InternalWriteService updates, FeedPeer feed, IssueRegistry issues) {}
 
   /** Starts serving this peer's quota usage and returns a function that polls all peers. */
   default Supplier<CompletionStage<Map<PeerId, PeerUsage>>> share(
@@ -113,12 +104,9 @@ interface MetadataServices {
   /** Completes when all previously acknowledged metadata changes are readable. */
   CompletionStage<Void> recovered();
 
-  /** Returns the cluster management API, or empty on a standalone node. */
-  Optional<ClusterApi> operations(
-      CollectionClusterInfoProvider report,
-      ReplicaRegistry replicas,
-      CompletionStage<Void> loaded,
-      Executor management);
+  /** Creates the cluster management API. A standalone node is ready once it is {@code loaded}. */
+  ClusterApi operations(
+      CollectionClusterInfoProvider report, ReplicaRegistry replicas, CompletionStage<Void> loaded);
 
   /** Tells the other peers whether this peer is still warming up. */
   default void announceWarmingUp(boolean cold) {}

@@ -1,7 +1,6 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
@@ -12,22 +11,14 @@ import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.DigestAntiEntropy;
 import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.shard.replication.ReplicationComponents;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.shard.ShardReadRequest;
-import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.ReplicaFileCopier;
 import io.sampo.transfer.files.TransferRateLimiter;
 import io.sampo.transfer.points.FilteredPointSender;
 import io.sampo.transfer.points.PointStreamPacer;
 import io.sampo.transfer.points.ReplicaPointStreamer;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.function.LongSupplier;
 
 /**
  * Starts the services that other peers call: replica reads and writes, file and point transfers,
@@ -36,36 +27,23 @@ import java.util.function.LongSupplier;
 record PeerRequestHandlers(
     PeerNetwork network,
     Catalog catalog,
-    MetadataCommandClient commands,
     PeerShardRequestClient others,
     ReplicaClient client,
     TransferRateLimiter throttle,
     DigestAntiEntropy.Listener differences,
-    LongSupplier nanoTime,
-    MemoryBudget memory) {
+    LocalNode.Settings settings,
+    NodeExecutors executors) {
   /**
    * A point stream reads, decodes, logs and applies at once. More processors leave room for reads.
    */
   private static final int THREADS_PER_STREAM = 4;
 
-  /**
-   * The executors for peer requests.
-   *
-   * @param reads runs reads of points
-   * @param management starts peer commands and collects statistics
-   * @param gathers runs tasks that block on other peers or the disk
-   * @param moves reads and writes the points that resharding moves
-   */
-  record Threads(ThreadPoolExecutor reads, Executor management, Executor gathers, Executor moves) {}
-
   /** Registers all request handlers and starts anti-entropy. */
-  void start(
-      ReplicaRegistry replicas,
-      ReplicationComponents replication,
-      LocalReplicaFileStore files,
-      InternalWriteService updates,
-      FeedPeer localFeed,
-      Threads executors) {
+  void start(DataPlane data, InternalWriteService updates, FeedPeer localFeed) {
+    var replicas = data.registry();
+    var replication = data.replication();
+    var files = data.files();
+    var nanoTime = settings.nanoTime();
     var gathers = executors.gathers();
     var frozen = new ReplicaFileSnapshotStore(replicas, catalog, files.frozen(), nanoTime, gathers);
     ReplicaFileServer.start(network, frozen, gathers);
@@ -78,10 +56,10 @@ record PeerRequestHandlers(
         new ReplicaPointStreamer(
             replicas,
             nanoTime,
-            executors.moves(),
+            data.moves(),
             new PointStreamPacer(
                 throttle,
-                SystemScheduler.INSTANCE,
+                settings.scheduler(),
                 hasFewProcessors ? executors.reads()::getCompletedTaskCount : () -> 0));
     ShardServer.start(
         network,
@@ -93,13 +71,14 @@ record PeerRequestHandlers(
             fileCopy,
             new FilteredPointSender(feed, others::merge),
             new ReshardingPointMigrator(catalog, feed, updates, nanoTime),
-            executors.moves()),
+            data.moves()),
         updates,
         localFeed,
         executors.reads(),
         executors.management(),
-        memory);
-    ReplicationServer.start(network, replicas, replication, gathers);
+        settings.memory(),
+        settings.scheduler());
+    ReplicationServer.start(network, replicas, replication, settings.scheduler(), gathers);
     new DigestAntiEntropy(
             new DigestAntiEntropy.Dependencies(
                 replicas,
@@ -108,8 +87,7 @@ record PeerRequestHandlers(
                 (peer, id, deadline) ->
                     others.view(peer, id).read(new ShardReadRequest.ComputeDigest(), deadline),
                 differences,
-                nanoTime,
-                SystemScheduler.INSTANCE,
+                settings.scheduler(),
                 gathers))
         .start();
   }

@@ -17,8 +17,6 @@ import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
-import io.sampo.runtime.SystemScheduler;
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -31,60 +29,57 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Connects recovery and the balancer to the failure detector and coordinator. Thread-safe. */
 final class RecoveryAndBalancerWiring {
   private final PeerId self;
   private final LocalNode.Settings settings;
+  private final RaftGroup group;
   private final ClusterStateHolder metadata;
   private final PeerLivenessTracker liveness;
   private final ClusterMembershipView peers;
   private final Function<CatalogCommand, CompletionStage<Boolean>> propose;
-  private volatile @Nullable Balancer balancer;
+  private final Balancer balancer;
 
+  /** {@code uses} fetches replica sizes and search load from all peers. */
   RecoveryAndBalancerWiring(
       PeerId self,
       LocalNode.Settings settings,
+      RaftGroup group,
       ClusterStateHolder metadata,
       PeerLivenessTracker liveness,
       ClusterMembershipView peers,
-      Function<CatalogCommand, CompletionStage<Boolean>> propose) {
+      Function<CatalogCommand, CompletionStage<Boolean>> propose,
+      Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
+      Executor executor) {
     this.self = self;
     this.settings = settings;
+    this.group = group;
     this.metadata = metadata;
     this.liveness = liveness;
     this.peers = peers;
     this.propose = propose;
-  }
-
-  /**
-   * Creates and starts the replica balancer, which begins tracking which peers are down.
-   *
-   * @param uses fetches replica sizes and search load from all peers
-   */
-  Balancer start(
-      RaftGroup group, Supplier<CompletionStage<List<ReplicaLoadReport>>> uses, Executor executor) {
-    var started =
+    this.balancer =
         new Balancer(
             new Balancer.Dependencies(
                 self,
                 settings.config(),
                 metadata,
                 peer -> silence(peer).isPresent(),
-                () -> voters(group),
+                this::voters,
                 peers::isRemoved,
                 new CommandBatcher(propose)::submit,
                 uses,
                 splitter(),
-                SystemScheduler.INSTANCE,
+                settings.scheduler(),
                 executor));
-    started.start();
-    balancer = started;
-    return started;
   }
 
-  RaftVoterLiveness voters(RaftGroup group) {
+  Balancer balancer() {
+    return balancer;
+  }
+
+  RaftVoterLiveness voters() {
     return new RaftVoterLiveness(
         group.view().voters().stream().map(MemberId::peer).collect(Collectors.toSet()),
         Set.copyOf(peers.alive()));
@@ -114,29 +109,15 @@ final class RecoveryAndBalancerWiring {
         this::silence,
         new CommandBatcher(propose)::submit,
         settings.nanoTime(),
-        this::isSmall);
-  }
-
-  private boolean isSmall(ReplicaId shard, PeerId peer) {
-    var present = balancer;
-    return present != null && present.isSmall(shard, peer);
+        balancer::isSmall);
   }
 
   /** Requests replacements for the replicas of a peer that is about to be removed. */
   CompletionStage<Boolean> replace(PeerId gone) {
-    var present = balancer;
-    return present == null
-        ? CompletableFuture.failedStage(new IllegalStateException("this peer is only starting"))
-        : present
-            .replacement(gone)
-            .map(propose)
-            .orElseGet(() -> CompletableFuture.completedStage(true));
-  }
-
-  /** Runs one balancing round, or nothing if the balancer has not started yet. */
-  CompletionStage<Void> balance() {
-    var present = balancer;
-    return present == null ? CompletableFuture.completedStage(null) : present.act();
+    return balancer
+        .replacement(gone)
+        .map(propose)
+        .orElseGet(() -> CompletableFuture.completedStage(true));
   }
 
   boolean opensNothing() {
@@ -148,7 +129,7 @@ final class RecoveryAndBalancerWiring {
    * transfers, because it is down or in recovery mode.
    */
   private Optional<Duration> silence(PeerId peer) {
-    long now = settings.nanoTime().getAsLong();
+    long now = settings.scheduler().nanoTime();
     return peer.equals(self)
         ? Optional.of(Duration.ZERO).filter(_ -> !opensNothing())
         : metadata

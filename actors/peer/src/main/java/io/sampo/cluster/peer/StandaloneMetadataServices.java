@@ -12,27 +12,23 @@ import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.control.journal.RaftLeaderClient;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
+import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
-import io.sampo.cluster.data.upkeep.IssueRegistry;
-import io.sampo.cluster.data.write.InternalWriteService;
+import io.sampo.cluster.placement.operator.StandaloneClusterApi;
 import io.sampo.cluster.raft.RaftGroup;
-import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.model.PeerId;
-import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -48,6 +44,7 @@ record StandaloneMetadataServices(
     ClusterMembershipView peers,
     RemoteCallMetricsRecorder calls,
     ActorSystem<?> system,
+    Scheduler scheduler,
     CompletionStage<Void> recovered)
     implements MetadataServices {
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
@@ -62,7 +59,7 @@ record StandaloneMetadataServices(
         (_, _, _) -> CompletableFuture.failedFuture(new IllegalStateException("no other peer"));
     RaftJournalExtension.of(system)
         .connect(
-            new RaftProposalClient(group, nobody, settings.nanoTime(), settings.metrics().raft()),
+            new RaftProposalClient(group, nobody, settings.scheduler(), settings.metrics().raft()),
             metadata,
             settings.uuids().get());
     var coordinator =
@@ -85,23 +82,23 @@ record StandaloneMetadataServices(
             metadata.catalog(),
             self,
             settings.clock(),
-            settings.nanoTime(),
             settings.uuids(),
-            SystemScheduler.INSTANCE),
+            settings.scheduler()),
         ClusterMembershipView.alone(self),
         new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime()),
         system,
-        recovery(group));
+        settings.scheduler(),
+        recovery(group, settings.scheduler()));
   }
 
   /** Completes once the whole log is applied. With a single member, every entry is committed. */
-  private static CompletionStage<Void> recovery(RaftGroup group) {
+  private static CompletionStage<Void> recovery(RaftGroup group, Scheduler scheduler) {
     var done = new CompletableFuture<Void>();
-    check(group, done);
-    return done.orTimeout(RECOVERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    check(group, scheduler, done);
+    return scheduler.within(RECOVERY_TIMEOUT, done);
   }
 
-  private static void check(RaftGroup group, CompletableFuture<Void> done) {
+  private static void check(RaftGroup group, Scheduler scheduler, CompletableFuture<Void> done) {
     group
         .confirmLeadership(Duration.ofSeconds(1))
         .thenCompose(index -> group.awaitApplied(index, RECOVERY_TIMEOUT))
@@ -110,7 +107,7 @@ record StandaloneMetadataServices(
               if (failure == null) {
                 done.complete(null);
               } else if (!done.isDone()) {
-                SystemScheduler.INSTANCE.later(Duration.ofMillis(5), () -> check(group, done));
+                scheduler.later(Duration.ofMillis(5), () -> check(group, scheduler, done));
               }
             });
   }
@@ -141,22 +138,12 @@ record StandaloneMetadataServices(
   }
 
   @Override
-  public void serve(
-      ReplicaRegistry replicas,
-      ReplicationComponents replication,
-      LocalReplicaFileStore files,
-      InternalWriteService updates,
-      FeedPeer feed,
-      IssueRegistry issues,
-      PeerRequestHandlers.Threads executors) {}
-
-  @Override
-  public Optional<ClusterApi> operations(
+  public ClusterApi operations(
       CollectionClusterInfoProvider report,
       ReplicaRegistry replicas,
-      CompletionStage<Void> loaded,
-      Executor management) {
-    return Optional.empty();
+      CompletionStage<Void> loaded) {
+    return new StandaloneClusterApi(
+        report, loaded, ConsensusHealth.of(group)::isHealthy, scheduler);
   }
 
   @Override

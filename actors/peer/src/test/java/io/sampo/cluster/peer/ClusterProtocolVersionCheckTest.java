@@ -14,6 +14,7 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.model.PeerId;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,8 @@ class ClusterProtocolVersionCheckTest {
 
   private final TestPeer here = TestPeer.start();
   private final TestPeer there = TestPeer.start();
-  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata =
+      new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   @TempDir Path storage;
 

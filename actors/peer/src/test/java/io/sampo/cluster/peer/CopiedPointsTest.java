@@ -143,7 +143,10 @@ class CopiedPointsTest {
       createOn(first, first);
       write(first, CLIENT, 1, 0, 10);
       late.node()
-          .guardCatalog(
+          .metadataPlane()
+          .metadata()
+          .catalog()
+          .guardCollections(
               state -> {
                 if (isTenant(state, ReplicaState.RECOVERY)) {
                   beforeRecovery.join();

@@ -29,6 +29,7 @@ import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
 import io.sampo.cluster.placement.resharding.ReshardingJob;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -131,7 +132,7 @@ class JobHandoverTest {
   @ParameterizedTest
   @MethodSource("handovers")
   void aNewHostFinishesTheJob(Handover handover) {
-    var catalog = new Catalog(handover.start());
+    var catalog = new Catalog(handover.start(), SystemScheduler.INSTANCE);
     var first = new Host(catalog, handover.isAtStage());
     var stopped = first.start(handover.job().apply(first));
     await(first.hasHung()::get);
@@ -149,7 +150,11 @@ class JobHandoverTest {
   void aJobIsIdleUntilItsPeerIsReady() {
     var state = backup().start();
     var ready = new CompletableFuture<Void>();
-    var job = backup().job().apply(new Host(new Catalog(state), _ -> false)).after(ready);
+    var job =
+        backup()
+            .job()
+            .apply(new Host(new Catalog(state, SystemScheduler.INSTANCE), _ -> false))
+            .after(ready);
     assertThat(job.dueCollections(state)).isEmpty();
 
     ready.complete(null);
@@ -247,7 +252,7 @@ class JobHandoverTest {
   }
 
   private static Handover backup() {
-    var setup = new Host(new Catalog(withShards(1)), _ -> false);
+    var setup = new Host(new Catalog(withShards(1), SystemScheduler.INSTANCE), _ -> false);
     schedules(setup).put("nightly", new BackupSchedule(List.of(), 86_400, 10_800, 2, false));
     return new Handover(
         "scheduled backup",
@@ -255,7 +260,10 @@ class JobHandoverTest {
         host -> new BackupScheduler(schedules(host), new InstantBackups()),
         _ -> true,
         state -> {
-          var status = schedules(new Host(new Catalog(state), _ -> true)).list().getFirst();
+          var status =
+              schedules(new Host(new Catalog(state, SystemScheduler.INSTANCE), _ -> true))
+                  .list()
+                  .getFirst();
           return "backup".equals(status.lastBackup());
         });
   }

@@ -11,6 +11,7 @@ import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.cluster.wire.PeerAuthenticationPolicy;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ class PeerAuthActivatorTest {
   private PeerAuthenticationPolicy start(boolean enabled, long... members) {
     var auth =
         new PeerAuthenticationPolicy(new PeerApiKeys(List.of("key")), enabled, System::nanoTime);
-    var metadata = new ClusterStateHolder(ClusterState.EMPTY);
+    var metadata = new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
     PeerAuthActivator.start(
         auth, new PeerId(SELF), metadata, LocalDisk.INSTANCE, storage, Runnable::run);
     var state = new MetadataStateMachine(new MemoryStore(), metadata);

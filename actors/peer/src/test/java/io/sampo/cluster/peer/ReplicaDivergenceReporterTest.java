@@ -12,6 +12,7 @@ import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
@@ -85,7 +86,8 @@ class ReplicaDivergenceReporterTest {
     var known = new TreeMap<>(Map.of(to.id().value(), peer));
     return new PeerReplicationClient(
         stranger.network(),
-        new ClusterStateHolder(ClusterState.of(new PeerRegistry(known, new TreeMap<>()))),
+        new ClusterStateHolder(
+            ClusterState.of(new PeerRegistry(known, new TreeMap<>())), SystemScheduler.INSTANCE),
         from.id(),
         Runnable::run,
         new RemoteCallMetricsRecorder(InstantSource.system(), System::nanoTime));

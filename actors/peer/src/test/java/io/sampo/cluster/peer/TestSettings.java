@@ -8,6 +8,7 @@ import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.inference.InferenceSettings;
 import io.sampo.cluster.raft.TestInstruments;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
@@ -92,9 +94,10 @@ final class TestSettings {
         UUID::randomUUID,
         () -> peerId,
         collection -> collection.toString().getBytes(StandardCharsets.UTF_8),
-        System::nanoTime,
+        SystemScheduler.INSTANCE,
         new NodeMetrics(instruments),
         MemoryBudget.unlimited(),
+        Map.of(),
         cluster);
   }
 }

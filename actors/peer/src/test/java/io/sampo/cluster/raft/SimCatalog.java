@@ -18,6 +18,7 @@ import io.sampo.cluster.control.ring.ReplicaPlacement;
 import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.placement.balance.ShardSplitter;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -44,7 +45,8 @@ final class SimCatalog {
           .with(ClusterKeys.RECOVERY_GRACE, Duration.ofSeconds(10))
           .with(ClusterKeys.BALANCE_MAX_TRANSFERS, 50);
 
-  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata =
+      new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine machine =
       new MetadataStateMachine(new MemoryStore(), metadata);
   private final List<CatalogCommand> proposed = new ArrayList<>();

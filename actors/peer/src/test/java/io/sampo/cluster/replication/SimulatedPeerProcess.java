@@ -128,7 +128,6 @@ final class SimulatedPeerProcess {
                 view,
                 registry,
                 client,
-                process::nanoTime,
                 () -> {},
                 process,
                 process));
@@ -258,7 +257,6 @@ final class SimulatedPeerProcess {
         catalog,
         peer.id(),
         peer::clock,
-        process::nanoTime,
         peer::newId,
         process);
   }
@@ -292,7 +290,7 @@ final class SimulatedPeerProcess {
   }
 
   private ShardTransferClusterClient transfers() {
-    var whole = line.transfers(catalog, () -> commands, view);
+    var whole = line.transfers(catalog, commands, view, process);
     var step =
         lacks(SafetyMechanism.KNOWN)
             ? "awaitActiveReplicas"
@@ -331,7 +329,6 @@ final class SimulatedPeerProcess {
                 line.client(catalog, peer.id()),
                 (other, replica, _) -> line.digest(other, replica),
                 new DigestMismatchCheck(),
-                process::nanoTime,
                 process,
                 process))
         .start();

@@ -3,6 +3,7 @@ package io.sampo.cluster.raft;
 import io.microraft.model.message.RaftMessage;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.PendingRaftRequests.PendingRequest;
+import io.sampo.runtime.Backoff;
 import io.sampo.storage.keyvalue.KeyValueStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public final class MicroRaftGroup implements RaftGroup {
   /** The limit on queued requests and messages. Only a stalled Raft thread reaches it. */
   private static final int MAX_WAITING = 1024;
 
-  private static final long MAX_BACKOFF_SECONDS = 5;
+  private static final Backoff RESTART_BACKOFF = Backoff.ofMillis(1_000, 5_000);
 
   /** The restart backoff resets after this long without a failure. */
   private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(300);
@@ -209,13 +210,13 @@ public final class MicroRaftGroup implements RaftGroup {
   private void failed(Throwable cause) {
     attempts++;
     counters.restarts.increment();
-    var pauseSeconds = Math.min(MAX_BACKOFF_SECONDS, 1L << Math.min(attempts - 1, 3));
+    var pause = RESTART_BACKOFF.after(attempts);
     var reason =
         "%s; restarting consensus thread (attempt %d, next attempt in %d sec)"
-            .formatted(cause.getMessage(), attempts, pauseSeconds);
+            .formatted(cause.getMessage(), attempts, pause.toSeconds());
     LOG.error("Raft failed on peer {}: {}", published.view().self(), reason, cause);
     publishStatus(idle(new RaftMemberStatus.Condition.Failed(reason)));
-    thread.schedule(this::begin, TimeUnit.SECONDS.toNanos(pauseSeconds));
+    thread.schedule(this::begin, pause.toNanos());
   }
 
   private RaftMemberStatus idle(RaftMemberStatus.Condition condition) {

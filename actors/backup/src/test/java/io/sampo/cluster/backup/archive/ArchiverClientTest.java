@@ -30,7 +30,7 @@ class ArchiverClientTest {
 
   private final ClusterMembershipView members = ClusterMembershipView.alone(SELF);
   private final ArchiveCatalog archives =
-      new ArchiveCatalog(new Catalog(claimed()), members, CLOCK);
+      new ArchiveCatalog(new Catalog(claimed(), SystemScheduler.INSTANCE), members, CLOCK);
   private final RunningArchivers archivers = new RunningArchivers(archives, Duration.ofSeconds(1));
   private final CompletableFuture<Boolean> flushed = new CompletableFuture<>();
 
@@ -62,7 +62,6 @@ class ArchiverClientTest {
             archives.catalog(),
             SELF,
             CLOCK,
-            scheduler::nanoTime,
             () -> new UUID(7, 7),
             scheduler);
     return new ArchiverClient(

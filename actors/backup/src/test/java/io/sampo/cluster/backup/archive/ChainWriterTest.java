@@ -87,7 +87,7 @@ class ChainWriterTest {
       var node =
           new ArchiveContext(
               SELF,
-              new Catalog(CatalogState.EMPTY),
+              new Catalog(CatalogState.EMPTY, SystemScheduler.INSTANCE),
               null,
               ClusterMembershipView.alone(SELF),
               this,

@@ -8,6 +8,7 @@ import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.VectorVersionRules;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.NewVector;
@@ -59,7 +60,10 @@ class ForkStepRunnerTest {
     }
     var fork = state.resolve("b").orElseThrow();
     return new ForkStepRunner(
-        new Catalog(state), NO_PEERS, fork, fork.runningRestore().orElseThrow());
+        new Catalog(state, SystemScheduler.INSTANCE),
+        NO_PEERS,
+        fork,
+        fork.runningRestore().orElseThrow());
   }
 
   private static CatalogState commit(CatalogState state, CatalogCommand command) {

@@ -10,6 +10,7 @@ import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +29,8 @@ class BackupSchedulerTest implements BackupScheduler.Steps {
       new BackupSchedule(List.of(), 86_400, 10_800, 2, false);
 
   private final Catalog catalog =
-      new Catalog(with(List.of(Map.of(1L, ReplicaState.ACTIVE)), List.of()));
+      new Catalog(
+          with(List.of(Map.of(1L, ReplicaState.ACTIVE)), List.of()), SystemScheduler.INSTANCE);
   private final List<CompletableFuture<String>> runs = new ArrayList<>();
   private final List<String> expiredAfter = new ArrayList<>();
   private Instant now = Instant.parse("2026-01-01T12:00:00Z");

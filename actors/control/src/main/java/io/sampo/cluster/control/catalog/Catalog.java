@@ -1,7 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
 import io.sampo.runtime.Scheduler;
-import io.sampo.runtime.SystemScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,11 +25,6 @@ public final class Catalog {
   private final Scheduler scheduler;
   private volatile CatalogState state;
 
-  public Catalog(CatalogState state) {
-    this(state, SystemScheduler.INSTANCE);
-  }
-
-  /** Creates a catalog with a custom scheduler, for simulations. */
   public Catalog(CatalogState state, Scheduler scheduler) {
     this.state = state;
     this.scheduler = scheduler;

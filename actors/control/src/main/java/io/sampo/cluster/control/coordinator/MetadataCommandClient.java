@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +45,6 @@ public final class MetadataCommandClient {
   private final Catalog catalog;
   private final PeerId self;
   private final InstantSource clock;
-  private final LongSupplier nanoTime;
   private final Supplier<UUID> ids;
   private final Scheduler scheduler;
   private final Interceptor interceptor;
@@ -64,7 +62,6 @@ public final class MetadataCommandClient {
       Catalog catalog,
       PeerId self,
       InstantSource clock,
-      LongSupplier nanoTime,
       Supplier<UUID> ids,
       Scheduler scheduler) {
     this.group = group;
@@ -73,7 +70,6 @@ public final class MetadataCommandClient {
     this.catalog = catalog;
     this.self = self;
     this.clock = clock;
-    this.nanoTime = nanoTime;
     this.ids = ids;
     this.scheduler = scheduler;
     interceptor = (_, send) -> send.get();
@@ -86,7 +82,6 @@ public final class MetadataCommandClient {
     catalog = plain.catalog;
     self = plain.self;
     clock = plain.clock;
-    nanoTime = plain.nanoTime;
     ids = plain.ids;
     scheduler = plain.scheduler;
     this.interceptor = interceptor;
@@ -151,12 +146,12 @@ public final class MetadataCommandClient {
       this.id = id;
       this.command = command;
       this.allowed = allowed;
-      this.deadlineNanos = nanoTime.getAsLong() + allowed.toNanos();
+      this.deadlineNanos = scheduler.nanoTime() + allowed.toNanos();
       this.deadline = clock.instant().plus(allowed);
     }
 
     void attempt() {
-      var left = Duration.ofNanos(deadlineNanos - nanoTime.getAsLong());
+      var left = Duration.ofNanos(deadlineNanos - scheduler.nanoTime());
       if (!left.isPositive()) {
         result.completeExceptionally(new RejectedException(timedOut()));
         return;
@@ -187,7 +182,7 @@ public final class MetadataCommandClient {
     }
 
     private void responded(Coordinator.Response response) {
-      var left = Duration.ofNanos(Math.max(1, deadlineNanos - nanoTime.getAsLong()));
+      var left = Duration.ofNanos(Math.max(1, deadlineNanos - scheduler.nanoTime()));
       catalog
           .await(response.index(), left)
           .whenComplete(

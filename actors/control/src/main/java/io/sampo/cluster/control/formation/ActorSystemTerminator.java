@@ -1,9 +1,8 @@
 package io.sampo.cluster.control.formation;
 
+import io.sampo.runtime.Scheduler;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.PoisonPill;
@@ -29,22 +28,21 @@ final class ActorSystemTerminator {
    * 1.3: about one termination in twenty hangs on a newly opened connection and keeps the port
    * bound.
    */
-  static CompletionStage<Done> end(ActorSystem<?> system) {
+  static CompletionStage<Done> end(ActorSystem<?> system, Scheduler scheduler) {
     system.terminate();
     var ended = system.getWhenTerminated();
-    CompletableFuture.delayedExecutor(GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(
-            () -> {
-              if (!ended.toCompletableFuture().isDone()) {
-                LOG.info(
-                    "Actor system {} did not terminate in time; killing its streams",
-                    system.name());
-                system
-                    .classicSystem()
-                    .actorSelection("/system/Materializers*")
-                    .tell(PoisonPill.getInstance(), ActorRef.noSender());
-              }
-            });
+    scheduler.later(
+        GRACE_PERIOD,
+        () -> {
+          if (!ended.toCompletableFuture().isDone()) {
+            LOG.info(
+                "Actor system {} did not terminate in time; killing its streams", system.name());
+            system
+                .classicSystem()
+                .actorSelection("/system/Materializers*")
+                .tell(PoisonPill.getInstance(), ActorRef.noSender());
+          }
+        });
     return ended;
   }
 }

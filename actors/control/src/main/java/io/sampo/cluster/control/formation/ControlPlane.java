@@ -6,6 +6,7 @@ import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Stage;
 import io.sampo.cluster.raft.LeaderPollTimer;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
@@ -81,7 +81,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       PekkoMembershipDecisionStore log,
       PeerLivenessTracker liveness,
       BooleanSupplier eligible,
-      LongSupplier nanoTime,
+      Scheduler scheduler,
       Runnable restarted) {}
 
   /** A control plane actor system and its proxy to the singleton. */
@@ -128,7 +128,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   /** Creates a control plane that stays outside the control cluster until it is started. */
   public ControlPlane(Dependencies dependencies) {
     this.dependencies = dependencies;
-    this.handedOverNanos = dependencies.nanoTime().getAsLong() - HAND_OVER_PAUSE.toNanos();
+    this.handedOverNanos = dependencies.scheduler().nanoTime() - HAND_OVER_PAUSE.toNanos();
     this.timer = LeaderPollTimer.following(dependencies.group());
   }
 
@@ -199,7 +199,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     if (now == null) {
       return false;
     }
-    long nanos = dependencies.nanoTime().getAsLong();
+    long nanos = dependencies.scheduler().nanoTime();
     return StreamSupport.stream(now.cluster.state().getMembers().spliterator(), false)
         .min(Member.ageOrdering())
         .filter(oldest -> !oldest.uniqueAddress().equals(now.cluster.selfUniqueAddress()))
@@ -211,7 +211,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private Observation seen() {
     var now = current;
     return seen(
-        now, now == null ? Stage.OUTSIDE : now.check(), dependencies.nanoTime().getAsLong());
+        now, now == null ? Stage.OUTSIDE : now.check(), dependencies.scheduler().nanoTime());
   }
 
   private void run(Supplier<Hosted<T>> systems) {
@@ -261,7 +261,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       begin(systems.get());
       return false;
     }
-    long nanos = dependencies.nanoTime().getAsLong();
+    long nanos = dependencies.scheduler().nanoTime();
     var stage = now.check();
     if (stage != now.stage) {
       LOG.info(
@@ -311,7 +311,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private void begin(Hosted<T> hosted) {
     var system = hosted.system();
     var incarnation = new Incarnation<>(hosted);
-    incarnation.stageNanos = dependencies.nanoTime().getAsLong();
+    incarnation.stageNanos = dependencies.scheduler().nanoTime();
     QuarantineListener.start(
         system,
         () -> {
@@ -409,7 +409,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       if (reason.isPresent()) {
         var lost = candidate.owner().orElse(dependencies.group().view().self());
         var committed = await(dependencies.log().lost(lost, RAFT_TIMEOUT).thenApply(_ -> true));
-        var still = candidate(uid, dependencies.nanoTime().getAsLong());
+        var still = candidate(uid, dependencies.scheduler().nanoTime());
         if (committed.isPresent() && DowningRule.reason(still, members).isPresent()) {
           drop(now, member, reason.get());
         }
@@ -459,7 +459,9 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   private void end(Incarnation<T> incarnation) {
-    await(ActorSystemTerminator.end(incarnation.hosted.system()), TERMINATION_TIMEOUT);
+    await(
+        ActorSystemTerminator.end(incarnation.hosted.system(), dependencies.scheduler()),
+        TERMINATION_TIMEOUT);
   }
 
   private <V> Optional<V> await(CompletionStage<V> stage) {

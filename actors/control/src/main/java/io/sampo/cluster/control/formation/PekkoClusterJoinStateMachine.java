@@ -2,6 +2,7 @@ package io.sampo.cluster.control.formation;
 
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.runtime.Backoff;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
@@ -16,11 +17,11 @@ import java.util.Optional;
 final class PekkoClusterJoinStateMachine {
   private PekkoClusterJoinStateMachine() {}
 
-  /** Timeout for joining the Pekko cluster, after which a new actor system tries again. */
-  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(8);
-
-  /** The timeout doubles with each failed join, so that a peer short of CPU can finish one. */
-  private static final int MAX_TIMEOUT_DOUBLINGS = 3;
+  /**
+   * Timeouts for joining the Pekko cluster, after which a new actor system tries again. They grow
+   * with each failed join, so that a peer short of CPU can finish one.
+   */
+  private static final Backoff JOIN_TIMEOUTS = Backoff.ofMillis(8_000, 64_000);
 
   /** This peer's membership state in the Pekko cluster that hosts the coordinator. */
   enum Stage {
@@ -147,8 +148,7 @@ final class PekkoClusterJoinStateMachine {
     if (seen.joinedAt().isPresent() && !seen.heartbeats().containsKey(seen.joinedAt().get())) {
       return new Action.Recycle("seed peer " + seen.joinedAt().get() + " is unreachable");
     }
-    var timeout =
-        JOIN_TIMEOUT.multipliedBy(1L << Math.min(seen.failedJoins(), MAX_TIMEOUT_DOUBLINGS));
+    var timeout = JOIN_TIMEOUTS.after(seen.failedJoins() + 1);
     return seen.inStage().compareTo(timeout) > 0
         ? new Action.Recycle("timed out joining generation " + seen.joined())
         : new Action.Wait("joining");

@@ -8,11 +8,10 @@ import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftListener;
 import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /** Proposes operations to the current Raft leader, retrying until a deadline. Thread-safe. */
 public final class RaftProposalClient {
@@ -24,7 +23,7 @@ public final class RaftProposalClient {
 
   private final RaftGroup group;
   private final RaftLeaderClient link;
-  private final LongSupplier nanoTime;
+  private final Scheduler scheduler;
   private final RaftListener listener;
 
   /** The log index and result of a committed operation. */
@@ -32,10 +31,10 @@ public final class RaftProposalClient {
 
   /** Creates a client. The listener receives commit latencies, on any thread. */
   public RaftProposalClient(
-      RaftGroup group, RaftLeaderClient link, LongSupplier nanoTime, RaftListener listener) {
+      RaftGroup group, RaftLeaderClient link, Scheduler scheduler, RaftListener listener) {
     this.group = group;
     this.link = link;
-    this.nanoTime = nanoTime;
+    this.scheduler = scheduler;
     this.listener = listener;
   }
 
@@ -46,7 +45,7 @@ public final class RaftProposalClient {
    */
   public CompletionStage<Logged> submit(RaftLogOperation operation, Duration limit) {
     var result = new CompletableFuture<Logged>();
-    long beginNanos = nanoTime.getAsLong();
+    long beginNanos = scheduler.nanoTime();
     attempt(
         new Proposal(
             RaftLogEntryCodec.write(operation), beginNanos, beginNanos + limit.toNanos(), result));
@@ -62,7 +61,7 @@ public final class RaftProposalClient {
   }
 
   private void attempt(Proposal proposal) {
-    long left = proposal.deadlineNanos() - nanoTime.getAsLong();
+    long left = proposal.deadlineNanos() - scheduler.nanoTime();
     var limit = Duration.ofNanos(Math.clamp(left, 1, ATTEMPT_TIMEOUT.toNanos()));
     var view = group.view();
     CompletionStage<RaftGroup.Applied> attempt;
@@ -78,16 +77,15 @@ public final class RaftProposalClient {
     attempt.whenComplete(
         (applied, failure) -> {
           if (failure == null) {
-            listener.committed(nanoTime.getAsLong() - proposal.beginNanos());
+            listener.committed(scheduler.nanoTime() - proposal.beginNanos());
             proposal
                 .result()
                 .complete(new Logged(applied.index(), (RaftApplyResult) applied.answer()));
           } else if (isFinal(failure)
-              || nanoTime.getAsLong() + PAUSE.toNanos() > proposal.deadlineNanos()) {
+              || scheduler.nanoTime() + PAUSE.toNanos() > proposal.deadlineNanos()) {
             proposal.result().completeExceptionally(Futures.cause(failure));
           } else {
-            CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                .execute(() -> attempt(proposal));
+            scheduler.later(PAUSE, () -> attempt(proposal));
           }
         });
   }

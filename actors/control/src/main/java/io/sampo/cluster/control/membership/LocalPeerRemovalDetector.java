@@ -5,12 +5,10 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +37,7 @@ public final class LocalPeerRemovalDetector {
   private final RaftGroup group;
   private final ClusterStateHolder metadata;
   private final PeerStatusService status;
-  private final LongSupplier nanoTime;
+  private final Scheduler scheduler;
   private final Runnable onRemoval;
   private final AtomicBoolean removed = new AtomicBoolean();
   private long leaderSeenNanos;
@@ -51,10 +49,10 @@ public final class LocalPeerRemovalDetector {
       RaftGroup group,
       ClusterStateHolder metadata,
       PeerStatusService status,
-      LongSupplier nanoTime,
+      Scheduler scheduler,
       Runnable onRemoval) {
-    var watch = new LocalPeerRemovalDetector(group, metadata, status, nanoTime, onRemoval);
-    watch.leaderSeenNanos = nanoTime.getAsLong();
+    var watch = new LocalPeerRemovalDetector(group, metadata, status, scheduler, onRemoval);
+    watch.leaderSeenNanos = scheduler.nanoTime();
     watch.later();
   }
 
@@ -62,18 +60,17 @@ public final class LocalPeerRemovalDetector {
       RaftGroup group,
       ClusterStateHolder metadata,
       PeerStatusService status,
-      LongSupplier nanoTime,
+      Scheduler scheduler,
       Runnable onRemoval) {
     this.group = group;
     this.metadata = metadata;
     this.status = status;
-    this.nanoTime = nanoTime;
+    this.scheduler = scheduler;
     this.onRemoval = onRemoval;
   }
 
   private void later() {
-    CompletableFuture.delayedExecutor(PERIOD.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(this::check);
+    scheduler.later(PERIOD, this::check);
   }
 
   private void check() {
@@ -81,7 +78,7 @@ public final class LocalPeerRemovalDetector {
     if (removed.get() || view.condition() instanceof Condition.Stopped) {
       return;
     }
-    long now = nanoTime.getAsLong();
+    long now = scheduler.nanoTime();
     if (metadata.state().peers().wasRemoved(view.self())) {
       missingSinceNanos = missingSinceNanos == 0 ? now : missingSinceNanos;
       if (!view.members().contains(view.self())

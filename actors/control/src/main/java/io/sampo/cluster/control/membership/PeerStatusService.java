@@ -54,29 +54,23 @@ public final class PeerStatusService {
   public record Dependencies(
       RaftGroup group,
       ClusterStateHolder metadata,
-      ReplicaRegistry replicas,
       PeerClient client,
       PeerId self,
       String version,
       InstantSource clock,
-      LongSupplier nanoTime,
-      Executor management) {}
+      LongSupplier nanoTime) {}
 
-  /** Creates the service and registers its request handler. */
-  public static PeerStatusService start(Dependencies dependencies) {
-    var service = new PeerStatusService(dependencies);
+  public PeerStatusService(Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** Starts reporting this peer's status and its replicas to the peers that ask. */
+  public void serve(ReplicaRegistry replicas, Executor executor) {
     dependencies
         .client()
         .serve(
             MembershipMessages.STATUS,
-            request ->
-                CompletableFuture.supplyAsync(
-                    () -> service.respond(request), dependencies.management()));
-    return service;
-  }
-
-  private PeerStatusService(Dependencies dependencies) {
-    this.dependencies = dependencies;
+            request -> CompletableFuture.supplyAsync(() -> respond(request, replicas), executor));
   }
 
   /** Fetches the status of one peer. */
@@ -175,10 +169,6 @@ public final class PeerStatusService {
     return uses;
   }
 
-  StatusReport own(int detailsLevel) {
-    return respond(request(detailsLevel, false));
-  }
-
   public RaftInfo raft() {
     var view = dependencies.group().view();
     boolean ran = view.term() > 0;
@@ -212,7 +202,7 @@ public final class PeerStatusService {
     };
   }
 
-  private StatusReport respond(StatusRequest request) {
+  private StatusReport respond(StatusRequest request, ReplicaRegistry replicas) {
     var asker = new MemberId(request.asker());
     var peers = dependencies.metadata().state().peers();
     var raft = raft();
@@ -230,24 +220,22 @@ public final class PeerStatusService {
         thread instanceof ConsensusThread.StoppedWithError(var error) ? error : null,
         thread instanceof ConsensusThread.Stopped,
         thread instanceof ConsensusThread.Working(var lastUpdate) ? lastUpdate.toString() : "",
-        request.detailsLevel() >= LEVEL_OF_REPLICAS ? replicas(request.loadsOnly()) : Map.of(),
+        request.detailsLevel() >= LEVEL_OF_REPLICAS
+            ? reports(replicas, request.loadsOnly())
+            : Map.of(),
         peers.wasRemoved(asker)
             && VoterRemovalWaiter.mayVote(dependencies.group().view(), asker.peer()),
-        dependencies.replicas().activity());
+        replicas.activity());
   }
 
-  private Map<String, List<ReplicaReport>> replicas(boolean loadsOnly) {
+  private Map<String, List<ReplicaReport>> reports(ReplicaRegistry replicas, boolean loadsOnly) {
     var all = new TreeMap<String, List<ReplicaReport>>();
     Catalog catalog = dependencies.metadata().catalog();
     for (var entry : catalog.state().collections().values()) {
       var mine = new ArrayList<ReplicaReport>();
       for (var shard : entry.shardIds()) {
         var state = entry.stateAt(dependencies.self(), shard);
-        var replica =
-            dependencies
-                .replicas()
-                .find(entry.replica(shard))
-                .filter(found -> found.damage().isEmpty());
+        var replica = replicas.find(entry.replica(shard)).filter(found -> found.damage().isEmpty());
         if (state.isEmpty() || replica.isEmpty()) {
           continue;
         }

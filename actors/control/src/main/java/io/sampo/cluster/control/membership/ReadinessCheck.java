@@ -6,6 +6,7 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
@@ -45,7 +46,8 @@ public final class ReadinessCheck {
       PeerId self,
       ReplicaRegistry replicas,
       Predicate<PeerId> alive,
-      boolean joined) {}
+      boolean joined,
+      Scheduler scheduler) {}
 
   public static ReadinessCheck start(Dependencies dependencies) {
     var readiness = new ReadinessCheck(dependencies);
@@ -84,8 +86,7 @@ public final class ReadinessCheck {
               if (failure == null && good) {
                 ready.complete(null);
               } else {
-                CompletableFuture.delayedExecutor(PERIOD.toMillis(), TimeUnit.MILLISECONDS)
-                    .execute(this::poll);
+                dependencies.scheduler().later(PERIOD, this::poll);
               }
             });
   }

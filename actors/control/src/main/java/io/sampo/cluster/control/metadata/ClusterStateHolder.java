@@ -2,6 +2,7 @@ package io.sampo.cluster.control.metadata;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.MetadataListenerNotifier;
+import io.sampo.runtime.Scheduler;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -12,9 +13,9 @@ public final class ClusterStateHolder {
   private final Catalog catalog;
   private volatile ClusterState state;
 
-  public ClusterStateHolder(ClusterState state) {
+  public ClusterStateHolder(ClusterState state, Scheduler scheduler) {
     this.state = state;
-    this.catalog = new Catalog(state.catalog());
+    this.catalog = new Catalog(state.catalog(), scheduler);
   }
 
   public ClusterState state() {

@@ -2,6 +2,7 @@ package io.sampo.cluster.control.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.model.ShardId;
 import java.util.HashMap;
 import java.util.Optional;
@@ -13,7 +14,7 @@ class CatalogReplicaMetadataViewTest {
   @Test
   void aWatchSeesOnlyTheChangesOfItsOwnCollection() {
     var history = new RandomHistory(1);
-    var catalog = new Catalog(CatalogState.EMPTY);
+    var catalog = new Catalog(CatalogState.EMPTY, SystemScheduler.INSTANCE);
     var view = new CatalogReplicaMetadataView(catalog);
     int changed = 0;
     int unchanged = 0;

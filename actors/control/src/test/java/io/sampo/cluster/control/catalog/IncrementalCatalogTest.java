@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ReplicaSetTracker;
@@ -217,7 +218,7 @@ class IncrementalCatalogTest {
                       new PeerId(1),
                       ReplicaState.INITIALIZING,
                       ReplicaState.ACTIVE));
-          var view = new CatalogReplicaMetadataView(new Catalog(active));
+          var view = new CatalogReplicaMetadataView(new Catalog(active, SystemScheduler.INSTANCE));
           assertThat(new ReplicaSetTracker(view, new PeerId(1)).of(id).isInSync(new PeerId(1)))
               .isTrue();
           commit(active, new CatalogCommand.DropShardKey("c", new ShardKey.Num(0)));
@@ -250,7 +251,7 @@ class IncrementalCatalogTest {
     var decision = CatalogStateMachine.decide(state, command, Long.MAX_VALUE);
     assertThat(decision.events()).isNotEmpty();
     var change = ReshardingReplicaStateRules.align(state, decision).change(new UUID(0, 0));
-    var catalog = new Catalog(state);
+    var catalog = new Catalog(state, SystemScheduler.INSTANCE);
     catalog.listenToCollections(next -> next.changesSince(state).forEach(CollectionChange::shards));
     catalog.publish(CatalogStateMachine.evolve(state, change));
     return catalog.state();
@@ -258,7 +259,7 @@ class IncrementalCatalogTest {
 
   @Test
   void replicaSetsOfManyShardsAreNotScannedAtEachChange() {
-    var catalog = new Catalog(ShardKeyFixtures.withTenants(11_000));
+    var catalog = new Catalog(ShardKeyFixtures.withTenants(11_000), SystemScheduler.INSTANCE);
     var sets = new ReplicaSetTracker(new CatalogReplicaMetadataView(catalog), new PeerId(1));
     var entry = CatalogFixtures.entry(catalog.state());
     entry.shardIds().forEach(shard -> sets.of(entry.replica(shard)));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.catalog.model.Checkpoint;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -41,7 +42,8 @@ class StandbyRulesTest {
   }
 
   private static OptionalLong retainedFrom(CatalogState state) {
-    return new CatalogReplicaMetadataView(new Catalog(state)).retainedFrom(COLLECTION_ID);
+    return new CatalogReplicaMetadataView(new Catalog(state, SystemScheduler.INSTANCE))
+        .retainedFrom(COLLECTION_ID);
   }
 
   @Test

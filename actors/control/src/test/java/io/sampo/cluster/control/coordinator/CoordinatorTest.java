@@ -35,6 +35,7 @@ import io.sampo.cluster.raft.RaftSettings;
 import io.sampo.cluster.raft.RaftStartMode;
 import io.sampo.cluster.raft.RaftThread;
 import io.sampo.cluster.raft.RaftTransport;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -69,7 +70,8 @@ class CoordinatorTest {
   /** A Raft log operation and its result. */
   private record AppliedOperation(RaftLogOperation operation, RaftApplyResult response) {}
 
-  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata =
+      new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final BlockingQueue<AppliedOperation> log = new LinkedBlockingQueue<>();
   private final RaftGroup raft = log(metadata);
   private final FakeGroup group =
@@ -147,7 +149,10 @@ class CoordinatorTest {
     RaftJournalExtension.of(kit.system())
         .connect(
             new RaftProposalClient(
-                group, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE),
+                group,
+                (_, _, _) -> failure(Kind.UNKNOWN),
+                SystemScheduler.INSTANCE,
+                RaftListener.NONE),
             metadata,
             new UUID(5, kit == first ? 1 : 2));
     return kit.spawn(

@@ -13,6 +13,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
+import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.model.PeerId;
@@ -44,7 +45,7 @@ class MetadataCommandClientTest {
   private static final Response DONE = new Response(new CommandOutcome(true, null), 0);
 
   private final FakeGroup group = new FakeGroup(leading(member(1)));
-  private final Catalog catalog = new Catalog(CatalogState.EMPTY);
+  private final Catalog catalog = new Catalog(CatalogState.EMPTY, SystemScheduler.INSTANCE);
   private final List<CoordinatorRequest> asked = new CopyOnWriteArrayList<>();
 
   /** The coordinator's scripted responses, in order. The last one is repeated. */
@@ -68,9 +69,8 @@ class MetadataCommandClientTest {
           catalog,
           SELF,
           InstantSource.fixed(NOW),
-          () -> nanos.addAndGet(perLook.toNanos()),
           () -> new UUID(7, ids.incrementAndGet()),
-          SystemScheduler.INSTANCE);
+          new ClockedScheduler(() -> nanos.addAndGet(perLook.toNanos())));
 
   private static CompletionStage<Response> noResponse() {
     return CompletableFuture.failedFuture(new java.util.concurrent.TimeoutException("no answer"));

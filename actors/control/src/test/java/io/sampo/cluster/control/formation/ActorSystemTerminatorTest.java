@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.runtime.SystemScheduler;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -31,7 +32,9 @@ class ActorSystemTerminatorTest {
             "wait for a stream",
             () -> stream.handle((_, _) -> Done.getInstance()));
 
-    ActorSystemTerminator.end(system).toCompletableFuture().get(30, TimeUnit.SECONDS);
+    ActorSystemTerminator.end(system, SystemScheduler.INSTANCE)
+        .toCompletableFuture()
+        .get(30, TimeUnit.SECONDS);
 
     assertThat(stream.toCompletableFuture()).isDone();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.runtime.SystemScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,9 @@ class GossipAcceleratorTest {
   @AfterEach
   void stop() {
     systems.stream()
-        .map(system -> ActorSystemTerminator.end(system).toCompletableFuture())
+        .map(
+            system ->
+                ActorSystemTerminator.end(system, SystemScheduler.INSTANCE).toCompletableFuture())
         .toList()
         .forEach(ended -> assertThat(ended).succeedsWithin(PATIENCE));
   }
@@ -60,7 +63,8 @@ class GossipAcceleratorTest {
                     state.leader(),
                     state.roleLeaderMap())))
         .isFalse();
-    assertThat(ActorSystemTerminator.end(systems.getFirst())).succeedsWithin(PATIENCE);
+    assertThat(ActorSystemTerminator.end(systems.getFirst(), SystemScheduler.INSTANCE))
+        .succeedsWithin(PATIENCE);
 
     var downing = survivors.getFirst();
     var gone = failed.selfUniqueAddress();

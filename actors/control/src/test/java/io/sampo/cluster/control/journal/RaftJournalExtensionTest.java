@@ -15,6 +15,7 @@ import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.cluster.raft.RaftGroup.Applied;
 import io.sampo.cluster.raft.RaftListener;
+import io.sampo.runtime.SystemScheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -44,8 +45,8 @@ class RaftJournalExtensionTest {
         });
     access.connect(
         new RaftProposalClient(
-            group, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE),
-        new ClusterStateHolder(ClusterState.EMPTY),
+            group, (_, _, _) -> failure(Kind.UNKNOWN), SystemScheduler.INSTANCE, RaftListener.NONE),
+        new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE),
         SELF);
   }
 

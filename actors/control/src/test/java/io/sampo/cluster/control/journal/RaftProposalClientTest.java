@@ -18,6 +18,7 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup.Applied;
 import io.sampo.cluster.raft.RaftMetrics;
 import io.sampo.cluster.raft.TestInstruments;
+import io.sampo.runtime.SystemScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,7 @@ class RaftProposalClientTest {
             linked.add(leader);
             return linkResponse;
           },
-          System::nanoTime,
+          SystemScheduler.INSTANCE,
           new RaftMetrics(instruments));
 
   private Logged submit(Duration limit) {

@@ -20,6 +20,7 @@ import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.runtime.Scheduler;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.model.PeerId;
@@ -42,7 +43,8 @@ final class StatusTestPeer implements AutoCloseable {
   final Set<PeerId> silent = ConcurrentHashMap.newKeySet();
 
   private final TestPeer network = TestPeer.start();
-  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata =
+      new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final ReplicaRegistry replicas = RegistryFixture.empty();
   private final MemberId self;
@@ -57,11 +59,10 @@ final class StatusTestPeer implements AutoCloseable {
     this.view = view;
     this.group = new FakeGroup(view).see(() -> this.view);
     this.status =
-        PeerStatusService.start(
+        new PeerStatusService(
             new PeerStatusService.Dependencies(
                 group,
                 metadata,
-                replicas,
                 PeerClient.over(
                     network.network(),
                     new PeerDirectory(
@@ -73,8 +74,8 @@ final class StatusTestPeer implements AutoCloseable {
                 self.peer(),
                 VERSION,
                 InstantSource.fixed(NOW),
-                () -> 0,
-                ForkJoinPool.commonPool()));
+                () -> 0));
+    status.serve(replicas, ForkJoinPool.commonPool());
   }
 
   void see(RaftMemberStatus next) {
@@ -127,7 +128,14 @@ final class StatusTestPeer implements AutoCloseable {
 
   ReadinessCheck.Dependencies readiness(boolean joined) {
     return new ReadinessCheck.Dependencies(
-        group, metadata, status, self.peer(), replicas, peer -> !silent.contains(peer), joined);
+        group,
+        metadata,
+        status,
+        self.peer(),
+        replicas,
+        peer -> !silent.contains(peer),
+        joined,
+        SystemScheduler.INSTANCE);
   }
 
   /** Returns a copy of the view with the given commit index, applied index and condition. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.runtime.SystemScheduler;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /** Tests that any committed metadata can be applied, stored and loaded again. */
 class CommittedMetadataTest {
   private final MemoryStore store = new MemoryStore();
-  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata =
+      new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(store, metadata);
 
   private void commitCollection(@Nullable Map<String, @Nullable Object> values) {
@@ -41,9 +43,9 @@ class CommittedMetadataTest {
 
     commitCollection(values);
 
-    var restarted = new ClusterStateHolder(ClusterState.EMPTY);
+    var restarted = new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
     assertThat(new MetadataStateMachine(store, restarted).applied()).isEqualTo(1);
-    var follower = new ClusterStateHolder(ClusterState.EMPTY);
+    var follower = new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
     new MetadataStateMachine(new MemoryStore(), follower).install(1, state.snapshot());
     for (var copy : List.of(metadata, restarted, follower)) {
       assertThat(copy.catalog().state().resolve("c").orElseThrow().config().metadata())

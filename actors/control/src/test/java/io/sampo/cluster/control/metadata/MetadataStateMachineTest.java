@@ -22,6 +22,7 @@ import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Append;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Form;
 import io.sampo.cluster.raft.RaftStateMachine;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;
@@ -36,7 +37,8 @@ class MetadataStateMachineTest {
   private static final long NO_LIMIT = Long.MAX_VALUE;
 
   private final MemoryStore store = new MemoryStore();
-  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata =
+      new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(store, metadata);
   private long index;
 
@@ -130,7 +132,7 @@ class MetadataStateMachineTest {
   void aRestartGoesOnAndPublishesWhatItHas() {
     fill();
 
-    var again = new ClusterStateHolder(ClusterState.EMPTY);
+    var again = new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
     var restarted = new MetadataStateMachine(store, again);
 
     assertThat(again.state()).isEqualTo(metadata.state());
@@ -187,7 +189,7 @@ class MetadataStateMachineTest {
     assertThat(chunks).allMatch(chunk -> chunk.length <= RaftStateMachine.MAX_CHUNK_BYTES);
 
     var otherStore = new MemoryStore();
-    var otherMetadata = new ClusterStateHolder(ClusterState.EMPTY);
+    var otherMetadata = new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
     var other = new MetadataStateMachine(otherStore, otherMetadata);
     other.apply(
         1, RaftLogEntryCodec.write(new Announce(peer(9, 0)))); // the snapshot install removes this
@@ -231,7 +233,7 @@ class MetadataStateMachineTest {
 
     assertThat(chunks.stream().mapToInt(chunk -> chunk.length).sum())
         .isLessThan(100 * collections.size());
-    var otherMetadata = new ClusterStateHolder(ClusterState.EMPTY);
+    var otherMetadata = new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
     new MetadataStateMachine(new MemoryStore(), otherMetadata).install(index, chunks);
     assertThat(otherMetadata.state().catalog().collections().equals(collections)).isTrue();
   }
@@ -280,7 +282,7 @@ class MetadataStateMachineTest {
     var book = PeerRegistry.NONE.with(peer(5, 0)).with(peer(6, 1));
     var joinerStore = new MemoryStore();
     new MetadataStore(joinerStore).admit(new JoiningPeerInitialState(member(6, 1).value(), book));
-    var joiner = new ClusterStateHolder(ClusterState.EMPTY);
+    var joiner = new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
     List<Supplier<RaftLogOperation>> history =
         List.of(
             () -> new Acquire(null, id(1)),

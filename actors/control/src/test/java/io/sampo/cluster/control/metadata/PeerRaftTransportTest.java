@@ -10,6 +10,7 @@ import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.runtime.SystemScheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -32,7 +33,8 @@ class PeerRaftTransportTest {
   private final TestPeer there = TestPeer.start();
   private final AtomicLong nanos = new AtomicLong();
   private final PeerLivenessTracker liveness = new PeerLivenessTracker(SILENCE);
-  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata =
+      new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final BlockingQueue<byte[]> arrived = new LinkedBlockingQueue<>();
   private final PeerRaftTransport transport =
       new PeerRaftTransport(

@@ -22,7 +22,7 @@ import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
-import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -94,7 +94,8 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       NodeQuotaEnforcer quotas,
       ShardCreationMemoryCheck capacity,
       ReshardingRequestHandler reshardings,
-      InstantSource clock) {}
+      InstantSource clock,
+      Scheduler scheduler) {}
 
   private final Dependencies dependencies;
   private final ShardReadinessWaiter shards;
@@ -179,7 +180,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
 
   private CompletionStage<CollectionInfo> awaitingSilentPeers(
       String collection, Function<CollectionEntry, CompletionStage<CollectionInfo>> info) {
-    var scheduler = SystemScheduler.INSTANCE;
+    var scheduler = dependencies.scheduler();
     return ReadRetryPolicy.begin(scheduler)
         .awaitSilentPeersUntil(scheduler.nanoTime() + SILENT_PEER_TIMEOUT.toNanos())
         .of(() -> about(collection, info));

@@ -4,7 +4,6 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreOutcome;
 import io.sampo.cluster.data.write.WriteVisibilityWaiter;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -86,7 +85,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
 
   /** With {@code prevent_unoptimized}, the copied points that have no index yet are hidden. */
   private CompletionStage<Boolean> awaitVisible(UUID fork, Duration limit) {
-    var waiter = new WriteVisibilityWaiter(dependencies.routes(), SystemScheduler.INSTANCE);
+    var waiter = new WriteVisibilityWaiter(dependencies.routes(), dependencies.scheduler());
     return dependencies
         .catalog()
         .state()

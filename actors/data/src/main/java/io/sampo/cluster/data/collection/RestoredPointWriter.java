@@ -9,7 +9,7 @@ import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.ShardRouter;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.cluster.data.write.WriteVisibilityWaiter;
-import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.model.Receipt;
@@ -77,22 +77,28 @@ public final class RestoredPointWriter {
 
   private final CatalogBackedCollectionsApi collections;
   private final RoutingTable routes;
+  private final Scheduler scheduler;
   private final Runnable guard;
 
-  public RestoredPointWriter(CatalogBackedCollectionsApi collections, RoutingTable routes) {
-    this(collections, routes, () -> {});
+  public RestoredPointWriter(
+      CatalogBackedCollectionsApi collections, RoutingTable routes, Scheduler scheduler) {
+    this(collections, routes, scheduler, () -> {});
   }
 
   private RestoredPointWriter(
-      CatalogBackedCollectionsApi collections, RoutingTable routes, Runnable guard) {
+      CatalogBackedCollectionsApi collections,
+      RoutingTable routes,
+      Scheduler scheduler,
+      Runnable guard) {
     this.collections = collections;
     this.routes = routes;
+    this.scheduler = scheduler;
     this.guard = guard;
   }
 
   /** Returns a writer that runs {@code check} before each batch, and stops if that throws. */
   public RestoredPointWriter guardedBy(Runnable check) {
-    return new RestoredPointWriter(collections, routes, check);
+    return new RestoredPointWriter(collections, routes, scheduler, check);
   }
 
   /** Returns the command that creates a collection with a snapshot's configuration. */
@@ -123,8 +129,7 @@ public final class RestoredPointWriter {
   /** Yields true once reads show all points that the shards have now, or false at the timeout. */
   public CompletionStage<Boolean> awaitVisible(
       CollectionEntry entry, List<ShardId> shards, Duration timeout) {
-    return new WriteVisibilityWaiter(routes, SystemScheduler.INSTANCE)
-        .awaitShards(entry, shards, timeout);
+    return new WriteVisibilityWaiter(routes, scheduler).awaitShards(entry, shards, timeout);
   }
 
   /** Creates or replaces a payload index, bypassing strict mode, and waits for completion. */

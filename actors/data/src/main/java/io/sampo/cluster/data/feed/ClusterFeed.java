@@ -3,6 +3,7 @@ package io.sampo.cluster.data.feed;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -49,12 +50,13 @@ public final class ClusterFeed implements OperationFeed {
       FeedPeers peers,
       FeedArchive archive,
       InstantSource clock,
+      Scheduler scheduler,
       Executor executor) {
     this.catalog = catalog;
     this.barrier = barrier;
     this.peers = peers;
     this.fetcher = new HistoryFetcher(peers, archive, clock);
-    this.waiter = new FeedWaiter(peers);
+    this.waiter = new FeedWaiter(peers, scheduler);
     this.executor = executor;
   }
 

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.feed;
 
-import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -19,6 +19,7 @@ final class FeedWaiter {
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
   private final FeedPeers peers;
+  private final Scheduler scheduler;
 
   /** Readers that wait for the same share a request, so abandoned ones do not pile up. */
   private final Map<Wait, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
@@ -26,8 +27,9 @@ final class FeedWaiter {
   private record Wait(
       PeerId peer, UUID collection, long index, Map<ShardId, VersionVector> heads) {}
 
-  FeedWaiter(FeedPeers peers) {
+  FeedWaiter(FeedPeers peers, Scheduler scheduler) {
     this.peers = peers;
+    this.scheduler = scheduler;
   }
 
   /** Waits until another round may find more, or until the deadline. */
@@ -73,7 +75,7 @@ final class FeedWaiter {
     peers
         .of(wait.peer())
         .awaitChange(wait.collection(), wait.index(), wait.heads())
-        .exceptionallyCompose(_ -> SystemScheduler.INSTANCE.pause(RETRY_DELAY))
+        .exceptionallyCompose(_ -> scheduler.pause(RETRY_DELAY))
         .whenComplete(
             (_, _) -> {
               waits.remove(wait, fresh);

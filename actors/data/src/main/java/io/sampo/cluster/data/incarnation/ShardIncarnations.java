@@ -8,6 +8,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
@@ -51,7 +52,7 @@ public record ShardIncarnations(
       return 0;
     }
     requireUsableReplica(entry(id), id.shard());
-    join(
+    Futures.join(
         new RestoreIncarnation(self, catalog, commands, routes)
             .begin(id)
             .thenCompose(_ -> propagate()));
@@ -63,7 +64,7 @@ public record ShardIncarnations(
    */
   private void requireUsableReplica(CollectionEntry entry, ShardId shard) {
     var carriedOver = IncarnationRules.carriedOver(entry, shard);
-    if (join(replicas(entry, shard)).stream()
+    if (Futures.join(replicas(entry, shard)).stream()
         .filter(replica -> carriedOver.contains(replica.peer()))
         .allMatch(Replica::isLost)) {
       throw new RejectedException(
@@ -81,7 +82,7 @@ public record ShardIncarnations(
     if (!entry.hasInSyncReplicaElsewhere(self, shard)) {
       return List.of();
     }
-    return join(replicas(entry, shard)).stream()
+    return Futures.join(replicas(entry, shard)).stream()
         .filter(replica -> replica.inSync() && replica.status().equals(Replica.SET_ASIDE))
         .map(Replica::peer)
         .filter(peer -> !peer.equals(self))
@@ -91,7 +92,7 @@ public record ShardIncarnations(
   /** Outdates the files that this peer has replaced since {@link #beginRestore}. Blocks. */
   public void filesReplaced(ReplicaId id, long incarnation) {
     if (incarnation != 0) {
-      join(
+      Futures.join(
           renew(id, self, new Renewal.Restore(incarnation), COMMIT_TIMEOUT)
               .thenCompose(_ -> propagate()));
     }
@@ -239,9 +240,5 @@ public record ShardIncarnations(
 
   private static RejectedException rejected(String why) {
     return new RejectedException(new Rejection.BadRequest(why));
-  }
-
-  private static <T> T join(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().join();
   }
 }

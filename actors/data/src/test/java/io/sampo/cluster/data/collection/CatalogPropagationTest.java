@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -18,7 +19,7 @@ class CatalogPropagationTest {
   private final List<Object> limits = new ArrayList<>();
   private final CatalogPropagation propagation =
       new CatalogPropagation(
-          new Catalog(CatalogState.EMPTY),
+          new Catalog(CatalogState.EMPTY, SystemScheduler.INSTANCE),
           (ClusterMembershipView)
               Proxy.newProxyInstance(
                   getClass().getClassLoader(),

@@ -9,6 +9,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.memory.MemoryBudget;
@@ -114,7 +115,7 @@ class ReshardingPlannerTest {
             new CatalogCommand.SetKey("sampo/peer/2", "{\"listener\": true}"));
     var admission =
         new ReshardingAdmission(
-            new Catalog(state),
+            new Catalog(state, SystemScheduler.INSTANCE),
             peers,
             new ShardCreationMemoryCheck(MemoryBudget.unlimited()),
             () -> new UUID(1, 1),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -25,7 +26,8 @@ class ShardReadinessWaiterTest {
                 (_, _, _) -> applied);
     var host = TestInbox.<LocalReplicaManager.Command>create().getRef();
     var waiter =
-        new ShardReadinessWaiter(new Catalog(CatalogState.EMPTY), peers, host, new PeerId(1));
+        new ShardReadinessWaiter(
+            new Catalog(CatalogState.EMPTY, SystemScheduler.INSTANCE), peers, host, new PeerId(1));
     var failed = CompletableFuture.failedFuture(new IllegalStateException("not open"));
 
     var ready = waiter.propagatedAfter(failed, () -> Duration.ofMinutes(1)).toCompletableFuture();

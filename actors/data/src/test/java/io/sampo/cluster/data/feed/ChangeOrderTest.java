@@ -15,6 +15,7 @@ import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.admission.Admission;
 import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.SequenceNumberSet;
@@ -56,7 +57,7 @@ class ChangeOrderTest {
   private static final PeerId SELF = new PeerId(1);
   private static final UUID COLLECTION = CatalogFixtures.COLLECTION_ID;
 
-  private final Catalog catalog = new Catalog(CatalogState.EMPTY);
+  private final Catalog catalog = new Catalog(CatalogState.EMPTY, SystemScheduler.INSTANCE);
   private ScriptedPeer peer = new ScriptedPeer();
   private final ClusterFeed feed =
       new ClusterFeed(
@@ -65,6 +66,7 @@ class ChangeOrderTest {
           new FeedPeers(SELF, ClusterMembershipView.alone(SELF), _ -> peer),
           (_, _, _, _, _) -> List.of(),
           InstantSource.system(),
+          SystemScheduler.INSTANCE,
           Runnable::run);
   private final ChangeStream stream =
       new ChangeStream(catalog, feed, new Admission(List.of()), Runnable::run);

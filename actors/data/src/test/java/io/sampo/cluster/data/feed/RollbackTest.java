@@ -14,6 +14,7 @@ import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.control.catalog.VectorVersionRules;
 import io.sampo.cluster.data.feed.Gap.Rollback;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -49,13 +50,14 @@ class RollbackTest {
   private long tick;
 
   private ClusterFeed feed() {
-    var catalog = new Catalog(state);
+    var catalog = new Catalog(state, SystemScheduler.INSTANCE);
     return new ClusterFeed(
         catalog,
         new CatalogBarrier(catalog, () -> commit.apply(catalog)),
         new FeedPeers(SELF, ClusterMembershipView.alone(SELF), _ -> peer),
         (_, _, _, _, _) -> List.of(),
         InstantSource.system(),
+        SystemScheduler.INSTANCE,
         Runnable::run);
   }
 

@@ -39,7 +39,7 @@ class ReplicaAssignmentPublisherTest {
     final ReplicaAssignmentPublisher publisher;
 
     Host(CatalogState state, boolean hasLeftOvers) {
-      catalog = new Catalog(state);
+      catalog = new Catalog(state, SystemScheduler.INSTANCE);
       var departing =
           new DeferredReplicaDeleter(
               RegistryFixture.empty(),

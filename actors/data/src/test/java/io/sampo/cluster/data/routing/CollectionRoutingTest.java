@@ -63,7 +63,7 @@ class CollectionRoutingTest {
   @ValueSource(longs = {1, 2, 3})
   void updatedRoutesFollowTheCatalog(long seed) {
     var history = new RandomHistory(seed);
-    var catalog = new Catalog(CatalogState.EMPTY);
+    var catalog = new Catalog(CatalogState.EMPTY, SystemScheduler.INSTANCE);
     var table = table(catalog);
     for (int step = 0; step < 300; step++) {
       catalog.publish(history.next());
@@ -105,7 +105,7 @@ class CollectionRoutingTest {
   }
 
   private static long bytesToRouteToNewKey(int tenants) {
-    var catalog = new Catalog(ShardKeyFixtures.withTenants(tenants));
+    var catalog = new Catalog(ShardKeyFixtures.withTenants(tenants), SystemScheduler.INSTANCE);
     var table = table(catalog);
     assertThat(table.of("c").all()).hasSize(tenants);
     return Allocations.of(
@@ -121,7 +121,7 @@ class CollectionRoutingTest {
 
   @Test
   void aRingIsKeptWhileOnlyReplicasChange() {
-    var catalog = new Catalog(CatalogFixtures.withShards(4));
+    var catalog = new Catalog(CatalogFixtures.withShards(4), SystemScheduler.INSTANCE);
     var table = table(catalog);
     var ring = table.of("c").writer(null);
 
@@ -141,7 +141,7 @@ class CollectionRoutingTest {
 
   @Test
   void onlyTheRoutersOfMissingShardsAreEvicted() {
-    var catalog = new Catalog(ShardKeyFixtures.withTenants(2));
+    var catalog = new Catalog(ShardKeyFixtures.withTenants(2), SystemScheduler.INSTANCE);
     var table = table(catalog);
     var ids =
         Stream.of(1, 2, 99)

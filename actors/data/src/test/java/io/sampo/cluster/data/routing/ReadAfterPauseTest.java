@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Reads on a peer that is paused during every attempt, and catches up just after it. */
 class ReadAfterPauseTest {
-  private final Catalog catalog = new Catalog(CatalogState.EMPTY);
+  private final Catalog catalog = new Catalog(CatalogState.EMPTY, SystemScheduler.INSTANCE);
   private final AtomicBoolean isInDoubt = new AtomicBoolean();
 
   @BeforeEach

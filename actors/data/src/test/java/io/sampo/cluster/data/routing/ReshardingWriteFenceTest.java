@@ -21,6 +21,7 @@ import io.sampo.cluster.control.catalog.VectorVersionRules;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Filter;
@@ -47,7 +48,9 @@ class ReshardingWriteFenceTest {
   private static final ReplicaId SHARD = new ReplicaId(COLLECTION_ID, new ShardId(0));
 
   private final Catalog catalog =
-      new Catalog(CatalogFixtures.with(List.of(Map.of(1L, ACTIVE), Map.of(1L, ACTIVE)), List.of()));
+      new Catalog(
+          CatalogFixtures.with(List.of(Map.of(1L, ACTIVE), Map.of(1L, ACTIVE)), List.of()),
+          SystemScheduler.INSTANCE);
   private final ReshardingWriteFence gate = new ReshardingWriteFence(catalog);
 
   private void agree(CatalogCommand command) {
@@ -90,7 +93,8 @@ class ReshardingWriteFenceTest {
     var keyed =
         new Catalog(
             CatalogFixtures.after(
-                CatalogState.EMPTY, ShardKeyFixtures.collection("c", ShardingMethod.CUSTOM)));
+                CatalogState.EMPTY, ShardKeyFixtures.collection("c", ShardingMethod.CUSTOM)),
+            SystemScheduler.INSTANCE);
     Consumer<CatalogCommand> commit =
         command -> keyed.publish(CatalogFixtures.after(keyed.state(), command));
     var fence = new ReshardingWriteFence(keyed);

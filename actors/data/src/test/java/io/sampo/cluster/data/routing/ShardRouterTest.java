@@ -83,7 +83,8 @@ class ShardRouterTest {
   private final LocalShardReader here = StubLocalReplica.unread("here");
   private volatile ShardReader there = StubLocalReplica.unread("there");
   private final StubLocalReplica own = new StubLocalReplica(here);
-  private final Catalog catalog = new Catalog(state(1, ACTIVE, ACTIVE, ACTIVE));
+  private final Catalog catalog =
+      new Catalog(state(1, ACTIVE, ACTIVE, ACTIVE), SystemScheduler.INSTANCE);
 
   private final List<PeerId> handedTo = new ArrayList<>();
   private final List<PeerId> viewed = new CopyOnWriteArrayList<>();

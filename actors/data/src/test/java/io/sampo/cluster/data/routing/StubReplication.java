@@ -31,7 +31,6 @@ public final class StubReplication {
             peers,
             RegistryFixture.empty(),
             ReplicaClient.none(),
-            System::nanoTime,
             () -> {},
             SystemScheduler.INSTANCE,
             Runnable::run));

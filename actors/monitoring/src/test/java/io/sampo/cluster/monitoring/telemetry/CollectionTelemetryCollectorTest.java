@@ -11,6 +11,7 @@ import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -37,7 +38,7 @@ class CollectionTelemetryCollectorTest {
               new TransferEntry(8, 1, 9, 3, true, TransferMethod.STREAM_RECORDS),
               new TransferEntry(7, 0, 5, 9, true, TransferMethod.WAL_DELTA)));
 
-  private final Catalog catalog = new Catalog(STATE);
+  private final Catalog catalog = new Catalog(STATE, SystemScheduler.INSTANCE);
   private final RemoteCallMetricsRecorder calls =
       new RemoteCallMetricsRecorder(InstantSource.system(), System::nanoTime);
   private final CollectionTelemetryCollector telemetry =

@@ -21,6 +21,7 @@ import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
 import io.sampo.cluster.placement.resharding.ReshardingJob;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -181,7 +182,7 @@ class CollectionSupervisorTest {
 
     Member(CatalogState state, Duration idleTimeout) {
       members.add(this);
-      catalog = new Catalog(state);
+      catalog = new Catalog(state, SystemScheduler.INSTANCE);
       var recovery =
           new RecoveryScheduler.Dependencies(
               () -> ShardTransferSettings.DEFAULT,

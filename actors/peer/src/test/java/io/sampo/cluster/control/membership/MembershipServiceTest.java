@@ -75,7 +75,8 @@ class MembershipServiceTest {
   private final TestPeer here = TestPeer.start();
   private final TestPeer there = TestPeer.start();
   private final ExecutorService joins = Executors.newSingleThreadExecutor();
-  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata =
+      new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final FakeGroup group =
       new FakeGroup(leading(member(1)))
@@ -118,7 +119,7 @@ class MembershipServiceTest {
     log(new RaftLogOperation.Acquire(null, CLUSTER));
     var log =
         new RaftProposalClient(
-            group, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE);
+            group, (_, _, _) -> failure(Kind.UNKNOWN), SystemScheduler.INSTANCE, RaftListener.NONE);
     started.add(MembershipService.start(dependencies(group, log, here), joins));
   }
 
@@ -159,7 +160,6 @@ class MembershipServiceTest {
         metadata.catalog(),
         new PeerId(1),
         InstantSource.system(),
-        System::nanoTime,
         () -> new UUID(8, ++tokens),
         SystemScheduler.INSTANCE);
   }
@@ -390,7 +390,10 @@ class MembershipServiceTest {
       var follower = new FakeGroup(following(member(2), Optional.of(member(1)), member(1)));
       var log =
           new RaftProposalClient(
-              follower, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE);
+              follower,
+              (_, _, _) -> failure(Kind.UNKNOWN),
+              SystemScheduler.INSTANCE,
+              RaftListener.NONE);
       started.add(MembershipService.start(dependencies(follower, log, between), joins));
 
       var admitted = join(COMER, there.uri(), null, 1, List.of(between.address()), PATIENCE);
@@ -410,7 +413,10 @@ class MembershipServiceTest {
       var follower = new FakeGroup(following(member(2), Optional.of(member(1)), member(1)));
       var log =
           new RaftProposalClient(
-              follower, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE);
+              follower,
+              (_, _, _) -> failure(Kind.UNKNOWN),
+              SystemScheduler.INSTANCE,
+              RaftListener.NONE);
       started.add(MembershipService.start(dependencies(follower, log, between), joins));
 
       join(member(1).peer(), here.uri(), member(1), 1, List.of(between.address()), PATIENCE);

@@ -157,7 +157,9 @@ public final class DistributedClusterApi implements ClusterApi {
         .orElseGet(() -> CompletableFuture.completedStage(true))
         .thenCompose(
             _ ->
-                dependencies.commands().execute(new CatalogCommand.RemovePeer(peer, force), timeout))
+                dependencies
+                    .commands()
+                    .execute(new CatalogCommand.RemovePeer(peer, force), timeout))
         .thenCompose(removed -> awaitVoterRemoval(peer, removed));
   }
 

@@ -26,6 +26,7 @@ import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.placement.balance.core.BalanceStep;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -65,7 +66,8 @@ class BalancerTest {
   private static final UUID LIFE = new UUID(1, 2);
   private static final Duration GRACE = Duration.ofMinutes(10);
 
-  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata =
+      new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final Set<PeerId> here = new HashSet<>();
   private final List<CatalogCommand> done = new ArrayList<>();

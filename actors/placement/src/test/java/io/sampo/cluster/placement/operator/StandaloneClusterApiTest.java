@@ -124,7 +124,7 @@ class StandaloneClusterApiTest {
             new TreeMap<>(Map.of("other", "c")),
             new TreeMap<>(),
             RecentCommandOutcomes.NONE);
-    return new Catalog(state);
+    return new Catalog(state, SystemScheduler.INSTANCE);
   }
 
   private static CollectionConfig config() {

@@ -8,7 +8,6 @@ import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.runtime.Scheduler;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -18,7 +17,6 @@ import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /** Carries out the steps of a resharding through peer requests and catalog commands. */
 public final class PeerReshardingClient implements ReshardingClusterClient {
@@ -30,21 +28,13 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
   private final ShardTransport peers;
   private final Catalog catalog;
   private final Scheduler scheduler;
-  private final Supplier<MetadataCommandClient> commands;
+  private final MetadataCommandClient commands;
   private final ClusterMembershipView others;
 
   public PeerReshardingClient(
-      PeerShardRequestClient peers,
-      Catalog catalog,
-      Supplier<MetadataCommandClient> commands,
-      ClusterMembershipView others) {
-    this(peers, catalog, commands, others, SystemScheduler.INSTANCE);
-  }
-
-  PeerReshardingClient(
       ShardTransport peers,
       Catalog catalog,
-      Supplier<MetadataCommandClient> commands,
+      MetadataCommandClient commands,
       ClusterMembershipView others,
       Scheduler scheduler) {
     this.peers = peers;
@@ -56,7 +46,7 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
 
   @Override
   public CompletionStage<Void> commit(CatalogCommand command) {
-    return commands.get().execute(command, COMMIT_TIMEOUT).thenApply(_ -> null);
+    return commands.execute(command, COMMIT_TIMEOUT).thenApply(_ -> null);
   }
 
   @Override

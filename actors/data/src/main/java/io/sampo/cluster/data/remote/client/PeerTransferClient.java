@@ -8,7 +8,7 @@ import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
-import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Carries out the steps of a shard transfer through peer requests and catalog commands. */
@@ -37,20 +36,23 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
 
   private final ShardTransport peers;
   private final Catalog catalog;
-  private final Supplier<MetadataCommandClient> commands;
+  private final MetadataCommandClient commands;
   private final ClusterMembershipView others;
+  private final Scheduler scheduler;
   private final CommandBatcher commits;
 
   public PeerTransferClient(
       ShardTransport peers,
       Catalog catalog,
-      Supplier<MetadataCommandClient> commands,
-      ClusterMembershipView others) {
+      MetadataCommandClient commands,
+      ClusterMembershipView others,
+      Scheduler scheduler) {
     this.peers = peers;
     this.catalog = catalog;
     this.commands = commands;
     this.others = others;
-    this.commits = new CommandBatcher(command -> commands.get().execute(command, COMMIT_TIMEOUT));
+    this.scheduler = scheduler;
+    this.commits = new CommandBatcher(command -> commands.execute(command, COMMIT_TIMEOUT));
   }
 
   @Override
@@ -137,7 +139,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
         .filter(entry -> entry.config().optimizers().hidesUnindexed())
         .map(
             entry ->
-                new IndexingWaiter(peers, catalog, SystemScheduler.INSTANCE)
+                new IndexingWaiter(peers, catalog, scheduler)
                     .await(transfer.to(), entry, target.shard()))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
@@ -186,7 +188,6 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
    */
   private CompletionStage<Void> markDead(Transfer transfer, PeerId peer) {
     return commands
-        .get()
         .execute(
             new CatalogCommand.SetReplicaStates(
                 transfer.replica().collection(),

@@ -8,7 +8,6 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.handle.ReplicaWrites;
 import io.sampo.shard.hosting.ReplicaRegistry;
@@ -56,8 +55,9 @@ public final class ReplicationServer {
       PeerNetwork network,
       ReplicaRegistry replicas,
       ReplicationComponents replication,
+      Scheduler scheduler,
       Executor executor) {
-    var server = new ReplicationServer(replicas, replication, SystemScheduler.INSTANCE, executor);
+    var server = new ReplicationServer(replicas, replication, scheduler, executor);
     network.onTwoPhaseRequest(PeerRpcService.COPY, server::take);
   }
 

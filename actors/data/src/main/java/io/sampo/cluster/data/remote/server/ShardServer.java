@@ -20,7 +20,7 @@ import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
-import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.memory.ChildMemoryReservation;
@@ -86,8 +86,9 @@ public final class ShardServer {
       FeedPeer feed,
       Executor reads,
       Executor management,
-      MemoryBudget budget) {
-    var served = new LocalReplicaLookup(replicas, SystemScheduler.INSTANCE, management);
+      MemoryBudget budget,
+      Scheduler scheduler) {
+    var served = new LocalReplicaLookup(replicas, scheduler, management);
     var server =
         new ShardServer(
             served,

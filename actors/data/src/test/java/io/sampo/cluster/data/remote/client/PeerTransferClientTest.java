@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
+import io.sampo.cluster.raft.FakeGroup;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferMethod;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -25,16 +31,25 @@ class PeerTransferClientTest {
    */
   @Test
   void aTransferIsNotKnownBeforeTheCoordinatorsOwnPeerKnowsIt() {
-    var catalog = new Catalog(CatalogState.EMPTY);
+    var catalog = new Catalog(CatalogState.EMPTY, SystemScheduler.INSTANCE);
     var source = new PeerId(1);
     var transfers =
         new PeerTransferClient(
             (_, _, _, _, _) -> new CompletableFuture<>(),
             catalog,
-            () -> {
-              throw new AssertionError("nothing is to be agreed on");
-            },
-            ClusterMembershipView.alone(source));
+            new MetadataCommandClient(
+                new FakeGroup(FakeGroup.leading(MemberId.of(source, 0))),
+                (_, _) -> {
+                  throw new AssertionError("nothing is to be committed");
+                },
+                ProtocolVersionCheck.alone(),
+                catalog,
+                source,
+                InstantSource.system(),
+                UUID::randomUUID,
+                SystemScheduler.INSTANCE),
+            ClusterMembershipView.alone(source),
+            SystemScheduler.INSTANCE);
     var replica = new ReplicaId(new UUID(0, 1), new ShardId(0));
 
     var known =

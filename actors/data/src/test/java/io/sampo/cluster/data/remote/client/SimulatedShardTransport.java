@@ -39,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The client side of the shard protocol for one simulated peer, with the real classes on both ends.
@@ -86,8 +85,11 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
 
   /** Returns the real transfer port, using this transport. */
   public ShardTransferClusterClient transfers(
-      Catalog catalog, Supplier<MetadataCommandClient> commands, ClusterMembershipView others) {
-    return new PeerTransferClient(this, catalog, commands, others);
+      Catalog catalog,
+      MetadataCommandClient commands,
+      ClusterMembershipView others,
+      Scheduler scheduler) {
+    return new PeerTransferClient(this, catalog, commands, others, scheduler);
   }
 
   /** Returns the real resharding port, using this transport. */
@@ -96,7 +98,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
       MetadataCommandClient commands,
       ClusterMembershipView others,
       Scheduler scheduler) {
-    return new PeerReshardingClient(this, catalog, () -> commands, others, scheduler);
+    return new PeerReshardingClient(this, catalog, commands, others, scheduler);
   }
 
   /** Returns remote replicas that forward writes as the real implementation does. */
