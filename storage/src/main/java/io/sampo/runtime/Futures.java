@@ -1,5 +1,8 @@
 package io.sampo.runtime;
 
+import java.util.stream.Stream;
+import java.util.List;
+import java.util.Collection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -7,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/** Waits for futures, and unwraps their exceptions. */
+/** Combines futures, waits for them, and unwraps their exceptions. */
 public final class Futures {
   private Futures() {}
 
@@ -16,6 +19,22 @@ public final class Futures {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()
         : failure;
+  }
+
+  /** Completes when every stage has completed, and then fails if one of them has. */
+  public static CompletableFuture<Void> all(Stream<? extends CompletionStage<?>> stages) {
+    return CompletableFuture.allOf(
+        stages.map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
+  }
+
+  public static CompletableFuture<Void> all(Collection<? extends CompletionStage<?>> stages) {
+    return all(stages.stream());
+  }
+
+  /** As {@link #all(Stream)}, and yields the results in the order of the stages. */
+  public static <T> CompletableFuture<List<T>> results(
+      Collection<? extends CompletionStage<T>> stages) {
+    return all(stages).thenApply(_ -> stages.stream().<T>map(Futures::join).toList());
   }
 
   /**

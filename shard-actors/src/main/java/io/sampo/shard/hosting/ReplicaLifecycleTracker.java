@@ -1,5 +1,6 @@
 package io.sampo.shard.hosting;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.hosting.ReplicaLifecycleState.Stage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.RejectedException;
@@ -70,7 +71,7 @@ final class ReplicaLifecycleTracker {
    * {@code outcome} if a replica cannot be opened or is not hosted on this peer.
    */
   void whenSettled(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
-    CompletableFuture.allOf(ids.stream().map(this::settled).toArray(CompletableFuture[]::new))
+    Futures.all(ids.stream().map(this::settled))
         .whenComplete(
             (_, failure) -> {
               if (failure == null) {
@@ -83,7 +84,7 @@ final class ReplicaLifecycleTracker {
 
   /** Completes {@code outcome} when each replica is in its desired state or failed to open. */
   void whenSettledOrFailed(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
-    CompletableFuture.allOf(ids.stream().map(this::settled).toArray(CompletableFuture[]::new))
+    Futures.all(ids.stream().map(this::settled))
         .whenComplete((_, _) -> outcome.complete(null));
   }
 

@@ -61,4 +61,9 @@ public record ReplicaSet(
   public boolean isEnabled(PeerId peer) {
     return !disabled.contains(peer);
   }
+
+  /** Returns the other peers whose replicas are {@linkplain #isInSync in sync}. */
+  public List<PeerId> othersInSync() {
+    return states.keySet().stream().filter(peer -> !peer.equals(self) && isInSync(peer)).toList();
+  }
 }

@@ -207,9 +207,7 @@ public final class ExpiredPointDeleter {
   }
 
   private boolean fetchFromOthers(ReplicaId id) {
-    var set = sets.of(id);
-    return set.states().keySet().stream()
-        .filter(peer -> !peer.equals(set.self()) && set.isInSync(peer))
+    return sets.of(id).othersInSync().stream()
         .allMatch(
             peer ->
                 Futures.join(

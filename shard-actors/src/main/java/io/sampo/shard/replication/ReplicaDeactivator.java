@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
@@ -135,11 +136,9 @@ public final class ReplicaDeactivator {
    * committed as Dead. Fails with a {@code TimeoutException} if there is no quorum.
    */
   public CompletionStage<Void> pending(ReplicaId replica) {
-    return CompletableFuture.allOf(
-        sets.of(replica).disabled().stream()
+    return Futures.all(sets.of(replica).disabled().stream()
             .filter(peer -> isOpen(replica, peer))
-            .map(peer -> committed(replica, peer))
-            .toArray(CompletableFuture[]::new));
+            .map(peer -> committed(replica, peer)));
   }
 
   private void failWithoutQuorum(CompletableFuture<Void> done) {

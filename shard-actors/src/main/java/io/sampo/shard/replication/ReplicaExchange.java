@@ -113,15 +113,12 @@ record ReplicaExchange(
    * already. Never fails, because the others get the operations from their transfers.
    */
   CompletionStage<Void> offer(ReplicaId id, List<PeerId> peers) {
-    return CompletableFuture.allOf(
-        peers.stream()
+    return Futures.all(peers.stream()
             .map(
                 peer ->
                     client
                         .requestCatchUp(peer, id, OPTIONAL_TIMEOUT)
-                        .exceptionally(_ -> false)
-                        .toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+                        .exceptionally(_ -> false)));
   }
 
   private CompletionStage<Boolean> pull(PeerId peer, ReplicaId id) {

@@ -87,7 +87,7 @@ public final class StaleReplicaReadGuard {
     replicas.onOpened(
         id -> {
           if (starting) {
-            sources.putIfAbsent(id, otherInSync(id));
+            sources.putIfAbsent(id, sets.of(id).othersInSync());
           }
           confirm(id);
         });
@@ -121,7 +121,7 @@ public final class StaleReplicaReadGuard {
         .all()
         .forEach(
             (id, replica) -> {
-              var now = otherInSync(id);
+              var now = sets.of(id).othersInSync();
               var before = sources.put(id, now);
               if (before != null && !before.containsAll(now)) {
                 replica.freshness().markStale();
@@ -130,12 +130,6 @@ public final class StaleReplicaReadGuard {
             });
   }
 
-  private List<PeerId> otherInSync(ReplicaId id) {
-    var set = sets.of(id);
-    return set.states().keySet().stream()
-        .filter(peer -> !peer.equals(set.self()) && set.isInSync(peer))
-        .toList();
-  }
 
   /**
    * Marks a replica stale after it failed to append a replicated write to its WAL. Otherwise it
@@ -216,7 +210,7 @@ public final class StaleReplicaReadGuard {
             .filter(entry -> !entry.getKey().equals(set.self()))
             .map(entry -> ask(id, entry.getKey(), entry.getValue()))
             .toList();
-    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+    return Futures.all(asked)
         .whenCompleteAsync(
             (_, _) -> conclude(id, demotions, asked.stream().map(CompletableFuture::join).toList()),
             executor);

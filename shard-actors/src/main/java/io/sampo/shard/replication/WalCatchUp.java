@@ -86,12 +86,7 @@ public final class WalCatchUp {
       return fetch(source, id);
     }
     // Operations of a removed replica keep their receipts only if an in-sync one delivers them.
-    var inSync =
-        set.states().keySet().stream()
-            .filter(peer -> !peer.equals(set.self()) && set.isInSync(peer))
-            .map(peer -> fetch(peer, id).handle((_, _) -> true).toCompletableFuture())
-            .toArray(CompletableFuture[]::new);
-    return CompletableFuture.allOf(inSync).thenCompose(_ -> fetch(source, id));
+    return Futures.all(set.othersInSync().stream().map(peer -> fetch(peer, id).handle((_, _) -> true))).thenCompose(_ -> fetch(source, id));
   }
 
   private CompletionStage<Result> fetch(PeerId source, ReplicaId id) {
@@ -157,7 +152,7 @@ public final class WalCatchUp {
                             .toCompletableFuture())
                 .toList();
         long sum = taken + operations.size();
-        yield CompletableFuture.allOf(logged.toArray(CompletableFuture[]::new))
+        yield Futures.all(logged)
             .handle((_, failure) -> Optional.ofNullable(failure))
             .thenCompose(
                 failure ->

@@ -119,7 +119,7 @@ final class WriteCoordinator {
     if (write == null) {
       return outcomes;
     }
-    all(copies.stream()
+    Futures.results(copies.stream()
             .map(copy -> logged(copy.peer(), copy.progress(), Status.ACKNOWLEDGED))
             .toList())
         .thenAccept(write.logged::complete);
@@ -155,14 +155,9 @@ final class WriteCoordinator {
               ? listening(copy)
               : profile(copy.peer(), copy.progress(), options));
     }
-    return all(all);
+    return Futures.results(all);
   }
 
-  private static CompletionStage<List<WriteOutcome>> all(
-      List<CompletableFuture<WriteOutcome>> outcomes) {
-    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> outcomes.stream().map(CompletableFuture::join).toList());
-  }
 
   /**
    * Returns the write's outcome on a Listener replica. The write succeeds there once it is in the
@@ -298,13 +293,11 @@ final class WriteCoordinator {
       }
       var verdict = ReplicaRoutingAndConsistencyRules.judge(set, outcomes);
       var deactivated =
-          CompletableFuture.allOf(
-              verdict.deactivate().stream()
+          Futures.all(verdict.deactivate().stream()
                   .map(
                       failed ->
                           deactivation.deactivate(
-                              id, failed.peer(), "it missed a write: " + failed.why().text()))
-                  .toArray(CompletableFuture[]::new));
+                              id, failed.peer(), "it missed a write: " + failed.why().text())));
       if (!barrier
           && verdict.rejection().isEmpty()
           && !ReplicaRoutingAndConsistencyRules.reachedMinInSync(set, outcomes)) {

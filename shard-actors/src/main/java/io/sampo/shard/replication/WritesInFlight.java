@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.WriteOutcome;
 import java.util.List;
@@ -48,7 +49,7 @@ final class WritesInFlight {
             .filter(other -> other != write && other.id.equals(write.id))
             .map(other -> other.logged)
             .toList();
-    return CompletableFuture.allOf(others.toArray(CompletableFuture[]::new))
+    return Futures.all(others)
         .thenCombine(
             own,
             (_, outcomes) ->

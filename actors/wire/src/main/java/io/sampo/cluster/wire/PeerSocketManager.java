@@ -1,5 +1,6 @@
 package io.sampo.cluster.wire;
 
+import io.sampo.runtime.Futures;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -158,7 +159,7 @@ final class PeerSocketManager implements AutoCloseable {
         done.complete(null); // the loop has shut down
       }
     }
-    return CompletableFuture.allOf(polled.toArray(CompletableFuture[]::new));
+    return Futures.all(polled);
   }
 
   /** Returns an allocator that sizes each read buffer by the previous reads. */

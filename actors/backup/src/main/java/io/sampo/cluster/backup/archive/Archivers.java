@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.job.ClaimedJob;
@@ -79,13 +80,11 @@ final class Archivers {
 
   /** Stores what is pending, and ends all work. */
   synchronized CompletableFuture<Void> stop() {
-    return CompletableFuture.allOf(
-        own.stop().stream()
+    return Futures.all(own.stop().stream()
             .map(
                 archiver ->
                     CompletableFuture.runAsync(archiver::flush, context.tasks())
-                        .whenComplete((_, _) -> archiver.close()))
-            .toArray(CompletableFuture[]::new));
+                        .whenComplete((_, _) -> archiver.close())));
   }
 
   Optional<CollectionArchiver> find(UUID collection) {

@@ -271,7 +271,7 @@ record BackupCreator(
                         .ask(peer, BackupCalls.CATALOG_INDEX, new BackupCalls.CatalogIndex())
                         .thenCompose(this::awaitCatalog))
             .toList();
-    PeerTasks.awaitAll(waits);
+    Futures.all(waits).join();
   }
 
   private CompletionStage<Void> awaitCatalog(long index) {

@@ -213,7 +213,7 @@ public final class BackupSource implements RestoreSource {
       stagedOn.put(shard, peer);
       downloads.add(stage(peer, shard));
     }
-    PeerTasks.awaitAll(downloads);
+    Futures.all(downloads).join();
     return end;
   }
 

@@ -65,8 +65,7 @@ public final class LocalForkReplicas {
         .await(task.since(), TIMEOUT)
         .thenCompose(
             _ ->
-                CompletableFuture.allOf(
-                    task.shards().keySet().stream()
+                Futures.all(task.shards().keySet().stream()
                         .map(
                             shard ->
                                 run(task, new ReplicaId(task.collection(), shard))
@@ -74,9 +73,7 @@ public final class LocalForkReplicas {
                                         failure -> {
                                           errors.put(shard, RestoreJob.errorOf(failure));
                                           return null;
-                                        })
-                                    .toCompletableFuture())
-                        .toArray(CompletableFuture[]::new)))
+                                        }))))
         .thenApply(_ -> new ForkTask.Result(errors));
   }
 

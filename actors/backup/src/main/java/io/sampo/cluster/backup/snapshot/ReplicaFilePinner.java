@@ -67,8 +67,7 @@ public record ReplicaFilePinner(
       }
     }
     try {
-      CompletableFuture.allOf(holding.toArray(CompletableFuture[]::new)).join();
-      return holding.stream().map(CompletableFuture::join).toList();
+      return Futures.results(holding).join();
     } catch (CompletionException e) {
       holding.forEach(one -> one.thenAccept(PinnedShard::close));
       throw e;

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.snapshot;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -254,8 +255,7 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
                 .toCompletableFuture());
       }
     }
-    CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).join();
-    return all.stream().map(CompletableFuture::join).toList();
+    return Futures.results(all).join();
   }
 
   /** Describes a shard by its files and its collection's payload indexes. */

@@ -118,8 +118,4 @@ public record PeerTasks(PeerClient client, ClusterMembershipView members, Schedu
     return Futures.join(client.askOthers(call, request, LOOKUP_TIMEOUT));
   }
 
-  /** Waits until all requests have ended, and throws if one has failed. */
-  public static void awaitAll(Collection<? extends CompletableFuture<?>> requests) {
-    CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new)).join();
-  }
 }

@@ -87,8 +87,7 @@ public final class CommandBatcher {
                 }
               }
             });
-    return CompletableFuture.allOf(
-        batch.stream().map(Waiting::result).toArray(CompletableFuture[]::new));
+    return Futures.all(batch.stream().map(Waiting::result));
   }
 
   /** Returns false for a timeout, which the single commands would only repeat. */

@@ -75,8 +75,7 @@ public record CollectionInfoCollector(
       var stats = stats(entry, shard).toCompletableFuture();
       shards.add(isNew(entry, shard) ? stats.exceptionally(_ -> UNOPENED) : stats);
     }
-    return CompletableFuture.allOf(shards.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> shards.stream().map(CompletableFuture::join).toList());
+    return Futures.results(shards);
   }
 
   /** Returns true if the shard has no points of its own yet, so its replicas may not be open. */

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.collection;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.routing.RemoteShardClient;
@@ -106,8 +107,7 @@ public record SchemaWaiter(
             .filter(peers::isAlive)
             .map(peer -> request.apply(peer).toCompletableFuture())
             .toList();
-    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> results.stream().map(CompletableFuture::join).toList());
+    return Futures.results(results);
   }
 
   private CompletionStage<Long> progress(PeerId peer, UUID collection, long index) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.hosting;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyRules;
@@ -189,7 +190,7 @@ public final class DeferredReplicaDeleter {
                         .handle((all, failure) -> failure == null && all)
                         .toCompletableFuture())
             .toList();
-    CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+    Futures.all(asked)
         .thenRun(
             () -> {
               if (asked.stream().anyMatch(CompletableFuture::join)) {

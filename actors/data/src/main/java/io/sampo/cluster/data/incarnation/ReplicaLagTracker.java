@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.incarnation;
 
+import io.sampo.runtime.Futures;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -149,7 +150,7 @@ public final class ReplicaLagTracker {
                             state ->
                                 positions.put(id.persistenceId(), state.versionVector().size()))
                         .toCompletableFuture()));
-    return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+    return Futures.all(pending)
         .orTimeout(LOCAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .handle((_, _) -> new Positions(new HashMap<>(positions), null));
   }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.read;
 
+import io.sampo.runtime.Futures;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetPage;
@@ -57,7 +58,7 @@ final class FacetMerger {
   private void load(List<Source> exhausted, @Nullable FacetValue after) {
     var page = new FacetPage(after, pageSize);
     var loads = exhausted.stream().map(source -> open(source, page)).toList();
-    CompletableFuture.allOf(loads.toArray(CompletableFuture[]::new))
+    Futures.all(loads)
         .thenRunAsync(
             () -> {
               loads.stream()

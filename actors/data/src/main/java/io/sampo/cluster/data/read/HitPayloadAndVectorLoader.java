@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.read;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.storage.memory.ChildMemoryReservation;
@@ -119,10 +120,7 @@ final class HitPayloadAndVectorLoader {
               .with(deadline.reserving(scratch).loadingAtMost(share))
               .load(entry.getValue(), source.selection(), loaded::put));
     }
-    return CompletableFuture.allOf(
-            loads.stream()
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture[]::new))
+    return Futures.all(loads)
         .whenComplete((_, _) -> scratch.close())
         .thenCompose(_ -> page(spans, loaded, deadline));
   }

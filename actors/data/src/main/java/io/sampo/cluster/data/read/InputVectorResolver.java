@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.read;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
@@ -63,7 +64,7 @@ final class InputVectorResolver {
             ownPlaces.add(place);
           }
         });
-    return CompletableFuture.allOf(lookups.values().toArray(CompletableFuture[]::new))
+    return Futures.all(lookups.values())
         .thenApply(
             _ -> {
               var found = new HashMap<LookupTarget, Map<PointId, VectorValue>>();

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.read;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.data.query.ExcludedPoints;
 import io.sampo.cluster.data.query.MergedPrefetchHits;
 import io.sampo.cluster.data.query.QueryStage;
@@ -206,7 +207,7 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
                           })
                       .toCompletableFuture());
             });
-    return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
+    return Futures.all(parts);
   }
 
   private static void match(

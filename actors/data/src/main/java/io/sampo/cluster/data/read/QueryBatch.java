@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.read;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
@@ -108,7 +109,7 @@ final class QueryBatch {
           errors.attempt(
               plans.size(), () -> queries.prepare(target, request, queried).thenApply(this::plan)));
     }
-    return QueryExecutor.all(plans).thenAccept(planned::addAll);
+    return Futures.results(plans).thenAccept(planned::addAll);
   }
 
   private Planned plan(QueryExecutor.Prepared query) {
@@ -161,7 +162,7 @@ final class QueryBatch {
       }
       wave.add(rank(next, share));
     }
-    return QueryExecutor.all(wave)
+    return Futures.results(wave)
         .thenCompose(
             ranked -> {
               rankings.addAll(ranked);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.read;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.cluster.api.points.Query;
@@ -232,7 +233,7 @@ final class QueryExecutor {
   private CompletionStage<List<List<ScoredPoint>>> runAll(
       List<QueryStage> stages, PerQueryShardReaders shards) {
     var deadline = shards.deadline();
-    return all(stages.stream()
+    return Futures.results(stages.stream()
             .map(stage -> run(stage, shards, PayloadAndVectorSelector.NONE))
             .toList())
         .thenApply(
@@ -248,10 +249,4 @@ final class QueryExecutor {
             });
   }
 
-  /** Collects the results of all stages in order. Fails if any stage fails. */
-  static <T> CompletionStage<List<T>> all(List<CompletionStage<T>> stages) {
-    var futures = stages.stream().map(CompletionStage::toCompletableFuture).toList();
-    return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
-  }
 }

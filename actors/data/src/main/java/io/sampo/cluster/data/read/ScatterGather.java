@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.read;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.storage.model.ProfileDetail;
@@ -92,7 +93,6 @@ public record ScatterGather(List<Source> sources) {
         }
       }
     }
-    return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
-        .thenApply(_ -> responses.values().stream().map(CompletableFuture::join).toList());
+    return Futures.results(responses.values());
   }
 }

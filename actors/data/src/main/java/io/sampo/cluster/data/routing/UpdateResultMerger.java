@@ -25,7 +25,7 @@ public final class UpdateResultMerger {
     if (responses.size() == 1) {
       return responses.getFirst();
     }
-    return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+    return Futures.all(responses)
         .handle((_, _) -> merge(responses));
   }
 

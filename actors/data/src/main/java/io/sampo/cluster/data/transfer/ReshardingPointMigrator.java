@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.transfer;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
@@ -132,10 +133,8 @@ public final class ReshardingPointMigrator {
 
   /** Sends a merge of no points, at which replicas show the copies that are not indexed yet. */
   private CompletionStage<Void> reveal(List<ReplicaId> targets, long resharding) {
-    return CompletableFuture.allOf(
-        targets.stream()
-            .map(target -> client.merge(target, resharding, List.of(), 0).toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+    return Futures.all(targets.stream()
+            .map(target -> client.merge(target, resharding, List.of(), 0)));
   }
 
   private Optional<ReshardingHashRings> rings(CollectionEntry entry) {
@@ -157,8 +156,7 @@ public final class ReshardingPointMigrator {
         byShard.computeIfAbsent(division.next(state.id()), _ -> new ArrayList<>()).add(given);
       }
     }
-    return CompletableFuture.allOf(
-        byShard.entrySet().stream()
+    return Futures.all(byShard.entrySet().stream()
             .map(
                 part ->
                     client
@@ -166,9 +164,7 @@ public final class ReshardingPointMigrator {
                             new ReplicaId(source.collection(), part.getKey()),
                             number,
                             part.getValue(),
-                            lastDrop)
-                        .toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+                            lastDrop)));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.write;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.data.routing.Handover;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
@@ -73,12 +74,10 @@ public final class InternalWriteService implements ReshardingPointMigrator.Shard
               return awaitCommitted(source)
                   .thenCompose(
                       _ ->
-                          CompletableFuture.allOf(
-                              targets.stream()
+                          Futures.all(targets.stream()
                                   .map(
                                       target ->
-                                          routes.router(target).write(write, WriteOptions.WAIT))
-                                  .toArray(CompletableFuture[]::new)));
+                                          routes.router(target).write(write, WriteOptions.WAIT))));
             });
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.write;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.RoutingTable;
@@ -70,7 +71,7 @@ public record RepetitionFinder(
                         .toList())
             .toList();
     var all = responses.stream().flatMap(List::stream).toList();
-    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+    return Futures.all(all)
         .handle(
             (_, _) -> {
               if (all.stream().anyMatch(one -> !one.isCompletedExceptionally() && one.join())) {

@@ -66,12 +66,10 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
             || (rejected.rejection() instanceof Rejection.ConditionNotMet && updates.size() > 1))) {
       return CompletableFuture.completedFuture(null);
     }
-    return CompletableFuture.allOf(
-        updates.stream()
+    return Futures.all(updates.stream()
             .flatMap(update -> shards(entry, update).stream())
             .distinct()
-            .map(shard -> await(routes.router(shard), timeout).toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+            .map(shard -> await(routes.router(shard), timeout)));
   }
 
   private CompletionStage<List<UpdateResult>> await(
@@ -95,8 +93,7 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
                       ? result
                       : new UpdateResult(result.operationId(), UpdateResult.Status.WAIT_TIMEOUT)));
     }
-    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
+    return Futures.results(all);
   }
 
   /**

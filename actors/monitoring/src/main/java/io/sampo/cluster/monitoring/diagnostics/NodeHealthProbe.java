@@ -1,5 +1,6 @@
 package io.sampo.cluster.monitoring.diagnostics;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.SchedulesApi;
 import io.sampo.cluster.api.cluster.ClusterApi;
@@ -94,7 +95,7 @@ public final class NodeHealthProbe {
                     entry.transfers().stream().map(TransferEntry::info).anyMatch(this::isOutgoing))
             .map(entry -> transfers(entry.name()).toCompletableFuture())
             .toList();
-    return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+    return Futures.all(pending)
         .thenApply(_ -> pending.stream().flatMap(one -> one.join().stream()).toList());
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.balance;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.settings.ClusterKeys;
@@ -209,7 +210,7 @@ public final class Balancer {
       plan = agenda.next(now);
     }
     if (!orders.isEmpty()) {
-      return all(orders.stream().map(order -> propose(order, "update replica targets")).toList());
+      return Futures.all(orders.stream().map(order -> propose(order, "update replica targets")).toList());
     }
 
     return plan.isEmpty() ? CompletableFuture.completedStage(null) : startSteps(plan, now);
@@ -230,7 +231,7 @@ public final class Balancer {
                 ShardTransferSettings.BATCH_SIZE,
                 link -> isSmall(link.shard(), link.from()))
             .next(plan);
-    return all(
+    return Futures.all(
         dependencies.voters().get().safe(startable, now.known()).stream()
             .map(step -> propose(command(step), describe(step, now)))
             .toList());
@@ -347,12 +348,6 @@ public final class Balancer {
             });
   }
 
-  private static CompletionStage<Void> all(List<CompletionStage<Void>> stages) {
-    return CompletableFuture.allOf(
-        stages.stream()
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture[]::new));
-  }
 
   /** Fetches current shard sizes and returns the balancer's status and plan. */
   public CompletionStage<BalanceReport> report() {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.operator;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.cluster.TransferProgress.Records;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -85,7 +86,7 @@ public final class TransferProgressTracker {
                     transfer ->
                         asked.put(
                             transfer.number(), progress(found, transfer).toCompletableFuture())));
-    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+    return Futures.all(asked.values())
         .thenApply(
             _ -> {
               var progress = new HashMap<Long, TransferProgress>();

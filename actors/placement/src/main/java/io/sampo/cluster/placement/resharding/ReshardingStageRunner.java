@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.resharding;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
@@ -354,10 +355,8 @@ final class ReshardingStageRunner {
 
   private static <T> CompletionStage<Void> concurrently(
       Collection<T> all, Function<T, CompletionStage<Void>> work) {
-    return CompletableFuture.allOf(
-        all.stream()
-            .map(one -> work.apply(one).toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+    return Futures.all(all.stream()
+            .map(one -> work.apply(one)));
   }
 
   private static <T> CompletionStage<Void> each(

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.remote.client;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.CommandBatcher;
@@ -105,13 +106,10 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
   @Override
   public CompletionStage<Void> gatherAtSource(Transfer transfer) {
     var others = activePeers(transfer.replica()).filter(peer -> !peer.equals(transfer.from()));
-    return CompletableFuture.allOf(
-        others
+    return Futures.all(others
             .map(
                 from ->
-                    peers.pull(transfer.from(), transfer.replica(), from, "Transfer", STEP_TIMEOUT))
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture[]::new));
+                    peers.pull(transfer.from(), transfer.replica(), from, "Transfer", STEP_TIMEOUT)));
   }
 
   @Override
@@ -205,10 +203,8 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
             transfer.to(), transfer, new ReplicationRequest.AwaitCatalog(catalog.state().index()))
         .thenCompose(
             _ ->
-                CompletableFuture.allOf(
-                    activePeers(transfer).stream()
-                        .map(peer -> recoverTargetWrites(transfer, peer).toCompletableFuture())
-                        .toArray(CompletableFuture[]::new)));
+                Futures.all(activePeers(transfer).stream()
+                        .map(peer -> recoverTargetWrites(transfer, peer))));
   }
 
   private CompletionStage<Void> recoverTargetWrites(Transfer transfer, PeerId peer) {

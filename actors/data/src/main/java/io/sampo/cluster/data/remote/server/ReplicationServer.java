@@ -197,8 +197,7 @@ public final class ReplicationServer {
     for (var progress : all) {
       results.add(step.apply(progress).handle(ReplicationServer::result).toCompletableFuture());
     }
-    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> results.stream().map(CompletableFuture::join).toList());
+    return Futures.results(results);
   }
 
   private static Result result(Long operation, Throwable failure) {
