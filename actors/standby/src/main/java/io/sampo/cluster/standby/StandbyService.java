@@ -355,8 +355,7 @@ public final class StandbyService implements StandbyApi {
 
   private CollectionEntry entry(String collection) {
     return site.state()
-        .resolve(collection)
-        .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(collection)));
+        .require(collection);
   }
 
   private static StandbyLink requireLink(Optional<StandbyLink> link) {

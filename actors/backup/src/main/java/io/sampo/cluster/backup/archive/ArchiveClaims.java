@@ -94,7 +94,7 @@ public final class ArchiveClaims {
   }
 
   public static Optional<ArchiveSession> session(CatalogState state, UUID collection) {
-    return read(state, PREFIX + collection + SESSION, ArchiveSession.class);
+    return state.value(PREFIX + collection + SESSION, ArchiveSession.class);
   }
 
   public static CatalogCommand begin(UUID collection, ArchiveSession session) {
@@ -102,7 +102,7 @@ public final class ArchiveClaims {
   }
 
   public static Optional<Vacuum> vacuum(CatalogState state, UUID collection) {
-    return read(state, PREFIX + collection + VACUUM, Vacuum.class);
+    return state.value(PREFIX + collection + VACUUM, Vacuum.class);
   }
 
   public static CatalogCommand setVacuum(UUID collection, Vacuum vacuum) {
@@ -111,7 +111,7 @@ public final class ArchiveClaims {
 
   /** Returns when the last changes of settings, indexes or vectors were sent, oldest first. */
   public static List<Long> announcements(CatalogState state, UUID collection) {
-    return read(state, PREFIX + collection + ANNOUNCEMENTS, Announcements.class)
+    return state.value(PREFIX + collection + ANNOUNCEMENTS, Announcements.class)
         .map(Announcements::millis)
         .orElse(List.of());
   }
@@ -125,7 +125,7 @@ public final class ArchiveClaims {
   public static CatalogCommand announce(
       CatalogState state, UUID collection, long millis, boolean isMetadata) {
     var key = PREFIX + collection + ANNOUNCEMENTS;
-    var earlier = read(state, key, Announcements.class).orElse(new Announcements(List.of(), false));
+    var earlier = state.value(key, Announcements.class).orElse(new Announcements(List.of(), false));
     var kept = new ArrayList<>(earlier.millis());
     if (isMetadata && earlier.lastIsMetadata()) {
       kept.removeLast();
@@ -136,14 +136,6 @@ public final class ArchiveClaims {
     return write(key, new Announcements(kept, isMetadata));
   }
 
-  private static <T> Optional<T> read(CatalogState state, String key, Class<T> type) {
-    try {
-      return Optional.ofNullable(state.keys().get(key))
-          .map(json -> CatalogCodec.read(json.getBytes(StandardCharsets.UTF_8), type));
-    } catch (UncheckedIOException _) {
-      return Optional.empty(); // a client of an earlier release has stored it
-    }
-  }
 
   private static CatalogCommand write(String key, Object value) {
     return new CatalogCommand.SetKey(

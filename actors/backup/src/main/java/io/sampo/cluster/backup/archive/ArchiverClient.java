@@ -57,7 +57,7 @@ public record ArchiverClient(
     if (command instanceof CatalogCommand.UpdateCollection(var name, var diff)) {
       return awaitBaseAfter(name, () -> announceBefore(name, isUserMetadata(diff), send));
     }
-    return schemaTarget(command).map(name -> announceBefore(name, false, send)).orElseGet(send);
+    return command.schemaTarget().map(name -> announceBefore(name, false, send)).orElseGet(send);
   }
 
   private static boolean isUserMetadata(CollectionDiff diff) {
@@ -67,20 +67,6 @@ public record ArchiverClient(
         && metadata.keySet().stream().noneMatch(key -> key.startsWith("sampo_"));
   }
 
-  private static Optional<String> schemaTarget(CatalogCommand command) {
-    if (command instanceof CatalogCommand.CreateIndex create) {
-      return Optional.of(create.collection());
-    }
-    if (command instanceof CatalogCommand.DropIndex drop) {
-      return Optional.of(drop.collection());
-    }
-    if (command instanceof CatalogCommand.CreateVector create) {
-      return Optional.of(create.collection());
-    }
-    return command instanceof CatalogCommand.DropVector drop
-        ? Optional.of(drop.collection())
-        : Optional.empty();
-  }
 
   /** The catalog has no times, and an archiver may learn a change much later. */
   private CompletionStage<Boolean> announceBefore(

@@ -109,7 +109,7 @@ final class VacuumRunner {
   /** Returns the replicas that a base may copy, without those that are down if others are up. */
   private Stream<Replica> replicas(CollectionEntry entry, ShardId shard) {
     var active =
-        entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
+        entry.replicas(shard).entrySet().stream()
             .filter(replica -> replica.getValue().isActive())
             .map(replica -> new Replica(shard, new PeerId(replica.getKey())))
             .toList();

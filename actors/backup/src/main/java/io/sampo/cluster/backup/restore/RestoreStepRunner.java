@@ -246,6 +246,6 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
   }
 
   private static Map<Long, ReplicaState> replicas(CollectionEntry entry, ShardId shard) {
-    return entry.shards().getOrDefault(shard.value(), Map.of());
+    return entry.replicas(shard);
   }
 }

@@ -98,6 +98,6 @@ public record SoleReplicaFiles(
     }
     return entry.stateAt(self, id.shard()).equals(Optional.of(ReplicaState.ACTIVE))
         && ((restore != null && restore.installs(id.shard()))
-            || entry.shards().getOrDefault(id.shard().value(), Map.of()).size() == 1);
+            || entry.replicas(id.shard()).size() == 1);
   }
 }

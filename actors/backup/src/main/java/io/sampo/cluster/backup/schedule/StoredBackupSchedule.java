@@ -75,8 +75,8 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
   }
 
   static Optional<StoredBackupSchedule> find(CatalogState state, String name) {
-    var lastRun = read(state, RUNS + name, LastRun.class);
-    return read(state, DEFINITIONS + name, Definition.class)
+    var lastRun = state.value(RUNS + name, LastRun.class);
+    return state.value(DEFINITIONS + name, Definition.class)
         .filter(_ -> isValidName(name))
         .map(
             found ->
@@ -84,15 +84,6 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
                     name, found, lastRun.filter(run -> found.id().equals(run.id()))));
   }
 
-  /** Ignores an invalid value, which earlier releases let clients store as a metadata key. */
-  private static <T> Optional<T> read(CatalogState state, String key, Class<T> type) {
-    try {
-      return Optional.ofNullable(state.keys().get(key))
-          .map(json -> CatalogCodec.read(json.getBytes(StandardCharsets.UTF_8), type));
-    } catch (UncheckedIOException _) {
-      return Optional.empty();
-    }
-  }
 
   static CatalogCommand setDefinition(String name, @Nullable Definition definition) {
     return set(DEFINITIONS + name, definition);

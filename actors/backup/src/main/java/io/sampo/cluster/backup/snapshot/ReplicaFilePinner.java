@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.snapshot;
 
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.runtime.Futures;
@@ -77,9 +78,7 @@ public record ReplicaFilePinner(
   /** Makes a point-in-time copy of a replica that has all writes acknowledged so far. */
   private CompletionStage<PinnedReplicaFiles> hold(CollectionEntry entry, ShardId shard) {
     var peers =
-        entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
-            .filter(replica -> replica.getValue().isActive())
-            .map(replica -> new PeerId(replica.getKey()))
+        entry.holders(shard, ReplicaState::isActive)
             .collect(Collectors.toCollection(ArrayList::new));
     Collections.rotate(peers, shard.value());
     var byLiveness = peers.stream().collect(Collectors.partitioningBy(isAlive));

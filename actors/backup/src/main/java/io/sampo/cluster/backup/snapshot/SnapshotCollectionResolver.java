@@ -14,8 +14,7 @@ public final class SnapshotCollectionResolver {
 
   public static CollectionEntry entry(CatalogState state, String nameOrAlias) {
     return state
-        .resolve(nameOrAlias)
-        .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
+        .require(nameOrAlias);
   }
 
   /** Rejects the request if the collection is being resharded. */

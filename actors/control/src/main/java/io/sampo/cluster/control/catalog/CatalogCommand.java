@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
@@ -24,6 +25,20 @@ import org.jspecify.annotations.Nullable;
 
 /** A request to change the cluster's catalog, which the coordinator validates and commits. */
 public sealed interface CatalogCommand {
+  /** Returns the name or alias of the collection whose indexes or vector names this changes. */
+  default Optional<String> schemaTarget() {
+    if (this instanceof CreateIndex create) {
+      return Optional.of(create.collection());
+    }
+    if (this instanceof DropIndex drop) {
+      return Optional.of(drop.collection());
+    }
+    if (this instanceof CreateVector create) {
+      return Optional.of(create.collection());
+    }
+    return this instanceof DropVector drop ? Optional.of(drop.collection()) : Optional.empty();
+  }
+
   /**
    * Creates a collection.
    *

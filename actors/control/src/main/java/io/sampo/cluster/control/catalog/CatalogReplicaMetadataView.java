@@ -46,7 +46,7 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
             entry ->
                 new CommittedShardMetadata(
                     entry.name(),
-                    replicas(entry.shards().getOrDefault(id.shard().value(), Map.of())),
+                    replicas(entry.replicas(id.shard())),
                     entry.config().params(),
                     entry.movesPoints(),
                     entry.transfers().stream()

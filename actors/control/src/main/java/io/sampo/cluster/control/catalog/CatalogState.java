@@ -1,5 +1,9 @@
 package io.sampo.cluster.control.catalog;
 
+import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -159,5 +163,21 @@ public record CatalogState(
 
   CatalogState withOutcomes(RecentCommandOutcomes changed) {
     return new CatalogState(index, collections, aliases, keys, changed, lookup);
+  }
+
+  /** As {@link #resolve}, but throws a {@link RejectedException} if there is no such collection. */
+  public CollectionEntry require(String nameOrAlias) {
+    return resolve(nameOrAlias)
+        .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
+  }
+
+  /** Decodes a metadata key. Ignores an invalid value, which earlier releases let clients store. */
+  public <T> Optional<T> value(String key, Class<T> type) {
+    try {
+      return Optional.ofNullable(keys.get(key))
+          .map(json -> CatalogCodec.read(json.getBytes(StandardCharsets.UTF_8), type));
+    } catch (UncheckedIOException _) {
+      return Optional.empty();
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import java.util.function.Predicate;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -174,9 +175,21 @@ public record CollectionEntry(
     return new ReplicaId(uuid, shard);
   }
 
+  /** Returns the states of a shard's replicas by peer, ascending; none for an unknown shard. */
+  public Map<Long, ReplicaState> replicas(ShardId shard) {
+    return shards.getOrDefault(shard.value(), Map.of());
+  }
+
+  /** Returns the peers whose replica of the shard is in one of the states, ascending. */
+  public Stream<PeerId> holders(ShardId shard, Predicate<ReplicaState> states) {
+    return replicas(shard).entrySet().stream()
+        .filter(replica -> states.test(replica.getValue()))
+        .map(replica -> new PeerId(replica.getKey()));
+  }
+
   /** Returns the state of a peer's replica of a shard, if it has one. */
   public Optional<ReplicaState> stateAt(PeerId peer, ShardId shard) {
-    return Optional.ofNullable(shards.getOrDefault(shard.value(), Map.of()).get(peer.value()));
+    return Optional.ofNullable(replicas(shard).get(peer.value()));
   }
 
   public ShardEpochs epochsOf(ShardId shard) {
@@ -333,7 +346,7 @@ public record CollectionEntry(
 
   /** Returns true if the shard has an active replica, which holds all acknowledged writes. */
   public boolean hasActive(ShardId shard) {
-    return shards.getOrDefault(shard.value(), Map.of()).values().stream()
+    return replicas(shard).values().stream()
         .anyMatch(ReplicaState::isActive);
   }
 
@@ -437,7 +450,7 @@ public record CollectionEntry(
 
   /** As {@link #hasInSyncReplicaElsewhere(PeerId, ShardId)}, ignoring the {@code lost} replicas. */
   public boolean hasInSyncReplicaElsewhere(PeerId peer, ShardId shard, List<PeerId> lost) {
-    return shards.getOrDefault(shard.value(), Map.of()).entrySet().stream()
+    return replicas(shard).entrySet().stream()
         .filter(replica -> replica.getKey() != peer.value())
         .filter(replica -> !lost.contains(new PeerId(replica.getKey())))
         .map(Map.Entry::getValue)

@@ -204,7 +204,7 @@ final class ReplicaCommandRules {
         now = TransferRules.aborted(now, transfer.number());
       }
     }
-    var next = new TreeMap<>(now.shards().getOrDefault(shard.value(), Map.of()));
+    var next = new TreeMap<>(now.replicas(shard));
     next.replaceAll((_, _) -> ReplicaState.DEAD);
     next.put(only.value(), ReplicaState.PARTIAL);
     next.forEach(

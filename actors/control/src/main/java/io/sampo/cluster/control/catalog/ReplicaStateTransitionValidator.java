@@ -43,7 +43,7 @@ final class ReplicaStateTransitionValidator {
   private static Optional<String> illegal(CollectionEntry before, CollectionEntry after) {
     for (var change : after.shards().changesSince(before.shards())) {
       var shard = new ShardId(change.key());
-      for (var replica : after.shards().getOrDefault(shard.value(), Map.of()).entrySet()) {
+      for (var replica : after.replicas(shard).entrySet()) {
         var peer = new PeerId(replica.getKey());
         var from = before.stateAt(peer, shard);
         if (from.isPresent() && !ReplicaTransitions.allows(from.get(), replica.getValue())) {

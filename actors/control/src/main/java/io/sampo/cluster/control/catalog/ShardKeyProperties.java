@@ -65,7 +65,7 @@ public record ShardKeyProperties(
 
   /** Returns the same for one shard of a key. */
   public static boolean awaitsPoints(CollectionEntry entry, ShardId shard) {
-    var states = entry.shards().getOrDefault(shard.value(), Map.of()).values();
+    var states = entry.replicas(shard).values();
     return entry.epochsOf(shard).incarnation() == 0
         && !states.isEmpty()
         && states.stream().allMatch(ReplicaState.PARTIAL::equals);

@@ -39,16 +39,8 @@ public record StandbyKey<T>(String name, Class<T> type) {
     return key.startsWith(PREFIX);
   }
 
-  /** Ignores an invalid value, which earlier releases let clients store as a metadata key. */
   public Optional<T> get(CatalogState state) {
-    var json = state.keys().get(name);
-    try {
-      return json == null
-          ? Optional.empty()
-          : Optional.ofNullable(CatalogCodec.read(json.getBytes(StandardCharsets.UTF_8), type));
-    } catch (UncheckedIOException _) {
-      return Optional.empty();
-    }
+    return state.value(name, type);
   }
 
   public CatalogCommand set(T value) {

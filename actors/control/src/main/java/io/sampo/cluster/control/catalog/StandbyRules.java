@@ -215,24 +215,12 @@ public final class StandbyRules {
   }
 
   private static Optional<String> named(CatalogCommand command) {
-    if (command instanceof CatalogCommand.CreateIndex create) {
-      return Optional.of(create.collection());
-    }
-    if (command instanceof CatalogCommand.DropIndex drop) {
-      return Optional.of(drop.collection());
-    }
-    if (command instanceof CatalogCommand.CreateVector create) {
-      return Optional.of(create.collection());
-    }
-    if (command instanceof CatalogCommand.DropVector drop) {
-      return Optional.of(drop.collection());
-    }
     if (command instanceof CatalogCommand.CreateShardKey create) {
       return Optional.of(create.collection());
     }
     return command instanceof CatalogCommand.DropShardKey drop
         ? Optional.of(drop.collection())
-        : Optional.empty();
+        : command.schemaTarget();
   }
 
   /** A resharding raises stamps, which could then beat a later write of the source. */

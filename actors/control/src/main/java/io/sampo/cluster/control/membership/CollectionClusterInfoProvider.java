@@ -106,8 +106,7 @@ public record CollectionClusterInfoProvider(
   private CollectionEntry entry(String nameOrAlias) {
     return catalog
         .state()
-        .resolve(nameOrAlias)
-        .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
+        .require(nameOrAlias);
   }
 
   private long points(CollectionEntry entry, ShardId shard) {

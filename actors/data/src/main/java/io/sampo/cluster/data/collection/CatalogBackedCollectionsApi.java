@@ -346,8 +346,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         dependencies
             .catalog()
             .state()
-            .resolve(collection)
-            .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(collection)));
+            .require(collection);
     return entry.isKeyed()
         ? Optional.of(entry.keys().stream().map(ShardKeyEntry::key).toList())
         : Optional.empty();

@@ -112,8 +112,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
         dependencies
             .catalog()
             .state()
-            .resolve(sourceName)
-            .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(sourceName)));
+            .require(sourceName);
     requireLiveReplicas(source);
     dependencies
         .capacity()

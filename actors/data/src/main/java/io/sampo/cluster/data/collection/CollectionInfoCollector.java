@@ -80,7 +80,7 @@ public record CollectionInfoCollector(
 
   /** Returns true if the shard has no points of its own yet, so its replicas may not be open. */
   private static boolean isNew(CollectionEntry entry, ShardId shard) {
-    var states = entry.shards().getOrDefault(shard.value(), Map.of()).values();
+    var states = entry.replicas(shard).values();
     return !states.isEmpty() && NEW.containsAll(states);
   }
 
@@ -113,7 +113,7 @@ public record CollectionInfoCollector(
     }
     var candidates = new LinkedHashSet<>(servingFirst(holders, entry, shard));
     // Peers that seem to be down come last. They may only be short of CPU.
-    entry.shards().getOrDefault(shard.value(), Map.of()).keySet().stream()
+    entry.replicas(shard).keySet().stream()
         .sorted()
         .map(PeerId::new)
         .filter(peer -> !peer.equals(self))

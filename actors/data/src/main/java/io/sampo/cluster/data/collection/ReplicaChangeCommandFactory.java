@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.collection;
 
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -90,7 +91,7 @@ final class ReplicaChangeCommandFactory {
     var targets =
         to.stream()
             .flatMap(
-                shard -> entry.shards().getOrDefault(shard.value(), Map.of()).keySet().stream())
+                shard -> entry.replicas(shard).keySet().stream())
             .toList();
     if (targets.size() != 1) {
       throw rejected(
@@ -100,9 +101,7 @@ final class ReplicaChangeCommandFactory {
     var target = new PeerId(targets.getFirst());
     var source = from.getFirst();
     var sources =
-        entry.shards().getOrDefault(source.value(), Map.of()).entrySet().stream()
-            .filter(replica -> replica.getValue().mayBeSource())
-            .map(replica -> new PeerId(replica.getKey()))
+        entry.holders(source, ReplicaState::mayBeSource)
             .sorted(Comparator.comparing((PeerId peer) -> !peer.equals(target)))
             .toList();
     if (sources.isEmpty()) {

@@ -132,7 +132,7 @@ final class ReshardingPlanner {
     }
     int ofKey =
         ReshardingRules.shards(entry, start.key()).stream()
-            .mapToInt(shard -> entry.shards().getOrDefault(shard.value(), Map.of()).size())
+            .mapToInt(shard -> entry.replicas(shard).size())
             .min()
             .orElse(0);
     return Math.max(ofCollection, ofKey);
@@ -147,10 +147,7 @@ final class ReshardingPlanner {
     if (asked != null) {
       return List.of(asked);
     }
-    return entry.shards().getOrDefault(removed.value(), Map.of()).entrySet().stream()
-        .filter(replica -> replica.getValue() == ReplicaState.ACTIVE)
-        .map(replica -> new PeerId(replica.getKey()))
-        .sorted(Comparator.comparingLong(PeerId::value))
+    return entry.holders(removed, state -> state == ReplicaState.ACTIVE)
         .limit(1)
         .toList();
   }

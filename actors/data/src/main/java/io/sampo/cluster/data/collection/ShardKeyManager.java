@@ -54,8 +54,7 @@ record ShardKeyManager(
       entry =
           catalog
               .state()
-              .resolve(collection)
-              .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(collection)));
+              .require(collection);
       command =
           CreateShardKeyCommandFactory.command(
               entry,

@@ -47,8 +47,7 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
   CollectionEntry resolve(String collection) {
     return catalog
         .state()
-        .resolve(collection)
-        .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(collection)));
+        .require(collection);
   }
 
   private static void checkRequest(CollectionEntry entry, ChangesApi.Request request) {

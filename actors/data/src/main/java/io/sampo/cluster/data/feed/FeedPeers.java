@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.feed;
 
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
@@ -193,9 +194,7 @@ public record FeedPeers(
 
   /** Returns the live peers with an in-sync replica, this one first. */
   private Stream<PeerId> candidates(CollectionEntry entry, ShardId shard) {
-    return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
-        .filter(replica -> replica.getValue().mayLeadWrites())
-        .map(replica -> new PeerId(replica.getKey()))
+    return entry.holders(shard, ReplicaState::mayLeadWrites)
         .filter(membership::isAlive)
         .sorted(Comparator.comparing(peer -> !peer.equals(self)));
   }

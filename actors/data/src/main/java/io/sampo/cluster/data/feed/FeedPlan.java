@@ -210,7 +210,7 @@ record FeedPlan(
 
   /** A shard that has lost its replicas is not empty, but unavailable. */
   private boolean isBeingFilled(ShardId shard) {
-    var states = entry.shards().getOrDefault(shard.value(), Map.of()).values();
+    var states = entry.replicas(shard).values();
     return states.stream().noneMatch(ReplicaState::mayLeadWrites)
         && !states.stream().allMatch(ReplicaState.DEAD::equals);
   }

@@ -93,7 +93,7 @@ final class LocalReplicaTransitionPlanner {
   }
 
   private static long active(CollectionEntry entry, ShardId shard) {
-    return entry.shards().getOrDefault(shard.value(), Map.of()).values().stream()
+    return entry.replicas(shard).values().stream()
         .filter(ReplicaState::isActive)
         .count();
   }

@@ -134,7 +134,7 @@ public final class ReplicaAssignmentPublisher {
             ? config.withOptimizers(OptimizersConfig.OFF)
             : config,
         state,
-        entry.shards().getOrDefault(shard.value(), Map.of()).size() == 1);
+        entry.replicas(shard).size() == 1);
   }
 
   /** Returns the replicas that are on the local disk but not assigned to this peer. */

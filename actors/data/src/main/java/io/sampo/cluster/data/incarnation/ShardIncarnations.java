@@ -115,7 +115,7 @@ public record ShardIncarnations(
                       .map(ReplicaContent::versionVector)
                       .reduce(VersionVector.NONE, VersionVector::with)
                       .size();
-              return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
+              return entry.replicas(shard).entrySet().stream()
                   .map(
                       one ->
                           describe(

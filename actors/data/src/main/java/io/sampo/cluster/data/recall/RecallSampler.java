@@ -211,8 +211,7 @@ public final class RecallSampler {
         dependencies
             .catalog()
             .get()
-            .resolve(nameOrAlias)
-            .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
+            .require(nameOrAlias);
     return reports().stream().filter(report -> report.collection().equals(entry.name())).toList();
   }
 

@@ -44,8 +44,7 @@ public final class RoutingTable {
     var state = catalog.state();
     var entry =
         state
-            .resolve(nameOrAlias)
-            .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
+            .require(nameOrAlias);
     var known = routes.get(entry.name());
     if (known != null && known.index() == state.index()) {
       return known.routes();

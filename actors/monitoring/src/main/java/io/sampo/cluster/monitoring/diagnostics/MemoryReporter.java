@@ -55,8 +55,7 @@ public final class MemoryReporter {
     var entry =
         catalog
             .state()
-            .resolve(nameOrAlias)
-            .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
+            .require(nameOrAlias);
     var request = new Request(entry.uuid());
     return local(request)
         .thenCompose(

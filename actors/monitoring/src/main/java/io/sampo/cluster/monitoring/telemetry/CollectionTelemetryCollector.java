@@ -99,7 +99,7 @@ public final class CollectionTelemetryCollector {
   }
 
   private Shard shard(CollectionEntry entry, ShardId id) {
-    Map<Long, ReplicaState> states = entry.shards().getOrDefault(id.value(), Map.of());
+    Map<Long, ReplicaState> states = entry.replicas(id);
     var remote = new ArrayList<Remote>();
     for (var peer : states.keySet().stream().sorted().map(PeerId::new).toList()) {
       if (!peer.equals(dependencies.self())) {

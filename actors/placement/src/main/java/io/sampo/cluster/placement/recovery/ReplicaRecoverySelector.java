@@ -52,10 +52,7 @@ final class ReplicaRecoverySelector {
    * count as equal.
    */
   static List<PeerId> inState(CollectionEntry entry, ShardId shard, ReplicaState wanted) {
-    return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
-        .filter(replica -> replica.getValue().isEquivalentTo(wanted))
-        .map(replica -> new PeerId(replica.getKey()))
-        .sorted(Comparator.comparingLong(PeerId::value))
+    return entry.holders(shard, state -> state.isEquivalentTo(wanted))
         .toList();
   }
 }

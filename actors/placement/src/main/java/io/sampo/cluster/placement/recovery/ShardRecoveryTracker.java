@@ -40,11 +40,7 @@ final class ShardRecoveryTracker {
 
   /** Returns the peers whose replica is neither active nor a listener. */
   static Set<PeerId> incomplete(CollectionEntry entry, ShardId shard) {
-    return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
-        .filter(
-            replica ->
-                !replica.getValue().isActive() && replica.getValue() != ReplicaState.LISTENER)
-        .map(replica -> new PeerId(replica.getKey()))
+    return entry.holders(shard, state -> !state.isActive() && state != ReplicaState.LISTENER)
         .collect(Collectors.toUnmodifiableSet());
   }
 

@@ -335,10 +335,7 @@ final class ReshardingStageRunner {
   }
 
   private List<PeerId> holders(ShardId shard, Predicate<ReplicaState> states) {
-    return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
-        .filter(replica -> states.test(replica.getValue()))
-        .map(replica -> new PeerId(replica.getKey()))
-        .sorted(Comparator.comparingLong(PeerId::value))
+    return entry.holders(shard, states)
         .toList();
   }
 

@@ -63,12 +63,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
 
   private Stream<PeerId> activePeers(ReplicaId shard) {
     return catalog.state().collection(shard.collection()).stream()
-        .flatMap(
-            entry ->
-                entry.shards().getOrDefault(shard.shard().value(), Map.of()).entrySet().stream())
-        .filter(replica -> replica.getValue().isActive())
-        .map(replica -> new PeerId(replica.getKey()))
-        .sorted(ReplicaSet.BY_ID);
+        .flatMap(entry -> entry.holders(shard.shard(), ReplicaState::isActive));
   }
 
   @Override
