@@ -154,8 +154,7 @@ public final class InferenceService implements InferenceApi {
                   queries.stream()
                       .map(
                           request ->
-                              PendingVectors.mapStages(
-                                  request, query -> bindReranker(query, context)))
+                              request.mapStages(stage -> bindReranker(stage.query(), context)))
                       .toList();
               var timeout = Objects.requireNonNullElse(options.timeout(), searchTimeout);
               return embedInStep(

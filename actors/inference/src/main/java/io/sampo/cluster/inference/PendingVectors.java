@@ -109,41 +109,8 @@ final class PendingVectors {
             given instanceof VectorInput.Raw(VectorValue.Pending(var input))
                 ? new VectorInput.Raw(embedding.apply(input))
                 : given;
-    return mapStages(request, query -> QueryInputs.map(query, change));
+    return request.mapStages(stage -> QueryInputs.map(stage.query(), change));
   }
 
-  /** Replaces the query of each stage. */
-  static QueryRequest mapStages(QueryRequest request, UnaryOperator<@Nullable Query> change) {
-    return new QueryRequest(
-        mapStages(request.prefetch(), change),
-        change.apply(request.query()),
-        request.using(),
-        request.filter(),
-        request.params(),
-        request.scoreThreshold(),
-        request.limit(),
-        request.offset(),
-        request.payload(),
-        request.vectors(),
-        request.lookupFrom(),
-        request.shardKey(),
-        request.withPrefetchScores());
-  }
 
-  private static List<Prefetch> mapStages(
-      List<Prefetch> prefetches, UnaryOperator<@Nullable Query> change) {
-    return prefetches.stream()
-        .map(
-            inner ->
-                new Prefetch(
-                    mapStages(inner.prefetch(), change),
-                    change.apply(inner.query()),
-                    inner.using(),
-                    inner.filter(),
-                    inner.params(),
-                    inner.scoreThreshold(),
-                    inner.limit(),
-                    inner.lookupFrom()))
-        .toList();
-  }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.points;
 
+import java.util.function.Function;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ScoredPoint;
@@ -74,6 +75,17 @@ public record QueryRequest(
         withPrefetchScores);
   }
 
+  /** Returns the outermost stage, so that one recursion can visit it and all prefetches. */
+  public Prefetch root() {
+    return new Prefetch(prefetch, query, using, filter, params, scoreThreshold, limit, lookupFrom);
+  }
+
+  /** Replaces the query of each stage. A stage's prefetches are visited before it. */
+  public QueryRequest mapStages(Function<Prefetch, @Nullable Query> change) {
+    var changed = root().mapStages(change);
+    return new QueryRequest(changed.prefetch(), changed.query(), using, filter, params, scoreThreshold, limit, offset, payload, vectors, lookupFrom, shardKey, withPrefetchScores);
+  }
+
   @Override
   public List<QueryRequest> queries() {
     return List.of(this);
@@ -111,7 +123,12 @@ public record QueryRequest(
       SearchParams params,
       @Nullable Float scoreThreshold,
       int limit,
-      @Nullable LookupLocation lookupFrom) {}
+      @Nullable LookupLocation lookupFrom) {
+    private Prefetch mapStages(Function<Prefetch, @Nullable Query> change) {
+      var inner = prefetch.stream().map(stage -> stage.mapStages(change)).toList();
+      return new Prefetch(inner, change.apply(this), using, filter, params, scoreThreshold, limit, lookupFrom);
+    }
+  }
 
   /** The collection in which point ids used as query inputs are resolved to vectors. */
   public record LookupLocation(

@@ -63,36 +63,11 @@ public final class PointIdToVectorRewriter {
   }
 
   private static QueryRequest changed(QueryRequest request, InputMapper change) {
-    return new QueryRequest(
-        prefetches(request.prefetch(), change),
-        changed(request.query(), place(request.lookupFrom(), request.using()), change),
-        request.using(),
-        request.filter(),
-        request.params(),
-        request.scoreThreshold(),
-        request.limit(),
-        request.offset(),
-        request.payload(),
-        request.vectors(),
-        request.lookupFrom(),
-        request.shardKey(),
-        request.withPrefetchScores());
-  }
-
-  private static List<Prefetch> prefetches(List<Prefetch> prefetches, InputMapper change) {
-    return prefetches.stream()
-        .map(
-            inner ->
-                new Prefetch(
-                    prefetches(inner.prefetch(), change),
-                    changed(inner.query(), place(inner.lookupFrom(), inner.using()), change),
-                    inner.using(),
-                    inner.filter(),
-                    inner.params(),
-                    inner.scoreThreshold(),
-                    inner.limit(),
-                    inner.lookupFrom()))
-        .toList();
+    return request.mapStages(
+        stage -> {
+          var place = place(stage.lookupFrom(), stage.using());
+          return QueryInputs.map(stage.query(), input -> change.apply(place, input));
+        });
   }
 
   private static LookupTarget place(@Nullable LookupLocation lookup, String using) {
@@ -100,8 +75,4 @@ public final class PointIdToVectorRewriter {
     return new LookupTarget(lookup, vector == null ? using : vector);
   }
 
-  private static @Nullable Query changed(
-      @Nullable Query query, LookupTarget place, InputMapper change) {
-    return QueryInputs.map(query, input -> change.apply(place, input));
-  }
 }

@@ -35,7 +35,7 @@ public final class QueryCost {
 
   public static QueryCost of(QueryRequest query) {
     var cost = new QueryCost();
-    cost.add(StrictMode.root(query), 0);
+    cost.add(query.root(), 0);
     return cost;
   }
 

@@ -156,25 +156,10 @@ public final class StrictMode {
   }
 
   private void check(QueryRequest query, long limit) {
-    check(root(query), limit);
+    check(query.root(), limit);
     filters.checkTenant(query.filter());
   }
 
-  /**
-   * Wraps the top-level query as a prefetch, so that the same recursive check handles the query and
-   * its nested prefetches.
-   */
-  static Prefetch root(QueryRequest query) {
-    return new Prefetch(
-        query.prefetch(),
-        query.query(),
-        query.using(),
-        query.filter(),
-        query.params(),
-        query.scoreThreshold(),
-        query.limit(),
-        query.lookupFrom());
-  }
 
   private void check(Prefetch stage, long limit) {
     atMost(limits.maxQueryLimit(), limit, "limit");
