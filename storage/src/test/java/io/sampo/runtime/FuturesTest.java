@@ -28,6 +28,26 @@ class FuturesTest {
         .hasRootCause(failure);
   }
 
+  @Test
+  void resultsKeepTheOrderOfTheStages() {
+    var first = new CompletableFuture<Integer>();
+    var results = Futures.results(List.of(first, CompletableFuture.completedStage(2)));
+    first.complete(1);
+
+    assertThat(results).isCompletedWithValue(List.of(1, 2));
+  }
+
+  @Test
+  void allWaitsForEveryStageBeforeItFails() {
+    var failure = new IOException();
+    var slow = new CompletableFuture<Integer>();
+    var all = Futures.all(List.of(CompletableFuture.<Integer>failedStage(failure), slow));
+    assertThat(all).isNotDone();
+
+    slow.complete(1);
+    assertThat(all.exceptionNow()).isSameAs(failure);
+  }
+
   private static int await(Future<Integer> task) throws Exception {
     return Futures.await(task, IOException.class, TimeoutException.class);
   }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.inference;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
@@ -100,8 +101,8 @@ final class Embedder {
       var runs =
           missing.entrySet().stream()
               .map(own -> run(own.getKey(), own.getValue()))
-              .toArray(CompletableFuture<?>[]::new);
-      return CompletableFuture.allOf(runs)
+              .toList();
+      return Futures.all(runs)
           .thenRun(
               () -> {
                 if (use == Use.POINT) {

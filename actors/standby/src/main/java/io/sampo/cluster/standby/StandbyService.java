@@ -185,7 +185,7 @@ public final class StandbyService implements StandbyApi {
         () -> {
           var link = checkNotSwitching(requireLink(site.link()));
           var remote = remote(link.remote());
-          var entry = entry(collection);
+          var entry = site.state().require(collection);
           new RoleAssigner(site, remote, link, remote.call(new SourceRequest.ListCollections(-1)))
               .overwrite(entry);
           site.awaitPropagation();
@@ -280,7 +280,7 @@ public final class StandbyService implements StandbyApi {
     return run(
         () -> {
           var remote = remote(requireLink(site.link()).remote());
-          var entry = entry(collection);
+          var entry = site.state().require(collection);
           var role =
               StandbyRules.role(site.state(), entry.uuid())
                   .orElseThrow(
@@ -353,10 +353,6 @@ public final class StandbyService implements StandbyApi {
     return remote;
   }
 
-  private CollectionEntry entry(String collection) {
-    return site.state()
-        .require(collection);
-  }
 
   private static StandbyLink requireLink(Optional<StandbyLink> link) {
     return link.orElseThrow(() -> StandbyErrors.rejected("This cluster is not a standby"));

@@ -1,5 +1,6 @@
 package io.sampo.cluster.wire;
 
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -80,9 +81,8 @@ final class LocalPeerClient implements PeerClient {
     var pending =
         asked.stream()
             .map(peer -> ask.apply(peer).thenAccept(response -> byPeer.put(peer, response)))
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(pending)
+            .toList();
+    return Futures.all(pending)
         .handleAsync(
             (_, _) ->
                 new Responses<>(

@@ -300,7 +300,7 @@ record BackupCreator(
     return named.isEmpty()
         ? state.collections().values()
         : named.stream()
-            .map(name -> SnapshotCollectionResolver.entry(state, name))
+            .map(name -> state.require(name))
             .distinct()
             .toList();
   }

@@ -37,7 +37,7 @@ public record CatalogRestoresApi(
 
   @Override
   public Status get(String collection, Rights rights) {
-    var entry = SnapshotCollectionResolver.entry(catalog.state(), collection);
+    var entry = catalog.state().require(collection);
     if (entry.restore() == null) {
       throw new RejectedException(
           new Rejection.NotFound("Collection `" + collection + "` has not been restored"));

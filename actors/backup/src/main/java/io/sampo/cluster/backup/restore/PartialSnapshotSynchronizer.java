@@ -66,7 +66,7 @@ public final class PartialSnapshotSynchronizer {
    * closed.
    */
   public PinnedReplicaFiles own(SnapshotScope.OfShard shard) {
-    var entry = SnapshotCollectionResolver.entry(catalog.state(), shard.collection());
+    var entry = catalog.state().require(shard.collection());
     SnapshotCollectionResolver.require(entry, shard.shard());
     return holds.own(entry, shard.shard());
   }
@@ -80,7 +80,7 @@ public final class PartialSnapshotSynchronizer {
   private ShardManifest manifest(SnapshotScope.OfShard shard, PinnedReplicaFiles held) {
     return SnapshotCreator.manifest(
         ShardSnapshotFileEntry.of(held.manifest()),
-        SnapshotCollectionResolver.entry(catalog.state(), shard.collection()));
+        catalog.state().require(shard.collection()));
   }
 
   /** Synchronizes a shard from {@code server} and returns false if it was already up to date. */

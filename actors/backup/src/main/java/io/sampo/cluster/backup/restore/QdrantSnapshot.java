@@ -115,7 +115,7 @@ record QdrantSnapshot(QdrantStorageReader data, QdrantJson json, Reservation mem
    */
   private static Content asShardOf(
       CatalogState state, SnapshotScope.OfShard target, Content shard) {
-    var entry = SnapshotCollectionResolver.entry(state, target.collection());
+    var entry = state.require(target.collection());
     if (!VectorStorageFormat.of(entry.config().params())
         .equals(VectorStorageFormat.of(shard.config().params()))) {
       throw RestorePlan.incompatible("its vectors differ");

@@ -66,7 +66,7 @@ public record RestorePlan(String collection, Content content, int place, List<In
             case SnapshotScope.OfCollection(var name) -> whole(name, content, place, state);
             case SnapshotScope.OfNode() -> whole(content.name(), content, place, state);
             case SnapshotScope.OfShard(var name, var shard) ->
-                one(SnapshotCollectionResolver.entry(state, name), shard, content, place);
+                one(state.require(name), shard, content, place);
           });
     }
     var targets = new HashSet<String>();

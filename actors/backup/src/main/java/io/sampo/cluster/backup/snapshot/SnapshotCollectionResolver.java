@@ -12,10 +12,6 @@ import io.sampo.storage.model.ShardId;
 public final class SnapshotCollectionResolver {
   private SnapshotCollectionResolver() {}
 
-  public static CollectionEntry entry(CatalogState state, String nameOrAlias) {
-    return state
-        .require(nameOrAlias);
-  }
 
   /** Rejects the request if the collection is being resharded. */
   public static void requireNotResharding(CollectionEntry entry) {
@@ -34,9 +30,9 @@ public final class SnapshotCollectionResolver {
   public static SnapshotScope known(CatalogState state, SnapshotScope scope) {
     return switch (scope) {
       case SnapshotScope.OfCollection(var name) ->
-          new SnapshotScope.OfCollection(entry(state, name).name());
+          new SnapshotScope.OfCollection(state.require(name).name());
       case SnapshotScope.OfShard(var name, var shard) -> {
-        var entry = entry(state, name);
+        var entry = state.require(name);
         require(entry, shard);
         yield new SnapshotScope.OfShard(entry.name(), shard);
       }

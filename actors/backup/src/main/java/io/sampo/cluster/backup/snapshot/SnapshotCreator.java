@@ -193,9 +193,9 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
   private List<Part> parts(SnapshotScope scope, CatalogState state) {
     return switch (scope) {
       case SnapshotScope.OfCollection(var name) ->
-          List.of(part(SnapshotCollectionResolver.entry(state, name)));
+          List.of(part(state.require(name)));
       case SnapshotScope.OfShard(var name, var shard) -> {
-        var entry = SnapshotCollectionResolver.entry(state, name);
+        var entry = state.require(name);
         if (!ReadableShards.of(entry).contains(shard)) {
           throw new RejectedException(
               new Rejection.BadInput(

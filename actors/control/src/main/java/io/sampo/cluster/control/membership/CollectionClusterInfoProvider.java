@@ -41,7 +41,7 @@ public record CollectionClusterInfoProvider(
 
   /** Returns the cluster info of a collection or alias, or fails with a not-found error. */
   public CompletionStage<CollectionClusterInfo> of(String nameOrAlias) {
-    return CompletableFuture.supplyAsync(() -> of(entry(nameOrAlias)), management);
+    return CompletableFuture.supplyAsync(() -> of(catalog.state().require(nameOrAlias)), management);
   }
 
   private CollectionClusterInfo of(CollectionEntry entry) {
@@ -80,7 +80,7 @@ public record CollectionClusterInfoProvider(
 
   /** Returns a hash of the points of each local shard; fails if the collection does not exist. */
   public CompletionStage<Map<Integer, Digest>> digests(String nameOrAlias) {
-    return CompletableFuture.supplyAsync(() -> digests(entry(nameOrAlias)), reads);
+    return CompletableFuture.supplyAsync(() -> digests(catalog.state().require(nameOrAlias)), reads);
   }
 
   private Map<Integer, Digest> digests(CollectionEntry entry) {
@@ -103,11 +103,6 @@ public record CollectionClusterInfoProvider(
     return digests;
   }
 
-  private CollectionEntry entry(String nameOrAlias) {
-    return catalog
-        .state()
-        .require(nameOrAlias);
-  }
 
   private long points(CollectionEntry entry, ShardId shard) {
     return replicas

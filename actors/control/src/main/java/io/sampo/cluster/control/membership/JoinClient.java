@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.membership;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
@@ -165,9 +166,8 @@ public final class JoinClient {
                             removed.complete(false);
                           }
                         }))
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(asked).whenComplete((_, _) -> removed.complete(false));
+            .toList();
+    Futures.all(asked).whenComplete((_, _) -> removed.complete(false));
     return removed.join();
   }
 

@@ -185,10 +185,9 @@ public record FeedPeers(
         voters.stream()
             .filter(membership::isAlive)
             .map(peer -> of(peer).heads(collection, index, List.of()).thenAccept(count))
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture[]::new);
+            .toList();
     var _ =
-        CompletableFuture.allOf(requests).handle((_, _) -> majority.complete(OptionalLong.empty()));
+        Futures.all(requests).handle((_, _) -> majority.complete(OptionalLong.empty()));
     return majority.join();
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.write;
 
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.PeerId;
@@ -61,8 +62,8 @@ final class WriteVisibilityPoller {
         readers.get().stream()
             .filter(peer -> !done.contains(peer))
             .map(this::ask)
-            .toArray(CompletableFuture[]::new);
-    var _ = CompletableFuture.allOf(asked).whenComplete((_, _) -> next(round));
+            .toList();
+    var _ = Futures.all(asked).whenComplete((_, _) -> next(round));
   }
 
   private CompletableFuture<Void> ask(PeerId peer) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.monitoring.overview;
 
+import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ClusterStatus;
@@ -151,10 +152,9 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
             .filter(entry -> !entry.transfers().isEmpty())
             .map(entry -> dependencies.cluster().collection(entry.name()))
             .map(info -> info.thenAccept(found -> progress.putAll(found.progress())))
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture[]::new);
+            .toList();
     // A collection that was deleted meanwhile must not fail the overview.
-    return CompletableFuture.allOf(pending).handle((_, _) -> progress);
+    return Futures.all(pending).handle((_, _) -> progress);
   }
 
   private Survey assemble(

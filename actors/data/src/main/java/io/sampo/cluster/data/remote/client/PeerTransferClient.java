@@ -169,10 +169,9 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
             .map(
                 peer ->
                     ask(peer, transfer, new ReplicationRequest.AwaitCatalog(index))
-                        .exceptionallyCompose(_ -> markDead(transfer, peer))
-                        .toCompletableFuture())
-            .toArray(CompletableFuture[]::new);
-    return CompletableFuture.allOf(all);
+                        .exceptionallyCompose(_ -> markDead(transfer, peer)))
+            .toList();
+    return Futures.all(all);
   }
 
   /**
