@@ -1,5 +1,6 @@
 package io.sampo.node;
 
+import io.sampo.storage.hash.Sha256;
 import static io.sampo.node.QdrantFixtures.JSON;
 import static io.sampo.node.QdrantFixtures.assertSamePoints;
 import static io.sampo.node.QdrantFixtures.bytes;
@@ -12,7 +13,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
-import io.sampo.storage.snapshot.Sha256;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.sampo.storage.snapshot;
 
+import io.sampo.storage.hash.Sha256;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;

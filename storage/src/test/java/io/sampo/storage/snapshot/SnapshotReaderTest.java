@@ -1,5 +1,6 @@
 package io.sampo.storage.snapshot;
 
+import io.sampo.storage.hash.Sha256;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
+import io.sampo.storage.hash.Sha256;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
@@ -19,7 +20,6 @@ import io.sampo.storage.qdrant.QdrantStorageReader;
 import io.sampo.storage.qdrant.segment.VectorStorageFormat;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.snapshot.BadSnapshotException;
-import io.sampo.storage.snapshot.Sha256;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
+import io.sampo.storage.hash.Sha256;
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.JsonMemoryEstimator;
@@ -10,7 +11,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.snapshot.BadSnapshotException;
-import io.sampo.storage.snapshot.Sha256;
 import io.sampo.storage.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.io.InputStream;
