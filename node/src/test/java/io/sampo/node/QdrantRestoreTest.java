@@ -105,7 +105,7 @@ class QdrantRestoreTest {
         .contains("checksum mismatch");
     assertThat(points("old")).hasSize(1);
 
-    var checksum = Sha256.of(Files.write(folder.resolve("copy"), archive));
+    var checksum = Sha256.of(archive);
     assertThat(recover("old", archive, ", 'checksum': '" + checksum + "'")).isEqualTo("ok");
     assertEquals("old", "plain");
   }

@@ -1,7 +1,6 @@
 package io.sampo.storage.hash;
 
-import io.sampo.storage.io.ImmutableFileOperations;
-import io.sampo.storage.io.StorageException;
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -10,7 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256 checksums in lowercase hexadecimal, as snapshots use them. */
+/** SHA-256 hashes. As text they are lowercase hexadecimal, as {@code sha256sum} prints them. */
 public final class Sha256 {
   private static final int CHUNK = 1 << 20;
 
@@ -22,6 +21,11 @@ public final class Sha256 {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JDK has SHA-256", e);
     }
+  }
+
+  /** Hashes the text's UTF-8 encoding. */
+  public static byte[] hash(String text) {
+    return digest().digest(text.getBytes(StandardCharsets.UTF_8));
   }
 
   public static String hex(MessageDigest digest) {
@@ -36,13 +40,6 @@ public final class Sha256 {
     return HexFormat.of().formatHex(digest().digest(content));
   }
 
-  public static String of(Path file) {
-    try (var in = hashing(ImmutableFileOperations.read(file))) {
-      return rest(in);
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
-  }
 
   /** Returns a stream that hashes the bytes read through it. */
   public static DigestInputStream hashing(InputStream in) {

@@ -1,5 +1,6 @@
 package io.sampo.storage.io;
 
+import io.sampo.storage.hash.Sha256;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -49,16 +50,9 @@ public final class PortableFileNames {
         .limit(MAX_HINT_CHARS)
         .map(c -> c < 0x80 && (Character.isLetterOrDigit(c) || c == '-') ? c : '_')
         .forEach(c -> hint.append(Character.toLowerCase((char) c)));
-    return hint + "~" + HexFormat.of().formatHex(sha256(name), 0, 16);
+    return hint + "~" + HexFormat.of().formatHex(Sha256.hash(name), 0, 16);
   }
 
-  private static byte[] sha256(String name) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
-  }
 
   /** Returns true if the name looks like a hashed result of {@link #portable}. */
   public static boolean isHashed(String fileName) {

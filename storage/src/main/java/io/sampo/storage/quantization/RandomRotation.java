@@ -1,5 +1,6 @@
 package io.sampo.storage.quantization;
 
+import io.sampo.storage.hash.SplitMix64;
 import java.util.Arrays;
 
 /**
@@ -39,10 +40,10 @@ public final class RandomRotation {
       sign[round] = new float[size];
       for (int i = 0; i < size; i++) {
         state = next(state);
-        var other = (int) Long.remainderUnsigned(mixed(state), i + 1);
+        var other = (int) Long.remainderUnsigned(SplitMix64.mix(state), i + 1);
         from[round][i] = from[round][other];
         from[round][other] = i;
-        sign[round][i] = mixed(~state) < 0 ? -scale : scale;
+        sign[round][i] = SplitMix64.mix(~state) < 0 ? -scale : scale;
       }
     }
   }
@@ -60,11 +61,6 @@ public final class RandomRotation {
     return state + 0x9E3779B97F4A7C15L;
   }
 
-  private static long mixed(long state) {
-    var bits = (state ^ (state >>> 30)) * 0xBF58476D1CE4E5B9L;
-    bits = (bits ^ (bits >>> 27)) * 0x94D049BB133111EBL;
-    return bits ^ (bits >>> 31);
-  }
 
   /** Returns the padded dimension after rotation. */
   public int size() {

@@ -1,5 +1,6 @@
 package io.sampo.storage.shard;
 
+import io.sampo.storage.hash.SplitMix64;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ScoredPoint;
 
@@ -35,11 +36,8 @@ public final class RandomSampleOrder {
     return ((place ^ Long.MIN_VALUE) >>> 11) * 0x1p-53;
   }
 
-  /** Mixes 64 bits with full avalanche (SplitMix64, variant 13 of Stafford's mixers). */
+  /** Returns the output of SplitMix64 that follows the given state. */
   private static long mixed(long value) {
-    long mixed = (value + 0x9E3779B97F4A7C15L);
-    mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;
-    mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-    return mixed ^ (mixed >>> 31);
+    return SplitMix64.mix(value + 0x9E3779B97F4A7C15L);
   }
 }

@@ -76,7 +76,7 @@ class SnapshotReaderTest {
   void saysTheChecksumOfTheFile() {
     var written = write("a", "b");
 
-    assertThat(written.sha256()).isEqualTo(Sha256.of(file)).hasSize(64);
+    assertThat(written.sha256()).isEqualTo(Sha256.of(Files.readAllBytes(file))).hasSize(64);
     assertThat(written.sizeBytes()).isEqualTo(file.toFile().length());
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.access;
 
+import io.sampo.storage.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -45,8 +46,8 @@ public final class ApiKeyAuthenticator {
   public static ApiKeyAuthenticator of(
       Collection<String> full, Optional<String> readOnly, boolean tokens) {
     var all = new ArrayList<Known>();
-    full.forEach(key -> all.add(new Known(digest(key), Rights.ALL)));
-    readOnly.ifPresent(key -> all.add(new Known(digest(key), Rights.READ)));
+    full.forEach(key -> all.add(new Known(Sha256.hash(key), Rights.ALL)));
+    readOnly.ifPresent(key -> all.add(new Known(Sha256.hash(key), Rights.READ)));
     return all.isEmpty()
         ? NONE
         : new ApiKeyAuthenticator(all, tokens ? new JwtAuthenticator(full) : null);
@@ -98,7 +99,7 @@ public final class ApiKeyAuthenticator {
   }
 
   private @Nullable Rights rights(String key) {
-    var digest = digest(key);
+    var digest = Sha256.hash(key);
     Rights rights = null;
     for (var known : all) {
       if (MessageDigest.isEqual(known.digest, digest) && !Rights.ALL.equals(rights)) {
@@ -114,11 +115,4 @@ public final class ApiKeyAuthenticator {
     return all.size() + " keys";
   }
 
-  private static byte[] digest(String key) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has it", e);
-    }
-  }
 }

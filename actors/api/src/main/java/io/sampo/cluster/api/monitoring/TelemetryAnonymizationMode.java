@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.monitoring;
 
+import io.sampo.storage.hash.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -24,13 +25,7 @@ public enum TelemetryAnonymizationMode {
   FULL {
     @Override
     public String name(String name) {
-      try {
-        var hash =
-            MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-        return Long.toUnsignedString(ByteBuffer.wrap(hash).getLong());
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("every JVM has it", e);
-      }
+      return Long.toUnsignedString(ByteBuffer.wrap(Sha256.hash(name)).getLong());
     }
 
     @Override

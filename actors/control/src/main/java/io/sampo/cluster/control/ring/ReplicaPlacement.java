@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.ring;
 
+import io.sampo.storage.hash.SplitMix64;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class ReplicaPlacement {
       int shards, int replicas, List<PeerId> peers, Function<PeerId, String> zone, long seed) {
     var order = new ArrayList<>(peers);
     order.sort(
-        Comparator.<PeerId>comparingLong(peer -> mix(peer.value() ^ seed))
+        Comparator.<PeerId>comparingLong(peer -> SplitMix64.mix(peer.value() ^ seed))
             .thenComparingLong(PeerId::value));
     var placement = new LinkedHashMap<ShardId, List<PeerId>>();
 
@@ -60,10 +61,4 @@ public final class ReplicaPlacement {
     return placement;
   }
 
-  /** Scrambles the bits of a value with the SplitMix64 finalizer (Steele, Lea, Flood 2014). */
-  private static long mix(long value) {
-    long z = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-    return z ^ (z >>> 31);
-  }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.write;
 
+import io.sampo.storage.hash.Sha256;
 import io.sampo.shard.model.RequestId;
 import io.sampo.storage.model.UpdateRequest;
 import java.nio.ByteBuffer;
@@ -42,15 +43,8 @@ final class RequestIds {
   }
 
   private static RequestId of(String key, long fingerprint) {
-    var hash = ByteBuffer.wrap(sha256(key.getBytes(StandardCharsets.UTF_8)));
+    var hash = ByteBuffer.wrap(Sha256.hash(key));
     return new RequestId(hash.getLong(), hash.getLong(), 0, fingerprint);
   }
 
-  private static byte[] sha256(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
-  }
 }

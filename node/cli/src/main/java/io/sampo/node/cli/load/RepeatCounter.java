@@ -1,5 +1,6 @@
 package io.sampo.node.cli.load;
 
+import io.sampo.storage.hash.SplitMix64;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.cli.rows.DataException;
 import io.sampo.storage.model.PointId;
@@ -48,9 +49,9 @@ final class RepeatCounter implements AutoCloseable {
     long hash = hash(id);
     if (!shardKey.isNull()) {
       var key = shardKey.asText();
-      hash = mix(hash) + (shardKey.isTextual() ? 1 : 0);
+      hash = SplitMix64.mix(hash) + (shardKey.isTextual() ? 1 : 0);
       for (int i = 0; i < key.length(); i++) {
-        hash = mix(hash) + key.charAt(i);
+        hash = SplitMix64.mix(hash) + key.charAt(i);
       }
     }
     if (size == runIds) {
@@ -64,16 +65,10 @@ final class RepeatCounter implements AutoCloseable {
   static long hash(PointId id) {
     return switch (id) {
       case PointId.Num(var number) -> number;
-      case PointId.Uuid(var high, var low) -> mix(mix(high + 1) ^ low);
+      case PointId.Uuid(var high, var low) -> SplitMix64.mix(SplitMix64.mix(high + 1) ^ low);
     };
   }
 
-  /** The finalizer of SplitMix64. */
-  static long mix(long value) {
-    long bits = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
-    bits = (bits ^ (bits >>> 27)) * 0x94d049bb133111ebL;
-    return bits ^ (bits >>> 31);
-  }
 
   private void spill() {
     try {

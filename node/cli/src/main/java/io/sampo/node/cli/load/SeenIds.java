@@ -1,5 +1,6 @@
 package io.sampo.node.cli.load;
 
+import io.sampo.storage.hash.SplitMix64;
 import io.sampo.storage.model.PointId;
 import java.util.concurrent.atomic.AtomicLongArray;
 
@@ -19,7 +20,7 @@ final class SeenIds {
 
   /** Adds an id, and returns false only if it is certainly new. */
   boolean add(PointId id) {
-    long hash = RepeatCounter.mix(RepeatCounter.hash(id) + 1);
+    long hash = SplitMix64.mix(RepeatCounter.hash(id) + 1);
     // A shift uses the lowest six bits of its distance.
     long bits = (1L << hash) | (1L << (hash >>> 6)) | (1L << (hash >>> 12)) | (1L << (hash >>> 18));
     int word = (int) ((hash >>> 32) % words.length());
