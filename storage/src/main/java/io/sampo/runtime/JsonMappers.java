@@ -1,5 +1,7 @@
 package io.sampo.runtime;
 
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -37,6 +39,15 @@ public final class JsonMappers {
             new SimpleModule("instants")
                 .addSerializer(Instant.class, ToStringSerializer.instance)
                 .addDeserializer(Instant.class, new InstantDeserializer()));
+  }
+
+  /** Encodes a value whose type the writer supports, so that a failure is a bug. */
+  public static byte[] bytes(ObjectWriter writer, Object value) {
+    try {
+      return writer.writeValueAsBytes(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("cannot encode " + value.getClass(), e);
+    }
   }
 
   private static final class Peers {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -132,11 +133,7 @@ record BackupDescriptor(
   }
 
   byte[] toBytes() {
-    try {
-      return JSON.writeValueAsBytes(this);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a backup that has no JSON form: " + this, e);
-    }
+    return JsonMappers.bytes(JSON.writer(), this);
   }
 
   static BackupDescriptor read(byte[] bytes) throws BadSnapshotException {

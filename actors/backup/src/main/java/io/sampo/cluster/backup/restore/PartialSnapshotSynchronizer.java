@@ -109,10 +109,6 @@ public final class PartialSnapshotSynchronizer {
   }
 
   private static byte[] json(ShardManifest manifest) {
-    try {
-      return JsonMappers.PLAIN.writeValueAsBytes(manifest);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("keys are plain text", e);
-    }
+    return JsonMappers.bytes(JsonMappers.PLAIN.writer(), manifest);
   }
 }

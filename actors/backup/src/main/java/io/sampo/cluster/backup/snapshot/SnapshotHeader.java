@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.snapshot;
 
+import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -132,11 +133,7 @@ public record SnapshotHeader(
   }
 
   byte[] toBytes() {
-    try {
-      return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(this);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a snapshot that has no JSON form: " + this, e);
-    }
+    return JsonMappers.bytes(JSON.writerWithDefaultPrettyPrinter(), this);
   }
 
   public static SnapshotHeader read(byte[] bytes) throws BadSnapshotException {

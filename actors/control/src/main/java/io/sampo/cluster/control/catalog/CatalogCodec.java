@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -190,11 +191,7 @@ public final class CatalogCodec {
    * kind} field that names the subtype.
    */
   public static byte[] write(Object value, Class<?> as) {
-    try {
-      return JSON.writerFor(as).writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("metadata that have no JSON form: " + value, e);
-    }
+    return JsonMappers.bytes(JSON.writerFor(as), value);
   }
 
   /**

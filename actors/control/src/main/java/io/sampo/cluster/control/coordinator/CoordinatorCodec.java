@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.coordinator;
 
+import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -58,11 +59,7 @@ final class CoordinatorCodec {
   }
 
   static byte[] json(Object value) {
-    try {
-      return JSON.writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("no form of " + value, e);
-    }
+    return JsonMappers.bytes(JSON.writer(), value);
   }
 
   static <T> T read(byte[] bytes, Class<T> as) {

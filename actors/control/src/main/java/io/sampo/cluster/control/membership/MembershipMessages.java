@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.membership;
 
+import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -126,11 +127,7 @@ public final class MembershipMessages {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable VersionVectorSummary history) {}
 
   static byte[] write(Object form) {
-    try {
-      return JSON.writeValueAsBytes(form);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("no form of " + form, e);
-    }
+    return JsonMappers.bytes(JSON.writer(), form);
   }
 
   static <T> T read(byte[] bytes, Class<T> as) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.metadata;
 
+import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -84,11 +85,7 @@ public final class RaftLogEntryCodec {
   }
 
   static byte[] bytes(Object value, Class<?> as) {
-    try {
-      return JSON.writerFor(as).writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("it has no JSON form: " + value, e);
-    }
+    return JsonMappers.bytes(JSON.writerFor(as), value);
   }
 
   static <T> T read(byte[] bytes, Class<T> as) {

@@ -253,10 +253,6 @@ public final class CollectionInfoFileWriter {
   }
 
   private static byte[] bytes(Object value) {
-    try {
-      return JsonMappers.PLAIN.writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a copy that has no JSON form: " + value, e);
-    }
+    return JsonMappers.bytes(JsonMappers.PLAIN.writer(), value);
   }
 }

@@ -72,11 +72,9 @@ public final class RaftStateFileWriter {
   private void write() {
     waiting.set(false);
     try {
-      disk.replaceWithoutSync(file, JsonMappers.PLAIN.writeValueAsBytes(content()));
+      disk.replaceWithoutSync(file, JsonMappers.bytes(JsonMappers.PLAIN.writer(), content()));
     } catch (StorageException e) {
       LOG.warn("Cannot write {}: {}", file, e.failure().describe());
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("the state of consensus has no JSON form", e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.standby.remote;
 
+import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -28,11 +29,7 @@ public final class SourceCodec {
   private SourceCodec() {}
 
   public static byte[] write(Object message) {
-    try {
-      return JSON.writeValueAsBytes(message);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot encode " + message.getClass(), e);
-    }
+    return JsonMappers.bytes(JSON.writer(), message);
   }
 
   /** Decodes a request, or rejects it. */

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
+import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -117,11 +118,7 @@ public final class ShardCodec {
   }
 
   static byte[] writeCbor(Object value, Class<?> as) {
-    try {
-      return CBOR.writerFor(as).writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot encode " + value.getClass(), e);
-    }
+    return JsonMappers.bytes(CBOR.writerFor(as), value);
   }
 
   static <T> T readCbor(byte[] bytes, Class<T> as) {
