@@ -6,4 +6,11 @@ public sealed interface OrderValue {
   record Int(long value) implements OrderValue {}
 
   record Real(double value) implements OrderValue {}
+
+  default double asDouble() {
+    return switch (this) {
+      case Int(var number) -> (double) number;
+      case Real(var number) -> number;
+    };
+  }
 }

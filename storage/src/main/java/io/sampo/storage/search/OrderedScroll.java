@@ -67,15 +67,9 @@ final class OrderedScroll {
   private static int compare(OrderValue a, OrderValue b) {
     return a instanceof OrderValue.Int(var one) && b instanceof OrderValue.Int(var other)
         ? Long.compare(one, other)
-        : Double.compare(real(a), real(b));
+        : Double.compare(a.asDouble(), b.asDouble());
   }
 
-  private static double real(OrderValue value) {
-    return switch (value) {
-      case OrderValue.Int(var number) -> (double) number;
-      case OrderValue.Real(var number) -> number;
-    };
-  }
 
   /** Returns the first {@code limit} points. Ties are ordered by id, in the scroll's direction. */
   List<PointRecord> read(PointReader reader) {

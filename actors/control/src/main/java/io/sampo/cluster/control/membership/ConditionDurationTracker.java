@@ -31,4 +31,10 @@ public final class ConditionDurationTracker<K> {
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
+
+  /** Returns true if the condition has held for the key for longer than the given time. */
+  public boolean exceeds(K key, Duration time) {
+    var since = nanos.get(key);
+    return since != null && nanoTime.getAsLong() - since > time.toNanos();
+  }
 }

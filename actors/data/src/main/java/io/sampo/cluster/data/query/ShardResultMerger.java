@@ -143,15 +143,9 @@ public final class ShardResultMerger {
     if (a instanceof OrderValue.Int(var left) && b instanceof OrderValue.Int(var right)) {
       return Long.compare(left, right);
     }
-    return Double.compare(real(a), real(b));
+    return Double.compare(a.asDouble(), b.asDouble());
   }
 
-  private static double real(OrderValue value) {
-    return switch (value) {
-      case OrderValue.Int(var number) -> number;
-      case OrderValue.Real(var number) -> number;
-    };
-  }
 
   private static <T> List<T> distinct(
       List<List<T>> lists, Comparator<T> order, Function<T, PointAddress> address, int limit) {

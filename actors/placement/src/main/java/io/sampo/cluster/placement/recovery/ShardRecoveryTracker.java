@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.recovery;
 
+import io.sampo.cluster.control.membership.ConditionDurationTracker;
 import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
@@ -23,7 +24,12 @@ final class ShardRecoveryTracker {
   private final ShardId shard;
   private final Function<PeerId, Optional<Duration>> silence;
   private final RecoveryBackoff pauses;
-  private final DeadReplicaTracker dead;
+
+  /**
+   * Recovery starts only after a heartbeat that is newer than the replica's death, because a
+   * crashed peer still counts as alive for a short time.
+   */
+  private final ConditionDurationTracker<PeerId> dead;
 
   /**
    * Creates the state for a shard.
@@ -35,7 +41,7 @@ final class ShardRecoveryTracker {
     this.shard = shard;
     this.silence = silence;
     this.pauses = new RecoveryBackoff(nanoTime);
-    this.dead = new DeadReplicaTracker(nanoTime);
+    this.dead = new ConditionDurationTracker<>(nanoTime);
   }
 
   /** Returns the peers whose replica is neither active nor a listener. */
@@ -59,7 +65,7 @@ final class ShardRecoveryTracker {
 
   private boolean mayBegin(PeerId to) {
     return pauses.isOver(to)
-        && silence.apply(to).filter(since -> dead.hasHeartbeatSinceDead(to, since)).isPresent();
+        && silence.apply(to).filter(since -> dead.exceeds(to, since)).isPresent();
   }
 
   /** Records that the coordinator has started the recovery. */
