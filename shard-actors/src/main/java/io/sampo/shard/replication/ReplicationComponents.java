@@ -24,7 +24,6 @@ public record ReplicationComponents(
    * @param executor may block on other peers
    */
   public record Dependencies(
-      PeerId self,
       ReplicaMetadataView agreed,
       ReplicaDeactivator.DeadProposer declaring,
       LeaderElector elector,

@@ -64,9 +64,6 @@ public final class PreQuantizationVectorTransform {
     return rotation.size();
   }
 
-  public Distance distance() {
-    return distance;
-  }
 
   public float[] centroid() {
     return centroid;

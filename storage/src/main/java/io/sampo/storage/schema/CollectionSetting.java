@@ -113,9 +113,6 @@ public record CollectionSetting<T>(
     return Collections.unmodifiableList(DECLARED);
   }
 
-  public static Optional<CollectionSetting<?>> withKey(String key) {
-    return DECLARED.stream().filter(setting -> setting.key.equals(key)).findFirst();
-  }
 
   /**
    * Converts a JSON value.

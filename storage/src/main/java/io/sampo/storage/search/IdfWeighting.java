@@ -19,7 +19,6 @@ import org.roaringbitmap.RoaringBitmap;
  * its dimension, counted over all current segments of the shard.
  */
 final class IdfWeighting {
-  private final VectorField field;
   private final int[] indices;
 
   /** The document frequency of each query dimension. */
@@ -33,8 +32,7 @@ final class IdfWeighting {
     return !views.isEmpty() && views.getFirst().indexing().hasIdf(field);
   }
 
-  private IdfWeighting(VectorField field, int[] indices) {
-    this.field = field;
+  private IdfWeighting(int[] indices) {
     this.indices = indices;
     frequencies = new int[indices.length];
   }
@@ -46,7 +44,7 @@ final class IdfWeighting {
       VectorValue.Sparse query,
       @Nullable Filter corpus,
       Deadline deadline) {
-    var counted = new IdfWeighting(field, query.indices());
+    var counted = new IdfWeighting(query.indices());
     for (var view : views) {
       int slot = view.slot(field);
       if (slot >= 0 && view.segment().vectors(slot) instanceof SparseFieldStorage sparse) {

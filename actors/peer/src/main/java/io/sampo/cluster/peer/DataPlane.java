@@ -167,7 +167,6 @@ final class DataPlane {
     return ReplicationComponents.of(
         sets,
         new ReplicationComponents.Dependencies(
-            self,
             committed,
             plane.commands()::declareDead,
             new CatalogLeaderElector(plane.commands()),

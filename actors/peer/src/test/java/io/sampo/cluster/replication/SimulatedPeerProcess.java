@@ -121,7 +121,6 @@ final class SimulatedPeerProcess {
         ReplicationComponents.of(
             sets,
             new ReplicationComponents.Dependencies(
-                peer.id(),
                 committed,
                 commands::declareDead,
                 new CatalogLeaderElector(commands),

@@ -100,7 +100,7 @@ public final class LocalPeerRemovalDetector {
       var peer = peers.get(lastAsked);
       if (!peer.memberId().equals(self)) {
         status
-            .ask(PeerAddress.of(peer.uri()), 0, REQUEST_TIMEOUT)
+            .ask(PeerAddress.of(peer.uri()), REQUEST_TIMEOUT)
             .thenAccept(
                 report -> {
                   if (report.showsRemovalOf(self)) {

@@ -73,11 +73,11 @@ public final class PeerStatusService {
             request -> CompletableFuture.supplyAsync(() -> respond(request, replicas), executor));
   }
 
-  /** Fetches the status of one peer. */
-  CompletionStage<StatusReport> ask(PeerAddress peer, int detailsLevel, Duration limit) {
+  /** Fetches the status of one peer, without details. */
+  CompletionStage<StatusReport> ask(PeerAddress peer, Duration limit) {
     return dependencies
         .client()
-        .ask(peer, MembershipMessages.STATUS, request(detailsLevel, false), limit);
+        .ask(peer, MembershipMessages.STATUS, request(0, false), limit);
   }
 
   private StatusRequest request(int detailsLevel, boolean loadsOnly) {

@@ -123,7 +123,7 @@ public final class ReadinessCheck {
     var id = peer.memberId().peer();
     return dependencies
         .status()
-        .ask(PeerAddress.of(peer.uri()), 0, REQUEST_TIMEOUT)
+        .ask(PeerAddress.of(peer.uri()), REQUEST_TIMEOUT)
         .thenApply(
             report ->
                 dependencies.group().view().applied() >= report.commit()

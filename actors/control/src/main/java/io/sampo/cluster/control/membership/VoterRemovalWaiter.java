@@ -72,7 +72,7 @@ public record VoterRemovalWaiter(
       return CompletableFuture.completedStage(removed);
     }
     return status
-        .ask(PeerAddress.of(others.get(attempt % others.size())), 0, STATUS_TIMEOUT)
+        .ask(PeerAddress.of(others.get(attempt % others.size())), STATUS_TIMEOUT)
         .thenApply(report -> report.showsRemovalOf(view.self()) && !report.askerMayVote())
         .exceptionally(_ -> false);
   }

@@ -54,7 +54,7 @@ class PeerStatusServiceTest {
   }
 
   private StatusReport ask() {
-    return asker.status().ask(asked.address(), 0, PATIENCE).toCompletableFuture().join();
+    return asker.status().ask(asked.address(), PATIENCE).toCompletableFuture().join();
   }
 
   @Test

@@ -16,7 +16,6 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.operation.OperationSizeEstimator;
-import io.sampo.storage.operation.StampedOperation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,13 +57,6 @@ public final class StampedWriter {
     return new StampedWriter(catalog, routes, followerTerm);
   }
 
-  /** Applies operations; {@code key} is {@code null} with automatic sharding. */
-  public void apply(UUID collection, @Nullable ShardKey key, List<StampedOperation> operations) {
-    var batch = begin(collection);
-    var converter = new OperationConverter(batch.target.entry().config().params());
-    operations.forEach(one -> batch.add(key, converter.convert(one.stamp(), one.operation())));
-    batch.finish();
-  }
 
   /** Merges states whose vectors are as they are stored. */
   public void merge(UUID collection, @Nullable ShardKey key, List<ReplicatedPoint> states) {
