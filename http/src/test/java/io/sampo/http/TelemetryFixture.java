@@ -215,10 +215,13 @@ public final class TelemetryFixture {
             null,
             null,
             true,
+            null,
+            null,
             null),
         HnswConfig.UNSET,
         OptimizersConfig.UNSET,
         WalConfig.UNSET,
+        null,
         null,
         null,
         null);
@@ -226,7 +229,7 @@ public final class TelemetryFixture {
 
   private static Local local() {
     return new Local(
-        new ShardInfo(CollectionInfo.Status.GREEN, null, 42, 0, 1, Map.of(), 5),
+        new ShardInfo(CollectionInfo.Status.GREEN, null, 42, 0, 1, Map.of(), 5, 0, 0),
         new ShardStats(
             1,
             new Optimizations(2, 900, Duration.ofMillis(3), NOW),

@@ -123,10 +123,18 @@ final class FullScrape {
   private static CollectionTelemetry collection() {
     var vectors =
         new VectorsConfig(false, new TreeMap<>(Map.of("v", VectorParams.of(1, Distance.DOT))));
-    var params = new CollectionParams(vectors, Map.of(), 1, null, 1, 1, null, null, true, null);
+    var params =
+        new CollectionParams(vectors, Map.of(), 1, null, 1, 1, null, null, true, null, null, null);
     var config =
         new CollectionConfig(
-            params, HnswConfig.UNSET, OptimizersConfig.UNSET, WalConfig.UNSET, null, null, null);
+            params,
+            HnswConfig.UNSET,
+            OptimizersConfig.UNSET,
+            WalConfig.UNSET,
+            null,
+            null,
+            null,
+            null);
     var shard =
         new CollectionTelemetry.Shard(
             0,

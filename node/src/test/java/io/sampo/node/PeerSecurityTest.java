@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
@@ -127,7 +128,8 @@ class PeerSecurityTest {
         given.bindHost(),
         0,
         given.connectTimeout(),
-        given.security());
+        given.security(),
+        PeerAuthenticationPolicy.NONE);
   }
 
   @Test
@@ -148,7 +150,8 @@ class PeerSecurityTest {
                 "10.0.0.7",
                 6399,
                 Duration.ofMillis(700),
-                Optional.empty()));
+                Optional.empty(),
+                PeerAuthenticationPolicy.NONE));
   }
 
   @Test

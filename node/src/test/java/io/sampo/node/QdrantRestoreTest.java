@@ -1,6 +1,5 @@
 package io.sampo.node;
 
-import io.sampo.storage.hash.Sha256;
 import static io.sampo.node.QdrantFixtures.JSON;
 import static io.sampo.node.QdrantFixtures.assertSamePoints;
 import static io.sampo.node.QdrantFixtures.bytes;
@@ -11,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.control.ring.HashRing;
+import io.sampo.storage.hash.Sha256;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import java.nio.file.Files;

@@ -1,14 +1,14 @@
 package io.sampo.runtime;
 
-import java.util.stream.Stream;
-import java.util.List;
-import java.util.Collection;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /** Combines futures, waits for them, and unwraps their exceptions. */
 public final class Futures {

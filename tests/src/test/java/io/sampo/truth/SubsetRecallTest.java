@@ -17,8 +17,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -97,12 +99,15 @@ class SubsetRecallTest {
       MemorySegment.copy(
           kept, 0, memory, ValueLayout.JAVA_FLOAT, (long) row * columns * Float.BYTES, columns);
     }
+    var members = IntStream.range(0, data.size()).toArray();
     return GraphIndex.build(
         LocalDisk.INSTANCE,
         folder.resolve(distance.name()),
         new VectorRows(memory, columns, distance),
-        IntStream.range(0, data.size()).toArray(),
+        members,
+        List.of(members),
         new GraphSettings(16, 100, distance != Distance.MANHATTAN),
+        Optional.empty(),
         new GraphBuildParallelLoop(Runnable::run, 1, () -> false));
   }
 }

@@ -199,7 +199,9 @@ class CollectionRoundTripTest {
             null,
             null,
             true,
-            given.payloadMemory());
+            given.payloadMemory(),
+            null,
+            null);
     var config =
         new CollectionConfig(
             params,
@@ -208,7 +210,8 @@ class CollectionRoundTripTest {
             given.wal().over(WalConfig.DEFAULTS),
             given.quantization(),
             given.strictMode(),
-            given.metadata());
+            given.metadata(),
+            null);
     var info = new CollectionInfo(Status.GREEN, null, 0, 0, 2, config, indexes, 0, 0);
     JsonValueWriter body = out -> CollectionInfoWriter.info(info, out);
     return JSON.readTree(body.toBytes());

@@ -288,9 +288,9 @@ class ClusterRoutesTest {
                 + tail);
     assertThat(cluster.asked).isEqualTo("telemetry 3 PT2S");
 
-    rights = new Rights.PerCollection(Map.of("c", Rights.Level.READ));
+    rights = new Rights.PerCollection(Map.of("c", Rights.Level.READ), Map.of());
     assertThat(get("/cluster/telemetry")).isEqualTo("{\"collections\":{\"c\":{\"id\":\"c\"}}}");
-    rights = new Rights.PerCollection(Map.of("other", Rights.Level.READ));
+    rights = new Rights.PerCollection(Map.of("other", Rights.Level.READ), Map.of());
     assertThat(get("/cluster/telemetry")).isEqualTo("{\"collections\":{}}");
   }
 

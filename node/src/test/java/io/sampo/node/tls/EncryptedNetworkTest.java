@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.PeerTlsEngineFactory;
@@ -36,7 +37,8 @@ class EncryptedNetworkTest {
 
   private static PeerNetwork peer(Optional<PeerTlsEngineFactory> tls) {
     return PeerNetwork.start(
-        new NetworkSettings(new PeerAddress(HOST, 0), HOST, 0, PATIENCE, tls),
+        new NetworkSettings(
+            new PeerAddress(HOST, 0), HOST, 0, PATIENCE, tls, PeerAuthenticationPolicy.NONE),
         PATIENCE,
         System::nanoTime);
   }

@@ -84,8 +84,7 @@ final class ReplicaLifecycleTracker {
 
   /** Completes {@code outcome} when each replica is in its desired state or failed to open. */
   void whenSettledOrFailed(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
-    Futures.all(ids.stream().map(this::settled))
-        .whenComplete((_, _) -> outcome.complete(null));
+    Futures.all(ids.stream().map(this::settled)).whenComplete((_, _) -> outcome.complete(null));
   }
 
   private CompletableFuture<Void> settled(ReplicaId id) {

@@ -6,11 +6,6 @@ import java.util.List;
 
 /** Sends new operations to the other replicas of their shard. */
 public interface Replicator {
-  /** A replicator that sends nothing. Used on a standalone node, which has no other replicas. */
-  Replicator NONE =
-      (_, operations, _) ->
-          operations.stream().map(_ -> List.<RemoteWriteCompletionFutures>of()).toList();
-
   /**
    * Sends the operations to every replica that receives writes, in parallel with the local WAL
    * write. Called by the replica's actor; does not block.

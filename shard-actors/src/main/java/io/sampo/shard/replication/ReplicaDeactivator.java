@@ -1,7 +1,7 @@
 package io.sampo.shard.replication;
 
-import io.sampo.runtime.Futures;
 import io.sampo.runtime.Backoff;
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -136,7 +136,8 @@ public final class ReplicaDeactivator {
    * committed as Dead. Fails with a {@code TimeoutException} if there is no quorum.
    */
   public CompletionStage<Void> pending(ReplicaId replica) {
-    return Futures.all(sets.of(replica).disabled().stream()
+    return Futures.all(
+        sets.of(replica).disabled().stream()
             .filter(peer -> isOpen(replica, peer))
             .map(peer -> committed(replica, peer)));
   }

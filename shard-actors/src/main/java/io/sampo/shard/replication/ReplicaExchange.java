@@ -113,12 +113,11 @@ record ReplicaExchange(
    * already. Never fails, because the others get the operations from their transfers.
    */
   CompletionStage<Void> offer(ReplicaId id, List<PeerId> peers) {
-    return Futures.all(peers.stream()
+    return Futures.all(
+        peers.stream()
             .map(
                 peer ->
-                    client
-                        .requestCatchUp(peer, id, OPTIONAL_TIMEOUT)
-                        .exceptionally(_ -> false)));
+                    client.requestCatchUp(peer, id, OPTIONAL_TIMEOUT).exceptionally(_ -> false)));
   }
 
   private CompletionStage<Boolean> pull(PeerId peer, ReplicaId id) {

@@ -50,10 +50,6 @@ public final class ReplicaSetTracker {
       Set<PeerId> recovering,
       long incarnation) {}
 
-  public ReplicaSetTracker(ReplicaMetadataView committed, PeerId self) {
-    this(committed, self, true);
-  }
-
   /**
    * Creates the tracker.
    *

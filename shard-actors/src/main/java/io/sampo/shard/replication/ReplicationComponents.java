@@ -2,7 +2,6 @@ package io.sampo.shard.replication;
 
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
-import io.sampo.storage.model.PeerId;
 import java.util.concurrent.Executor;
 
 /** The components that keep this peer's replicas consistent with those of other peers. */

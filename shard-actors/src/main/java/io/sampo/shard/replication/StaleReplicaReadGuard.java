@@ -130,7 +130,6 @@ public final class StaleReplicaReadGuard {
             });
   }
 
-
   /**
    * Marks a replica stale after it failed to append a replicated write to its WAL. Otherwise it
    * would serve reads without that write.

@@ -86,7 +86,9 @@ public final class WalCatchUp {
       return fetch(source, id);
     }
     // Operations of a removed replica keep their receipts only if an in-sync one delivers them.
-    return Futures.all(set.othersInSync().stream().map(peer -> fetch(peer, id).handle((_, _) -> true))).thenCompose(_ -> fetch(source, id));
+    return Futures.all(
+            set.othersInSync().stream().map(peer -> fetch(peer, id).handle((_, _) -> true)))
+        .thenCompose(_ -> fetch(source, id));
   }
 
   private CompletionStage<Result> fetch(PeerId source, ReplicaId id) {

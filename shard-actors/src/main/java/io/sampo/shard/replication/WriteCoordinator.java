@@ -119,9 +119,10 @@ final class WriteCoordinator {
     if (write == null) {
       return outcomes;
     }
-    Futures.results(copies.stream()
-            .map(copy -> logged(copy.peer(), copy.progress(), Status.ACKNOWLEDGED))
-            .toList())
+    Futures.results(
+            copies.stream()
+                .map(copy -> logged(copy.peer(), copy.progress(), Status.ACKNOWLEDGED))
+                .toList())
         .thenAccept(write.logged::complete);
     return inFlight.merge(write, outcomes);
   }
@@ -157,7 +158,6 @@ final class WriteCoordinator {
     }
     return Futures.results(all);
   }
-
 
   /**
    * Returns the write's outcome on a Listener replica. The write succeeds there once it is in the
@@ -293,7 +293,8 @@ final class WriteCoordinator {
       }
       var verdict = ReplicaRoutingAndConsistencyRules.judge(set, outcomes);
       var deactivated =
-          Futures.all(verdict.deactivate().stream()
+          Futures.all(
+              verdict.deactivate().stream()
                   .map(
                       failed ->
                           deactivation.deactivate(

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.port.Replicator;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -114,7 +114,8 @@ class FlushSchedulerTest {
         () -> Long.MAX_VALUE,
         (_, to) -> truncations.add(to),
         new ReplicaFixture.NoHistory(),
-        Replicator.NONE,
+        (_, operations, _) ->
+            operations.stream().map(_ -> List.<RemoteWriteCompletionFutures>of()).toList(),
         (_, _) -> Long.MAX_VALUE,
         ReplicaFixture.SELF,
         InstantSource.system());

@@ -102,7 +102,7 @@ public final class RecordingEngine implements ShardEngine {
 
   @Override
   public ShardInfo info() {
-    return new ShardInfo(CollectionInfo.Status.GREEN, null, ids.size(), 0, 1, Map.of(), 0);
+    return new ShardInfo(CollectionInfo.Status.GREEN, null, ids.size(), 0, 1, Map.of(), 0, 0, 0);
   }
 
   @Override

@@ -104,10 +104,12 @@ public final class ReplicaFixture {
   /** Returns the configuration of a collection without vectors. */
   public static CollectionConfig config() {
     return new CollectionConfig(
-        new CollectionParams(VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null),
+        new CollectionParams(
+            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
         HnswConfig.DEFAULTS,
         OptimizersConfig.DEFAULTS,
         WalConfig.DEFAULTS,
+        null,
         null,
         null,
         null);

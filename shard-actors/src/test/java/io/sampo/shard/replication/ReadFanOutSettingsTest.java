@@ -12,7 +12,18 @@ class ReadFanOutSettingsTest {
   void theLargestFanOutFactorDoesNotOverflowTheNumberOfReplicasToRead() {
     var params =
         new CollectionParams(
-            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, Integer.MAX_VALUE, null, true, null);
+            VectorsConfig.NONE,
+            Map.of(),
+            1,
+            null,
+            1,
+            1,
+            Integer.MAX_VALUE,
+            null,
+            true,
+            null,
+            null,
+            null);
 
     assertThat(1 + ReadFanOutSettings.of(params).more()).isGreaterThan(1);
   }

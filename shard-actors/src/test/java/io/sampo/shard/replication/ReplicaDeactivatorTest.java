@@ -22,7 +22,7 @@ class ReplicaDeactivatorTest {
 
   private final ThreeReplicas committed =
       new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
-  private final ReplicaSetTracker sets = new ReplicaSetTracker(committed, SELF);
+  private final ReplicaSetTracker sets = new ReplicaSetTracker(committed, SELF, true);
   private final List<PeerId> claims = new ArrayList<>();
   private long nanos;
 

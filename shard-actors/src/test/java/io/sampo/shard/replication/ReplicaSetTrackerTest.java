@@ -23,7 +23,7 @@ class ReplicaSetTrackerTest {
 
   private final ThreeReplicas committed =
       new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
-  private final ReplicaSetTracker sets = new ReplicaSetTracker(committed, SELF);
+  private final ReplicaSetTracker sets = new ReplicaSetTracker(committed, SELF, true);
 
   @Test
   void aReplicaThatFailedIsNotUsedUntilItsStateIsChanged() {
@@ -45,7 +45,7 @@ class ReplicaSetTrackerTest {
 
   @Test
   void aPeerWithoutAReplicaUsesTheLastOneAgain() {
-    var outsider = new ReplicaSetTracker(committed, new PeerId(9));
+    var outsider = new ReplicaSetTracker(committed, new PeerId(9), true);
     assertThat(outsider.disable(SHARD, OTHER)).isTrue();
 
     committed.agree(ReplicaState.DEAD, ReplicaState.ACTIVE, ReplicaState.DEAD);

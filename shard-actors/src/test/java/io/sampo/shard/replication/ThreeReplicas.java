@@ -28,7 +28,8 @@ final class ThreeReplicas implements ReplicaMetadataView {
   static final PeerId OTHER = new PeerId(2);
 
   private static final CollectionParams PARAMS =
-      new CollectionParams(VectorsConfig.NONE, Map.of(), 1, null, 3, 1, null, null, true, null);
+      new CollectionParams(
+          VectorsConfig.NONE, Map.of(), 1, null, 3, 1, null, null, true, null, null, null);
 
   private record Agreement(long index, CommittedShardMetadata shard) {}
 

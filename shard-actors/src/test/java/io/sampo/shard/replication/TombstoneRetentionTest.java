@@ -15,7 +15,7 @@ class TombstoneRetentionTest {
       new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
   private final TombstoneRetention deletions =
       new TombstoneRetention(
-          new ReplicaSetTracker(committed, SELF), ClusterMembershipView.alone(SELF));
+          new ReplicaSetTracker(committed, SELF, true), ClusterMembershipView.alone(SELF));
 
   @Test
   void deletionsAreForgottenWhenNothingOlderIsUnderWay() {

@@ -1,9 +1,8 @@
 package io.sampo.storage.hash;
 
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -39,7 +38,6 @@ public final class Sha256 {
   public static String of(byte[] content) {
     return HexFormat.of().formatHex(digest().digest(content));
   }
-
 
   /** Returns a stream that hashes the bytes read through it. */
   public static DigestInputStream hashing(InputStream in) {

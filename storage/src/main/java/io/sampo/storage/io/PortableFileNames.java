@@ -6,8 +6,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +50,6 @@ public final class PortableFileNames {
         .forEach(c -> hint.append(Character.toLowerCase((char) c)));
     return hint + "~" + HexFormat.of().formatHex(Sha256.hash(name), 0, 16);
   }
-
 
   /** Returns true if the name looks like a hashed result of {@link #portable}. */
   public static boolean isHashed(String fileName) {

@@ -29,27 +29,6 @@ public record MergeCandidateStats(
    */
   public record Updates(int count, long bytes, long originalBytes, boolean lacksMemory) {}
 
-  public MergeCandidateStats(
-      int number,
-      boolean appendable,
-      int rows,
-      int deadRows,
-      long bytes,
-      long deadBytes,
-      long unindexedBytes,
-      boolean outdated) {
-    this(
-        number,
-        appendable,
-        rows,
-        deadRows,
-        bytes,
-        deadBytes,
-        unindexedBytes,
-        outdated,
-        new Updates(0, 0, 0, false));
-  }
-
   /** Returns the fraction of rows that are deleted. */
   double deadShare() {
     return rows == 0 ? 0 : (double) deadRows / rows;

@@ -64,7 +64,6 @@ public final class PreQuantizationVectorTransform {
     return rotation.size();
   }
 
-
   public float[] centroid() {
     return centroid;
   }

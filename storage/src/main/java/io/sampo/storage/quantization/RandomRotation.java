@@ -61,7 +61,6 @@ public final class RandomRotation {
     return state + 0x9E3779B97F4A7C15L;
   }
 
-
   /** Returns the padded dimension after rotation. */
   public int size() {
     return size;

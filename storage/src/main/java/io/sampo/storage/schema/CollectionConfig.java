@@ -72,17 +72,6 @@ public record CollectionConfig(
         VectorVersions.NONE);
   }
 
-  public CollectionConfig(
-      CollectionParams params,
-      HnswConfig hnsw,
-      OptimizersConfig optimizers,
-      WalConfig wal,
-      @Nullable QuantizationConfig quantization,
-      @Nullable StrictModeConfig strictMode,
-      @Nullable Map<String, @Nullable Object> metadata) {
-    this(params, hnsw, optimizers, wal, quantization, strictMode, metadata, null);
-  }
-
   /** Returns a copy with another creation time, in epoch microseconds. */
   public CollectionConfig createdAt(long micros) {
     return new CollectionConfig(

@@ -80,30 +80,4 @@ public record CollectionParams(
         idTracker,
         createdMicros);
   }
-
-  public CollectionParams(
-      VectorsConfig vectors,
-      Map<String, SparseVectorParams> sparseVectors,
-      int shardNumber,
-      @Nullable ShardingMethod shardingMethod,
-      int replicationFactor,
-      int writeConsistencyFactor,
-      @Nullable Integer readFanOutFactor,
-      @Nullable Long readFanOutDelayMs,
-      boolean onDiskPayload,
-      @Nullable Memory payloadMemory) {
-    this(
-        vectors,
-        sparseVectors,
-        shardNumber,
-        shardingMethod,
-        replicationFactor,
-        writeConsistencyFactor,
-        readFanOutFactor,
-        readFanOutDelayMs,
-        onDiskPayload,
-        payloadMemory,
-        null,
-        null);
-  }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
@@ -112,7 +111,6 @@ public record CollectionSetting<T>(
   public static List<CollectionSetting<?>> all() {
     return Collections.unmodifiableList(DECLARED);
   }
-
 
   /**
    * Converts a JSON value.

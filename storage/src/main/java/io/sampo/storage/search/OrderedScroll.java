@@ -70,7 +70,6 @@ final class OrderedScroll {
         : Double.compare(a.asDouble(), b.asDouble());
   }
 
-
   /** Returns the first {@code limit} points. Ties are ordered by id, in the scroll's direction. */
   List<PointRecord> read(PointReader reader) {
     var records = new ArrayList<PointRecord>();

@@ -25,17 +25,6 @@ public record ShardInfo(
     long vectorBytes,
     long payloadBytes) {
 
-  public ShardInfo(
-      CollectionInfo.Status status,
-      @Nullable String optimizerError,
-      long points,
-      long indexedVectors,
-      int segments,
-      Map<JsonPath, Long> indexedPoints,
-      long deferred) {
-    this(status, optimizerError, points, indexedVectors, segments, indexedPoints, deferred, 0, 0);
-  }
-
   public ShardStatusAndSize summary() {
     return new ShardStatusAndSize(status, points, vectorBytes + payloadBytes);
   }

@@ -119,10 +119,12 @@ public final class EngineHarness implements AutoCloseable {
       Map<String, SparseVectorParams> sparseVectors,
       OptimizersConfig optimizers) {
     return new CollectionConfig(
-        new CollectionParams(vectors, sparseVectors, 1, null, 1, 1, null, null, true, null),
+        new CollectionParams(
+            vectors, sparseVectors, 1, null, 1, 1, null, null, true, null, null, null),
         HnswConfig.DEFAULTS,
         optimizers,
         WalConfig.DEFAULTS,
+        null,
         null,
         null,
         null);

@@ -54,6 +54,7 @@ class InterruptedBuildTest {
         plain.wal(),
         null,
         null,
+        null,
         null);
   }
 

@@ -55,6 +55,7 @@ class OptimizerReportTest {
         plain.wal(),
         null,
         null,
+        null,
         null);
   }
 

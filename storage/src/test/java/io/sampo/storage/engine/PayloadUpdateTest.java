@@ -46,7 +46,7 @@ class PayloadUpdateTest {
             new OptimizersConfig(null, null, null, null, null, 1L, null, null, null));
     var hnsw = new HnswConfig(4L, 8L, null, null, null, payloadM, null, null);
     return new CollectionConfig(
-        plain.params(), hnsw, plain.optimizers(), plain.wal(), null, null, null);
+        plain.params(), hnsw, plain.optimizers(), plain.wal(), null, null, null, null);
   }
 
   private EngineHarness indexedShard(@Nullable Long payloadM) {

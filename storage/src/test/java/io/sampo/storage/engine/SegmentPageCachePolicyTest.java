@@ -68,6 +68,7 @@ class SegmentPageCachePolicyTest {
         plain.wal(),
         null,
         null,
+        null,
         null);
   }
 
@@ -183,10 +184,11 @@ class SegmentPageCachePolicyTest {
     var params = all.params();
     return new CollectionConfig(
         new CollectionParams(
-            params.vectors(), Map.of(), 1, null, 1, 1, null, null, onDisk, payloads),
+            params.vectors(), Map.of(), 1, null, 1, 1, null, null, onDisk, payloads, null, null),
         all.hnsw(),
         all.optimizers(),
         all.wal(),
+        null,
         null,
         null,
         null);
@@ -260,7 +262,7 @@ class SegmentPageCachePolicyTest {
       rig.engine()
           .configure(
               new CollectionConfig(
-                  cold, all.hnsw(), all.optimizers(), all.wal(), null, null, null));
+                  cold, all.hnsw(), all.optimizers(), all.wal(), null, null, null, null));
       rig.engine().retryIndexes();
       rig.runBackground();
       assertThat(mapping(ids).flags()).contains(READ_AT_RANDOM);

@@ -20,11 +20,11 @@ class MergePolicyTest {
       MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, 0, Long.MAX_VALUE);
 
   private static MergeCandidateStats sealed(int number, int rows, int dead, long bytes) {
-    return new MergeCandidateStats(number, false, rows, dead, bytes, bytes * dead / rows, 0, false);
+    return withoutUpdates(number, false, rows, dead, bytes, bytes * dead / rows, 0, false);
   }
 
   private static MergeCandidateStats appendable(int number, int rows, int dead, long bytes) {
-    return new MergeCandidateStats(
+    return withoutUpdates(
         number, true, rows, dead, bytes, bytes * dead / Math.max(1, rows), 0, false);
   }
 
@@ -127,15 +127,15 @@ class MergePolicyTest {
 
   @Test
   void aGraphOfOtherSettingsIsBuiltAnewWhateverItsSize() {
-    var mergeStats = new MergeCandidateStats(1, false, 10, 0, 100, 0, 0, true);
+    var mergeStats = withoutUpdates(1, false, 10, 0, 100, 0, 0, true);
     assertThat(MergePolicy.next(List.of(mergeStats, appendable(2, 0, 0, 0)), TWO))
         .contains(new MergeTask(MergeTask.Reason.SETTINGS, List.of(1)));
   }
 
   @Test
   void allThatIsDueIsListedAndNoSegmentTwice() {
-    var unindexed = new MergeCandidateStats(1, false, 9000, 0, 20 * MB, 0, 20 * MB, false);
-    var outdated = new MergeCandidateStats(2, false, 9000, 0, 90 * MB, 0, 0, true);
+    var unindexed = withoutUpdates(1, false, 9000, 0, 20 * MB, 0, 20 * MB, false);
+    var outdated = withoutUpdates(2, false, 9000, 0, 90 * MB, 0, 0, true);
     assertThat(
             MergePolicy.all(
                 List.of(unindexed, outdated, sealed(3, 1000, 900, MB), appendable(4, 0, 0, 0)),
@@ -151,7 +151,7 @@ class MergePolicyTest {
     var small = MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, 0, 20_000);
     var unindexed =
         IntStream.range(0, 3)
-            .mapToObj(n -> new MergeCandidateStats(n, false, 9000, 0, 20 * MB, 0, 20 * MB, false));
+            .mapToObj(n -> withoutUpdates(n, false, 9000, 0, 20 * MB, 0, 20 * MB, false));
     var indexed = IntStream.range(3, 7).mapToObj(n -> sealed(n, 9000, 0, 20 * MB));
 
     assertThat(MergePolicy.all(Stream.concat(unindexed, indexed).toList(), small))
@@ -161,8 +161,8 @@ class MergePolicyTest {
 
   @Test
   void aLargeSegmentWithFewVectorsDoesNotDisplaceOneThatNeedsAGraph() {
-    var payloads = new MergeCandidateStats(1, false, 9000, 0, 490 * MB, 0, MB, false);
-    var vectors = new MergeCandidateStats(2, false, 9000, 0, 20 * MB, 0, 20 * MB, false);
+    var payloads = withoutUpdates(1, false, 9000, 0, 490 * MB, 0, MB, false);
+    var vectors = withoutUpdates(2, false, 9000, 0, 20 * MB, 0, 20 * MB, false);
     assertThat(plan(payloads, vectors)).containsExactly(2);
   }
 
@@ -193,5 +193,19 @@ class MergePolicyTest {
         assertThat(++steps).as("seed %d", seed).isLessThan(100);
       }
     }
+  }
+
+  private static MergeCandidateStats withoutUpdates(
+      int number,
+      boolean appendable,
+      int rows,
+      int deadRows,
+      long bytes,
+      long deadBytes,
+      long unindexedBytes,
+      boolean outdated) {
+    var none = new MergeCandidateStats.Updates(0, 0, 0, false);
+    return new MergeCandidateStats(
+        number, appendable, rows, deadRows, bytes, deadBytes, unindexedBytes, outdated, none);
   }
 }

@@ -27,11 +27,13 @@ class ConfigWarningsTest {
     var vectors = new VectorsConfig(false, Map.of("v", vector));
     return ConfigWarnings.of(
         new CollectionConfig(
-            new CollectionParams(vectors, Map.of(), 1, null, 1, 1, null, null, true, null),
+            new CollectionParams(
+                vectors, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
             inline(true).over(HnswConfig.DEFAULTS),
             OptimizersConfig.DEFAULTS,
             WalConfig.DEFAULTS,
             quantization,
+            null,
             null,
             null));
   }

@@ -71,7 +71,7 @@ class GroupedGraphTest {
     return new EngineHarness(
         folder,
         new CollectionConfig(
-            config.params(), hnsw, config.optimizers(), config.wal(), null, null, null),
+            config.params(), hnsw, config.optimizers(), config.wal(), null, null, null, null),
         LocalDisk.INSTANCE,
         1 << 26);
   }

@@ -46,6 +46,7 @@ class IndexedOnlyTest {
         plain.wal(),
         null,
         null,
+        null,
         null);
   }
 

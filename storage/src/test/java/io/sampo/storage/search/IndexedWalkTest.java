@@ -113,6 +113,7 @@ class IndexedWalkTest {
           plain.wal(),
           null,
           null,
+          null,
           null);
     }
 

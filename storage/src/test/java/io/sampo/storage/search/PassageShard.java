@@ -109,6 +109,7 @@ final class PassageShard implements AutoCloseable {
             plain.wal(),
             quantization,
             null,
+            null,
             null);
     rig = new EngineHarness(folder, config, LocalDisk.INSTANCE, EngineHarness.LARGE_SEGMENTS);
     for (var field : Field.values()) {

@@ -83,6 +83,7 @@ class QuantizedSearchTest {
         plain.wal(),
         quantization,
         null,
+        null,
         null);
   }
 

@@ -96,7 +96,7 @@ public final class RecallHarness implements AutoCloseable {
     var plain = EngineHarness.config(VectorsConfig.unnamed(params), optimizers);
     var hnsw = new HnswConfig(null, 64L, 10L, null, null, null, null, null).over(plain.hnsw());
     return new CollectionConfig(
-        plain.params(), hnsw, plain.optimizers(), plain.wal(), quantization, null, null);
+        plain.params(), hnsw, plain.optimizers(), plain.wal(), quantization, null, null, null);
   }
 
   public EngineHarness engine() {

@@ -1,9 +1,9 @@
 package io.sampo.storage.snapshot;
 
-import io.sampo.storage.hash.Sha256;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.storage.hash.Sha256;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
@@ -73,7 +73,7 @@ class SnapshotReaderTest {
   }
 
   @Test
-  void saysTheChecksumOfTheFile() {
+  void saysTheChecksumOfTheFile() throws IOException {
     var written = write("a", "b");
 
     assertThat(written.sha256()).isEqualTo(Sha256.of(Files.readAllBytes(file))).hasSize(64);

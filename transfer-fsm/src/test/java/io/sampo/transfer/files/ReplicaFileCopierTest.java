@@ -64,10 +64,13 @@ class ReplicaFileCopierTest {
               null,
               null,
               true,
+              null,
+              null,
               null),
           HnswConfig.DEFAULTS,
           OptimizersConfig.DEFAULTS,
           WalConfig.DEFAULTS,
+          null,
           null,
           null,
           null);

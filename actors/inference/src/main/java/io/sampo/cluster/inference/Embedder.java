@@ -1,7 +1,7 @@
 package io.sampo.cluster.inference;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.InferenceContext;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.InferenceInput;
 import io.sampo.storage.model.InferenceInput.Use;
 import io.sampo.storage.model.RejectedException;
@@ -98,10 +98,7 @@ final class Embedder {
     }
 
     CompletionStage<Void> run() {
-      var runs =
-          missing.entrySet().stream()
-              .map(own -> run(own.getKey(), own.getValue()))
-              .toList();
+      var runs = missing.entrySet().stream().map(own -> run(own.getKey(), own.getValue())).toList();
       return Futures.all(runs)
           .thenRun(
               () -> {

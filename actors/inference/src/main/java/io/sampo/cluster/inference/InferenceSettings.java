@@ -16,9 +16,6 @@ public record InferenceSettings(
     List<ProviderSettings> providers,
     long cacheBytes,
     HttpConnector connector) {
-  public static final InferenceSettings NONE =
-      new InferenceSettings(Optional.empty(), List.of(), 0, HttpConnector.DEFAULT);
-
   public InferenceSettings {
     providers = List.copyOf(providers);
   }

@@ -111,6 +111,4 @@ final class PendingVectors {
                 : given;
     return request.mapStages(stage -> QueryInputs.map(stage.query(), change));
   }
-
-
 }

@@ -422,7 +422,7 @@ class ChangesTest {
 
     assertThat(
             readFeed(
-                new FeedCursor(head.collection(), head.index(), null, empty, head.migration())))
+                new FeedCursor(head.collection(), head.index(), null, empty, head.migration(), 0)))
         .extracting(FeedOperation::origin)
         .contains(Origin.CLIENT);
     var old = cursor;

@@ -246,7 +246,8 @@ class JobHandoverTest {
                     () -> ShardTransferSettings.DEFAULT,
                     _ -> Optional.of(Duration.ZERO),
                     host::commit,
-                    System::nanoTime)),
+                    System::nanoTime,
+                    (_, _) -> false)),
         _ -> true,
         state -> !entry(state).transfers().isEmpty());
   }

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -85,7 +86,7 @@ final class TestSettings {
     return new LocalNode.Settings(
         config,
         new SnapshotSettings(config, bucket, HttpConnector.DEFAULT, archiveRoom),
-        InferenceSettings.NONE,
+        new InferenceSettings(Optional.empty(), List.of(), 0, HttpConnector.DEFAULT),
         CollectionDefaults.BUILT_IN,
         OptimizersConfig.UNSET,
         residency,

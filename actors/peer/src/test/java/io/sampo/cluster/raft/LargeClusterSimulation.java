@@ -127,7 +127,9 @@ final class LargeClusterSimulation implements AutoCloseable {
               0,
               view.leader().isPresent(),
               view.applied(),
-              Optional.of(new Heartbeat.Control("", self().value(), 1, view.votes())));
+              Optional.of(new Heartbeat.Control("", self().value(), 1, view.votes())),
+              false,
+              false);
       liveness.tick(scheduler.nowNanos());
       exchange.beat(own, view, view.leader().filter(_ -> view.votes()), scheduler.nowNanos());
       changeMembers();

@@ -138,10 +138,22 @@ final class ReplicationSimulation {
   private static CollectionConfig config(int replicas, int writeFactor) {
     return new CollectionConfig(
         new CollectionParams(
-            VectorsConfig.NONE, Map.of(), 1, null, replicas, writeFactor, null, null, true, null),
+            VectorsConfig.NONE,
+            Map.of(),
+            1,
+            null,
+            replicas,
+            writeFactor,
+            null,
+            null,
+            true,
+            null,
+            null,
+            null),
         HnswConfig.DEFAULTS,
         OptimizersConfig.DEFAULTS,
         WalConfig.DEFAULTS,
+        null,
         null,
         null,
         null);

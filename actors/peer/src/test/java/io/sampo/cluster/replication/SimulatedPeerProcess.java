@@ -382,7 +382,9 @@ final class SimulatedPeerProcess {
             0,
             cluster.consensus().leaderOf(peer).isPresent(),
             catalog.state().index(),
-            Optional.empty());
+            Optional.empty(),
+            false,
+            false);
     for (var other : cluster.peers()) {
       if (other != peer) {
         cluster.network().send(peer, other, () -> other.life().hear(heartbeat));

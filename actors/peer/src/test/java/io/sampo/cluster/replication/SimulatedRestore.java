@@ -142,7 +142,7 @@ final class SimulatedRestore {
   }
 
   private static CompletionStage<UpdateResult> update(ShardRouter router, UpdateRequest part) {
-    return router.write(new ShardWriteRequest.Points(part), WriteOptions.WAIT);
+    return router.write(new ShardWriteRequest.Points(part, null, null), WriteOptions.WAIT);
   }
 
   /** Finds the writes that some in-sync replicas lack, and that a reachable one has. */

@@ -90,7 +90,7 @@ final class ModelledEngine implements ShardEngine {
 
   @Override
   public ShardInfo info() {
-    return new ShardInfo(CollectionInfo.Status.GREEN, null, 0, 0, 1, Map.of(), 0);
+    return new ShardInfo(CollectionInfo.Status.GREEN, null, 0, 0, 1, Map.of(), 0, 0, 0);
   }
 
   @Override

@@ -54,8 +54,7 @@ record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
     for (var shortage : shortages().toList()) {
       int wanted = Math.min(shortage.source(), peers);
       for (var shard : shortage.key().shardIds()) {
-        if (entry.replicas(shard).size() < wanted
-            && targets.size() < MAX_ORDERED_SHARDS) {
+        if (entry.replicas(shard).size() < wanted && targets.size() < MAX_ORDERED_SHARDS) {
           targets.put(entry.replica(shard), wanted);
         }
       }

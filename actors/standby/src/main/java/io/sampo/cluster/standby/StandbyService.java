@@ -3,7 +3,6 @@ package io.sampo.cluster.standby;
 import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Promotion;
@@ -352,7 +351,6 @@ public final class StandbyService implements StandbyApi {
     }
     return remote;
   }
-
 
   private static StandbyLink requireLink(Optional<StandbyLink> link) {
     return link.orElseThrow(() -> StandbyErrors.rejected("This cluster is not a standby"));

@@ -18,13 +18,4 @@ public record NetworkSettings(
     int bindPort,
     Duration connectTimeout,
     Optional<PeerTlsEngineFactory> security,
-    PeerAuthenticationPolicy auth) {
-  public NetworkSettings(
-      PeerAddress self,
-      String bindHost,
-      int bindPort,
-      Duration connectTimeout,
-      Optional<PeerTlsEngineFactory> security) {
-    this(self, bindHost, bindPort, connectTimeout, security, PeerAuthenticationPolicy.NONE);
-  }
-}
+    PeerAuthenticationPolicy auth) {}

@@ -40,7 +40,8 @@ class PeerStallTest {
     var address = new PeerAddress(HOST, port.getLocalPort());
     replica =
         PeerNetwork.start(
-            new NetworkSettings(address, HOST, 0, PATIENCE, Optional.empty()),
+            new NetworkSettings(
+                address, HOST, 0, PATIENCE, Optional.empty(), PeerAuthenticationPolicy.NONE),
             SILENCE_LIMIT,
             nanos::get);
     leader.onMessage(

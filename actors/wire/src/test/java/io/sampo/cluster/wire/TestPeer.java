@@ -50,7 +50,13 @@ public final class TestPeer implements AutoCloseable {
 
   /** Returns loopback network settings. Port 0 selects any free port. */
   public static NetworkSettings settings(int port) {
-    return new NetworkSettings(new PeerAddress(HOST, port), HOST, port, PATIENCE, Optional.empty());
+    return new NetworkSettings(
+        new PeerAddress(HOST, port),
+        HOST,
+        port,
+        PATIENCE,
+        Optional.empty(),
+        PeerAuthenticationPolicy.NONE);
   }
 
   /** Creates an empty actor system, without remoting like a peer's data plane. */

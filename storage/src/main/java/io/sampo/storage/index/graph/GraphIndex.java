@@ -82,17 +82,6 @@ public final class GraphIndex {
     void take(int row, float score);
   }
 
-  /** Builds one graph over the rows in {@code members}, reusing no older links. */
-  public static GraphIndex build(
-      Disk disk,
-      Path path,
-      VectorRows rows,
-      int[] members,
-      GraphSettings settings,
-      GraphBuildParallelLoop workers) {
-    return build(disk, path, rows, members, List.of(members), settings, Optional.empty(), workers);
-  }
-
   /**
    * Builds a graph and writes it to disk.
    *

@@ -1,9 +1,7 @@
 package io.sampo.cluster.api.access;
 
 import io.sampo.storage.hash.Sha256;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -114,5 +112,4 @@ public final class ApiKeyAuthenticator {
   public String toString() {
     return all.size() + " keys";
   }
-
 }

@@ -78,10 +78,6 @@ public sealed interface Rights {
       keys = Map.copyOf(keys);
     }
 
-    public PerCollection(Map<String, Level> levels) {
-      this(levels, Map.of());
-    }
-
     @Override
     public Optional<String> rejection(RequiredAccess need, @Nullable String collection) {
       if (need == RequiredAccess.OPEN || need == RequiredAccess.ANY) {

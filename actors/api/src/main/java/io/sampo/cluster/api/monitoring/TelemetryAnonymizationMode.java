@@ -2,9 +2,6 @@ package io.sampo.cluster.api.monitoring;
 
 import io.sampo.storage.hash.Sha256;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** Controls whether telemetry reports names and counts verbatim or anonymized. */
 public enum TelemetryAnonymizationMode {

@@ -1,6 +1,5 @@
 package io.sampo.cluster.api.points;
 
-import java.util.function.Function;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ScoredPoint;
@@ -10,6 +9,7 @@ import io.sampo.storage.model.VectorSelector;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A request to the universal query API. Without a query or prefetch it scrolls by id. */
@@ -83,7 +83,20 @@ public record QueryRequest(
   /** Replaces the query of each stage. A stage's prefetches are visited before it. */
   public QueryRequest mapStages(Function<Prefetch, @Nullable Query> change) {
     var changed = root().mapStages(change);
-    return new QueryRequest(changed.prefetch(), changed.query(), using, filter, params, scoreThreshold, limit, offset, payload, vectors, lookupFrom, shardKey, withPrefetchScores);
+    return new QueryRequest(
+        changed.prefetch(),
+        changed.query(),
+        using,
+        filter,
+        params,
+        scoreThreshold,
+        limit,
+        offset,
+        payload,
+        vectors,
+        lookupFrom,
+        shardKey,
+        withPrefetchScores);
   }
 
   @Override
@@ -126,7 +139,8 @@ public record QueryRequest(
       @Nullable LookupLocation lookupFrom) {
     private Prefetch mapStages(Function<Prefetch, @Nullable Query> change) {
       var inner = prefetch.stream().map(stage -> stage.mapStages(change)).toList();
-      return new Prefetch(inner, change.apply(this), using, filter, params, scoreThreshold, limit, lookupFrom);
+      return new Prefetch(
+          inner, change.apply(this), using, filter, params, scoreThreshold, limit, lookupFrom);
     }
   }
 

@@ -71,7 +71,7 @@ class JwtAuthenticatorTest {
         .isEqualTo(
             new AuthResult.Authenticated(
                 new Rights.PerCollection(
-                    Map.of("a", Level.READ, "b", Level.ALL, "c", Level.POINTS))));
+                    Map.of("a", Level.READ, "b", Level.ALL, "c", Level.POINTS), Map.of())));
   }
 
   @Test

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class RightsTest {
   private static final Rights CHOSEN =
-      new Rights.PerCollection(Map.of("r", Level.READ, "prw", Level.POINTS, "rw", Level.ALL));
+      new Rights.PerCollection(
+          Map.of("r", Level.READ, "prw", Level.POINTS, "rw", Level.ALL), Map.of());
 
   @ParameterizedTest
   @EnumSource

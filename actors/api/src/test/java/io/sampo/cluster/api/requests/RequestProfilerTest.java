@@ -51,14 +51,14 @@ class RequestProfilerTest {
     var tenant =
         new Rights.PerCollection(
             Map.of("c", Rights.Level.READ), Map.of("c", Set.of(new ShardKey.Name("a"))));
-    var points = new Rights.PerCollection(Map.of("c", Rights.Level.POINTS));
+    var points = new Rights.PerCollection(Map.of("c", Rights.Level.POINTS), Map.of());
 
     for (var rights : List.of(tenant, points)) {
       assertThatThrownBy(() -> profiler.begin(QUERY, "c", rights, "true", _ -> null))
           .hasMessageContaining("Cannot explain");
       assertThat(profiler.begin(QUERY, "c", rights, null, _ -> null).root().isRecorded()).isTrue();
     }
-    var reader = new Rights.PerCollection(Map.of("c", Rights.Level.READ));
+    var reader = new Rights.PerCollection(Map.of("c", Rights.Level.READ), Map.of());
     assertThat(profiler.begin(QUERY, "c", reader, "true", _ -> null).isExplained()).isTrue();
   }
 

@@ -6,7 +6,6 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.PeerId;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -111,7 +110,8 @@ public final class ArchiveClaims {
 
   /** Returns when the last changes of settings, indexes or vectors were sent, oldest first. */
   public static List<Long> announcements(CatalogState state, UUID collection) {
-    return state.value(PREFIX + collection + ANNOUNCEMENTS, Announcements.class)
+    return state
+        .value(PREFIX + collection + ANNOUNCEMENTS, Announcements.class)
         .map(Announcements::millis)
         .orElse(List.of());
   }
@@ -135,7 +135,6 @@ public final class ArchiveClaims {
     kept.add(millis);
     return write(key, new Announcements(kept, isMetadata));
   }
-
 
   private static CatalogCommand write(String key, Object value) {
     return new CatalogCommand.SetKey(

@@ -136,7 +136,6 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     return new RejectedException(new Rejection.NotFound(what + ". " + hint + unreachable()));
   }
 
-
   boolean covers(String name, long millis) {
     return ranges.stream().anyMatch(range -> range.name().equals(name) && covers(range, millis));
   }

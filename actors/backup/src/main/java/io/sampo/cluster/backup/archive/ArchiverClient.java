@@ -67,7 +67,6 @@ public record ArchiverClient(
         && metadata.keySet().stream().noneMatch(key -> key.startsWith("sampo_"));
   }
 
-
   /** The catalog has no times, and an archiver may learn a change much later. */
   private CompletionStage<Boolean> announceBefore(
       String name, boolean isMetadata, Supplier<CompletionStage<Boolean>> send) {

@@ -1,10 +1,10 @@
 package io.sampo.cluster.backup.archive;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.control.job.RepeatedTask;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Collections;
@@ -80,7 +80,8 @@ final class Archivers {
 
   /** Stores what is pending, and ends all work. */
   synchronized CompletableFuture<Void> stop() {
-    return Futures.all(own.stop().stream()
+    return Futures.all(
+        own.stop().stream()
             .map(
                 archiver ->
                     CompletableFuture.runAsync(archiver::flush, context.tasks())

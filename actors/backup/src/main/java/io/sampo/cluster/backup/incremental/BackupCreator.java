@@ -6,7 +6,6 @@ import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
 import io.sampo.cluster.backup.snapshot.ReadableShards;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner.PinnedShard;
-import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.cluster.backup.task.PeerTasks;
@@ -299,10 +298,7 @@ record BackupCreator(
     var state = catalog.state();
     return named.isEmpty()
         ? state.collections().values()
-        : named.stream()
-            .map(name -> state.require(name))
-            .distinct()
-            .toList();
+        : named.stream().map(name -> state.require(name)).distinct().toList();
   }
 
   private Collection<CollectionEntry> remaining(Collection<CollectionEntry> entries) {

@@ -1,11 +1,10 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;

@@ -2,7 +2,6 @@ package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.backup.RestoresApi;
-import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;

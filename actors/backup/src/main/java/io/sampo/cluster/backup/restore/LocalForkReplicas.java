@@ -65,7 +65,8 @@ public final class LocalForkReplicas {
         .await(task.since(), TIMEOUT)
         .thenCompose(
             _ ->
-                Futures.all(task.shards().keySet().stream()
+                Futures.all(
+                    task.shards().keySet().stream()
                         .map(
                             shard ->
                                 run(task, new ReplicaId(task.collection(), shard))

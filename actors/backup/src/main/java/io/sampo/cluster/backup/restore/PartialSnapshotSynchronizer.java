@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.restore;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
@@ -79,8 +78,7 @@ public final class PartialSnapshotSynchronizer {
 
   private ShardManifest manifest(SnapshotScope.OfShard shard, PinnedReplicaFiles held) {
     return SnapshotCreator.manifest(
-        ShardSnapshotFileEntry.of(held.manifest()),
-        catalog.state().require(shard.collection()));
+        ShardSnapshotFileEntry.of(held.manifest()), catalog.state().require(shard.collection()));
   }
 
   /** Synchronizes a shard from {@code server} and returns false if it was already up to date. */

@@ -1,13 +1,12 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.storage.hash.Sha256;
 import io.sampo.cluster.api.backup.SnapshotScope;
-import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.backup.snapshot.SnapshotHeaderValidator;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.storage.hash.Sha256;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;

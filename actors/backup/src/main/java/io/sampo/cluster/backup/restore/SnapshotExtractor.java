@@ -1,12 +1,12 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.storage.hash.Sha256;
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.JsonMemoryEstimator;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.storage.hash.Sha256;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;

@@ -14,7 +14,6 @@ import io.sampo.storage.schema.VectorVersions;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.transfer.files.LocalReplicaFileStore;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;

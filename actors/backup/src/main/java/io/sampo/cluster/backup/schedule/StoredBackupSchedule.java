@@ -6,7 +6,6 @@ import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,14 +75,14 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
 
   static Optional<StoredBackupSchedule> find(CatalogState state, String name) {
     var lastRun = state.value(RUNS + name, LastRun.class);
-    return state.value(DEFINITIONS + name, Definition.class)
+    return state
+        .value(DEFINITIONS + name, Definition.class)
         .filter(_ -> isValidName(name))
         .map(
             found ->
                 new StoredBackupSchedule(
                     name, found, lastRun.filter(run -> found.id().equals(run.id()))));
   }
-
 
   static CatalogCommand setDefinition(String name, @Nullable Definition definition) {
     return set(DEFINITIONS + name, definition);

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.shard.model.ReplicaState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.runtime.Futures;
@@ -8,6 +7,7 @@ import io.sampo.shard.handle.ReplicaFiles;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -20,7 +20,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +77,8 @@ public record ReplicaFilePinner(
   /** Makes a point-in-time copy of a replica that has all writes acknowledged so far. */
   private CompletionStage<PinnedReplicaFiles> hold(CollectionEntry entry, ShardId shard) {
     var peers =
-        entry.holders(shard, ReplicaState::isActive)
+        entry
+            .holders(shard, ReplicaState::isActive)
             .collect(Collectors.toCollection(ArrayList::new));
     Collections.rotate(peers, shard.value());
     var byLiveness = peers.stream().collect(Collectors.partitioningBy(isAlive));

@@ -12,7 +12,6 @@ import io.sampo.storage.model.ShardId;
 public final class SnapshotCollectionResolver {
   private SnapshotCollectionResolver() {}
 
-
   /** Rejects the request if the collection is being resharded. */
   public static void requireNotResharding(CollectionEntry entry) {
     if (entry.resharding() != null) {

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -8,6 +7,7 @@ import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
@@ -192,8 +192,7 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
 
   private List<Part> parts(SnapshotScope scope, CatalogState state) {
     return switch (scope) {
-      case SnapshotScope.OfCollection(var name) ->
-          List.of(part(state.require(name)));
+      case SnapshotScope.OfCollection(var name) -> List.of(part(state.require(name)));
       case SnapshotScope.OfShard(var name, var shard) -> {
         var entry = state.require(name);
         if (!ReadableShards.of(entry).contains(shard)) {

@@ -1,14 +1,13 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.ring.HashRing;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionConfig;

@@ -20,21 +20,6 @@ public record S3BucketSettings(
     prefix = folder.isEmpty() ? "" : folder + "/";
   }
 
-  public S3BucketSettings(
-      String bucket,
-      String prefix,
-      String region,
-      String accessKey,
-      String secretKey,
-      Optional<URI> endpoint) {
-    this(
-        bucket,
-        prefix,
-        region,
-        new S3Credentials.Keys(accessKey, secretKey, Optional.empty()),
-        endpoint);
-  }
-
   /** Returns the S3 URL without credentials, so that it is safe to log. */
   @Override
   public String toString() {

@@ -12,7 +12,6 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -117,5 +116,4 @@ public record PeerTasks(PeerClient client, ClusterMembershipView members, Schedu
   public <Q, R> PeerClient.Responses<R> askOthers(PeerCall<Q, R> call, Q request) {
     return Futures.join(client.askOthers(call, request, LOOKUP_TIMEOUT));
   }
-
 }

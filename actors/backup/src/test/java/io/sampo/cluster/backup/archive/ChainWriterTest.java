@@ -133,7 +133,8 @@ class ChainWriterTest {
           1,
           null,
           new TreeMap<>(Map.of(LOG, VersionVector.NONE)),
-          new MigrationCheck(0, Map.of()));
+          new MigrationCheck(0, Map.of()),
+          0);
     }
 
     @Override

@@ -85,8 +85,7 @@ public final class TestBucket implements AutoCloseable {
         NAME,
         prefix,
         "us-east-1",
-        "key",
-        secret,
+        new S3Credentials.Keys("key", secret, Optional.empty()),
         Optional.of(URI.create("http://" + host + ":" + server.getPort())));
   }
 

@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.catalog;
 
-import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
@@ -18,6 +17,7 @@ import io.sampo.transfer.model.TransferMethod;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -253,10 +253,6 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {
     public EndResharding {
       versions = versions == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(versions));
-    }
-
-    public EndResharding(UUID collection, long number) {
-      this(collection, number, Map.of());
     }
   }
 

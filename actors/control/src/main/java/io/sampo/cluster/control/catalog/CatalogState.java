@@ -1,12 +1,12 @@
 package io.sampo.cluster.control.catalog;
 
-import java.nio.charset.StandardCharsets;
-import java.io.UncheckedIOException;
-import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.RejectedException;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.catalog;
 
-import java.util.function.Predicate;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -17,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -346,8 +346,7 @@ public record CollectionEntry(
 
   /** Returns true if the shard has an active replica, which holds all acknowledged writes. */
   public boolean hasActive(ShardId shard) {
-    return replicas(shard).values().stream()
-        .anyMatch(ReplicaState::isActive);
+    return replicas(shard).values().stream().anyMatch(ReplicaState::isActive);
   }
 
   private CollectionEntry with(

@@ -8,7 +8,6 @@ import io.sampo.shard.core.ReplicaTransitions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**

@@ -6,7 +6,6 @@ import io.sampo.cluster.control.catalog.model.Selection;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.catalog.model.SwitchoverPoint;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,12 +1,11 @@
 package io.sampo.cluster.control.coordinator;
 
-import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PeerId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -25,11 +25,6 @@ import org.jspecify.annotations.Nullable;
 public record CoordinatorRequest(
     UUID id, CatalogCommand command, PeerId origin, Instant deadline, @Nullable Long firstSentAt) {
 
-  /** Creates a first attempt. */
-  public CoordinatorRequest(UUID id, CatalogCommand command, PeerId origin, Instant deadline) {
-    this(id, command, origin, deadline, null);
-  }
-
   /**
    * Sends the request to the coordinator or its proxy. Fails after the timeout, even if the actor
    * system terminates meanwhile.

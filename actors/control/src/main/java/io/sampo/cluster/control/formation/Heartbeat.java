@@ -43,16 +43,6 @@ public record Heartbeat(
 
   private static final int FORMAT = 1;
 
-  public Heartbeat(
-      MemberId from,
-      long clockMillis,
-      long logAgeMillis,
-      boolean led,
-      long catalogIndex,
-      Optional<Control> control) {
-    this(from, clockMillis, logAgeMillis, led, catalogIndex, control, false, false);
-  }
-
   /** Returns this heartbeat without the address of an actor system that cannot be joined. */
   Heartbeat compact() {
     var shorter =

@@ -12,8 +12,6 @@ import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -41,7 +39,8 @@ public record CollectionClusterInfoProvider(
 
   /** Returns the cluster info of a collection or alias, or fails with a not-found error. */
   public CompletionStage<CollectionClusterInfo> of(String nameOrAlias) {
-    return CompletableFuture.supplyAsync(() -> of(catalog.state().require(nameOrAlias)), management);
+    return CompletableFuture.supplyAsync(
+        () -> of(catalog.state().require(nameOrAlias)), management);
   }
 
   private CollectionClusterInfo of(CollectionEntry entry) {
@@ -80,7 +79,8 @@ public record CollectionClusterInfoProvider(
 
   /** Returns a hash of the points of each local shard; fails if the collection does not exist. */
   public CompletionStage<Map<Integer, Digest>> digests(String nameOrAlias) {
-    return CompletableFuture.supplyAsync(() -> digests(catalog.state().require(nameOrAlias)), reads);
+    return CompletableFuture.supplyAsync(
+        () -> digests(catalog.state().require(nameOrAlias)), reads);
   }
 
   private Map<Integer, Digest> digests(CollectionEntry entry) {
@@ -102,7 +102,6 @@ public record CollectionClusterInfoProvider(
     }
     return digests;
   }
-
 
   private long points(CollectionEntry entry, ShardId shard) {
     return replicas

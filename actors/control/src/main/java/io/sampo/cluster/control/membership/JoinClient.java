@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
@@ -9,13 +8,13 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

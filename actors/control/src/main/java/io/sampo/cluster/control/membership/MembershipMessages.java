@@ -1,8 +1,6 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.metadata.PeerRegistry;
@@ -10,6 +8,7 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.model.VersionVectorSummary;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -75,9 +75,7 @@ public final class PeerStatusService {
 
   /** Fetches the status of one peer, without details. */
   CompletionStage<StatusReport> ask(PeerAddress peer, Duration limit) {
-    return dependencies
-        .client()
-        .ask(peer, MembershipMessages.STATUS, request(0, false), limit);
+    return dependencies.client().ask(peer, MembershipMessages.STATUS, request(0, false), limit);
   }
 
   private StatusRequest request(int detailsLevel, boolean loadsOnly) {

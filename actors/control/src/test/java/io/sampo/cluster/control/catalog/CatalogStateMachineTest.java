@@ -288,6 +288,8 @@ class CatalogStateMachineTest {
             null,
             null,
             true,
+            null,
+            null,
             null);
     var config =
         new CollectionConfig(
@@ -295,6 +297,7 @@ class CatalogStateMachineTest {
             HnswConfig.DEFAULTS,
             OptimizersConfig.DEFAULTS,
             WalConfig.DEFAULTS,
+            null,
             null,
             null,
             null);

@@ -219,7 +219,7 @@ class IncrementalCatalogTest {
                       ReplicaState.INITIALIZING,
                       ReplicaState.ACTIVE));
           var view = new CatalogReplicaMetadataView(new Catalog(active, SystemScheduler.INSTANCE));
-          assertThat(new ReplicaSetTracker(view, new PeerId(1)).of(id).isInSync(new PeerId(1)))
+          assertThat(new ReplicaSetTracker(view, new PeerId(1), true).of(id).isInSync(new PeerId(1)))
               .isTrue();
           commit(active, new CatalogCommand.DropShardKey("c", new ShardKey.Num(0)));
         });
@@ -260,7 +260,7 @@ class IncrementalCatalogTest {
   @Test
   void replicaSetsOfManyShardsAreNotScannedAtEachChange() {
     var catalog = new Catalog(ShardKeyFixtures.withTenants(11_000), SystemScheduler.INSTANCE);
-    var sets = new ReplicaSetTracker(new CatalogReplicaMetadataView(catalog), new PeerId(1));
+    var sets = new ReplicaSetTracker(new CatalogReplicaMetadataView(catalog), new PeerId(1), true);
     var entry = CatalogFixtures.entry(catalog.state());
     entry.shardIds().forEach(shard -> sets.of(entry.replica(shard)));
 

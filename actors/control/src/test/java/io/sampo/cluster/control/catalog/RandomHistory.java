@@ -136,7 +136,7 @@ public final class RandomHistory {
           id, uuid(), random.nextBoolean(), key, List.of(peer()), null, true);
     }
     if (running.stage().mayEnd()) {
-      return new CatalogCommand.EndResharding(id, running.number());
+      return new CatalogCommand.EndResharding(id, running.number(), Map.of());
     }
     if (random.nextInt(8) == 0) {
       return new CatalogCommand.AbortResharding(id, running.number(), "test");

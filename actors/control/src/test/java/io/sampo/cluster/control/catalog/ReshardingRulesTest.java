@@ -131,7 +131,7 @@ class ReshardingRulesTest {
       var last = stages(up).get(ReshardingStage.WRITE_HASH_RING_COMMITTED);
       var state = Objects.requireNonNull(last);
       long number = running(state).number();
-      var ended = entry(after(state, new EndResharding(COLLECTION_ID, number)));
+      var ended = entry(after(state, new EndResharding(COLLECTION_ID, number, Map.of())));
       assertThat(ended.resharding()).isNull();
       assertThat(ended.shards().keySet())
           .containsExactlyElementsOf(up ? List.of(0, 1, 2) : List.of(0));
@@ -157,7 +157,8 @@ class ReshardingRulesTest {
                 var now = after(state, abort);
                 if (!up) { // the copied points must be deleted first
                   assertThat(running(now).stage()).isEqualTo(ReshardingStage.ABORTING);
-                  now = after(now, new EndResharding(COLLECTION_ID, running(now).number()));
+                  now =
+                      after(now, new EndResharding(COLLECTION_ID, running(now).number(), Map.of()));
                 }
                 assertThat(entry(now).shards()).isEqualTo(entry(two()).shards());
                 assertThat(entry(now).resharding()).isNull();

@@ -40,6 +40,8 @@ public final class ShardKeyFixtures {
             null,
             null,
             true,
+            null,
+            null,
             null);
     var config =
         new CollectionConfig(
@@ -47,6 +49,7 @@ public final class ShardKeyFixtures {
             HnswConfig.DEFAULTS,
             OptimizersConfig.DEFAULTS,
             WalConfig.DEFAULTS,
+            null,
             null,
             null,
             null);

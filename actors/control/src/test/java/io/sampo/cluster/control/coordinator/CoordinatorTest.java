@@ -166,7 +166,7 @@ class CoordinatorTest {
   private static Command.Execute command(
       long id, CatalogCommand command, TestProbe<Response> replyTo) {
     return new Command.Execute(
-        new CoordinatorRequest(new UUID(9, id), command, PEER, IN_TIME), replyTo.getRef());
+        new CoordinatorRequest(new UUID(9, id), command, PEER, IN_TIME, null), replyTo.getRef());
   }
 
   private Response ask(ActorRef<Command> coordinator, long id, CatalogCommand command) {
@@ -244,7 +244,7 @@ class CoordinatorTest {
     coordinator.tell(
         new Command.Execute(
             new CoordinatorRequest(
-                new UUID(9, 1), new SetKey("late", "1"), PEER, NOW.minusSeconds(1)),
+                new UUID(9, 1), new SetKey("late", "1"), PEER, NOW.minusSeconds(1), null),
             probe.getRef()));
 
     // The next command gets a response, so the previous one has been processed.
@@ -261,7 +261,8 @@ class CoordinatorTest {
 
     coordinator.tell(
         new Command.Execute(
-            new CoordinatorRequest(new UUID(9, 1), new SetKey("k", "1"), PEER, NOW.minusSeconds(1)),
+            new CoordinatorRequest(
+                new UUID(9, 1), new SetKey("k", "1"), PEER, NOW.minusSeconds(1), null),
             probe.getRef()));
 
     assertThat(probe.receiveMessage(PATIENCE)).isEqualTo(response);

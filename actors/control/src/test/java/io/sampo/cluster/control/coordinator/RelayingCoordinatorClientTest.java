@@ -33,7 +33,8 @@ class RelayingCoordinatorClientTest {
           new UUID(1, 2),
           new CatalogCommand.SetKey("k", "\"v\""),
           new PeerId(77),
-          Instant.ofEpochMilli(1_234_567));
+          Instant.ofEpochMilli(1_234_567),
+          null);
 
   private static final Response DONE = new Response(new CommandOutcome(true, null), 5);
 

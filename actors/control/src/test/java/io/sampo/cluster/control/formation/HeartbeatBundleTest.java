@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class HeartbeatBundleTest {
   @Test
   void aBundleIsReadBackUnlessItIsTruncated() {
-    var own = new Heartbeat(new MemberId(1), 2, 3, true, 4, Optional.empty());
+    var own = new Heartbeat(new MemberId(1), 2, 3, true, 4, Optional.empty(), false, false);
     var cold = new Heartbeat(new MemberId(5), 6, 7, true, 8, Optional.empty(), false, true);
     var bundle =
         new HeartbeatBundle(

@@ -19,12 +19,15 @@ class HeartbeatTest {
           7,
           true,
           -1,
-          Optional.of(new Heartbeat.Control("pekko://sampo-control@ä:1", Long.MIN_VALUE, 3, true)));
+          Optional.of(new Heartbeat.Control("pekko://sampo-control@ä:1", Long.MIN_VALUE, 3, true)),
+          false,
+          false);
   private static final Heartbeat CLOSED =
       new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), true, false);
   private static final Heartbeat COLD =
       new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), false, true);
-  private static final Heartbeat BARE = new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty());
+  private static final Heartbeat BARE =
+      new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), false, false);
 
   @Test
   void comesBackFromItsBytes() {

@@ -38,7 +38,8 @@ class PeerLivenessTrackerTest {
   }
 
   private void hear(MemberId member, long logAgeMillis, Optional<Heartbeat.Control> control) {
-    liveness.recordHeartbeat(new Heartbeat(member, 0, logAgeMillis, true, 0, control), now, 0);
+    liveness.recordHeartbeat(
+        new Heartbeat(member, 0, logAgeMillis, true, 0, control, false, false), now, 0);
   }
 
   /**
@@ -47,7 +48,9 @@ class PeerLivenessTrackerTest {
    */
   private void hear(MemberId member, long itsMillis, long ownMillis) {
     liveness.recordHeartbeat(
-        new Heartbeat(member, itsMillis, 0, true, 0, Optional.empty()), now, ownMillis);
+        new Heartbeat(member, itsMillis, 0, true, 0, Optional.empty(), false, false),
+        now,
+        ownMillis);
   }
 
   @ParameterizedTest
@@ -96,13 +99,15 @@ class PeerLivenessTrackerTest {
   void aPeerLeaderlessForSeveralElectionsIsLostDespiteHeartbeats() {
     for (int beats = 0; beats < 74; beats++) {
       hear(A);
-      liveness.recordHeartbeat(new Heartbeat(B, 0, 0, false, 0, Optional.empty()), now, 0);
+      liveness.recordHeartbeat(
+          new Heartbeat(B, 0, 0, false, 0, Optional.empty(), false, false), now, 0);
       beat(100);
     }
     assertThat(liveness.isLost(B, now)).isFalse();
     for (int beats = 0; beats < 2; beats++) {
       hear(A);
-      liveness.recordHeartbeat(new Heartbeat(B, 0, 0, false, 0, Optional.empty()), now, 0);
+      liveness.recordHeartbeat(
+          new Heartbeat(B, 0, 0, false, 0, Optional.empty(), false, false), now, 0);
       beat(100);
     }
     assertThat(liveness.isLost(A, now)).isFalse();

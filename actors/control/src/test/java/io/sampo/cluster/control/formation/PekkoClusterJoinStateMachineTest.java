@@ -38,7 +38,9 @@ class PekkoClusterJoinStateMachineTest {
             0,
             true,
             0,
-            Optional.of(new Heartbeat.Control("pekko://x", 1, formation, up))));
+            Optional.of(new Heartbeat.Control("pekko://x", 1, formation, up)),
+            false,
+            false));
   }
 
   private Action decide(

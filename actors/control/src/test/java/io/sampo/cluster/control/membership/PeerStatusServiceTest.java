@@ -129,7 +129,7 @@ class PeerStatusServiceTest {
     var stats =
         new ShardStats(0, rewrites, List.of(sealed, appendable), new Usage(0, 0, 0, 0, 0, 0, 99));
     var history = new VersionVectorSummary(3, new UUID(1, 2));
-    var info = new ShardInfo(CollectionInfo.Status.YELLOW, null, 8, 0, 2, Map.of(), 0);
+    var info = new ShardInfo(CollectionInfo.Status.YELLOW, null, 8, 0, 2, Map.of(), 0, 0, 0);
 
     assertThat(
             PeerStatusService.report(

@@ -73,6 +73,8 @@ public final class MetadataFixtures {
             null,
             null,
             true,
+            null,
+            null,
             null);
     var config =
         new CollectionConfig(
@@ -82,7 +84,8 @@ public final class MetadataFixtures {
             WalConfig.DEFAULTS,
             null,
             null,
-            metadata);
+            metadata,
+            null);
     return new CreateCollection(
         name,
         new UUID(1, name.hashCode()),

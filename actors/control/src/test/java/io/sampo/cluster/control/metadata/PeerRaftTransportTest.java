@@ -57,7 +57,8 @@ class PeerRaftTransportTest {
   }
 
   private void hear() {
-    liveness.recordHeartbeat(new Heartbeat(OTHER, 0, 0, true, 0, Optional.empty()), nanos.get(), 0);
+    liveness.recordHeartbeat(
+        new Heartbeat(OTHER, 0, 0, true, 0, Optional.empty(), false, false), nanos.get(), 0);
   }
 
   @Test
@@ -89,7 +90,7 @@ class PeerRaftTransportTest {
 
       // A peer that is catching up may not have the leader in its peer list yet.
       liveness.recordHeartbeat(
-          new Heartbeat(member(3), 0, 0, true, 0, Optional.empty()), nanos.get(), 0);
+          new Heartbeat(member(3), 0, 0, true, 0, Optional.empty(), false, false), nanos.get(), 0);
       transport.recordHeartbeat(member(3), moved.address());
       transport.send(member(3), new byte[] {3});
       assertThat(arrived.poll(30, TimeUnit.SECONDS)).containsExactly(3);

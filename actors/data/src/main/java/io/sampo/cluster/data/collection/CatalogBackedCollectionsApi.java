@@ -342,11 +342,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
 
   @Override
   public Optional<List<ShardKey>> shardKeys(String collection) {
-    var entry =
-        dependencies
-            .catalog()
-            .state()
-            .require(collection);
+    var entry = dependencies.catalog().state().require(collection);
     return entry.isKeyed()
         ? Optional.of(entry.keys().stream().map(ShardKeyEntry::key).toList())
         : Optional.empty();

@@ -108,11 +108,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
                   + KEY
                   + "`, and update the fork afterwards"));
     }
-    var source =
-        dependencies
-            .catalog()
-            .state()
-            .require(sourceName);
+    var source = dependencies.catalog().state().require(sourceName);
     requireLiveReplicas(source);
     dependencies
         .capacity()

@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.collection;
 
-import io.sampo.shard.model.ReplicaState;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -14,7 +14,6 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.transfer.model.TransferMethod;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -88,11 +87,7 @@ final class ReplicaChangeCommandFactory {
           "Shard key %s has %d shards, and points are copied from one only"
               .formatted(copy.from().shown(), from.size()));
     }
-    var targets =
-        to.stream()
-            .flatMap(
-                shard -> entry.replicas(shard).keySet().stream())
-            .toList();
+    var targets = to.stream().flatMap(shard -> entry.replicas(shard).keySet().stream()).toList();
     if (targets.size() != 1) {
       throw rejected(
           "Shard key %s has %d replicas, and points are copied to one only"
@@ -101,7 +96,8 @@ final class ReplicaChangeCommandFactory {
     var target = new PeerId(targets.getFirst());
     var source = from.getFirst();
     var sources =
-        entry.holders(source, ReplicaState::mayBeSource)
+        entry
+            .holders(source, ReplicaState::mayBeSource)
             .sorted(Comparator.comparing((PeerId peer) -> !peer.equals(target)))
             .toList();
     if (sources.isEmpty()) {

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
@@ -147,9 +146,7 @@ final class ReshardingPlanner {
     if (asked != null) {
       return List.of(asked);
     }
-    return entry.holders(removed, state -> state == ReplicaState.ACTIVE)
-        .limit(1)
-        .toList();
+    return entry.holders(removed, state -> state == ReplicaState.ACTIVE).limit(1).toList();
   }
 
   private static RejectedException rejected(String why) {

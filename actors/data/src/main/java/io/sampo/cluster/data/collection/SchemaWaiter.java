@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.collection;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.SchemaProgress;
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.WriteOptions;

@@ -51,10 +51,7 @@ record ShardKeyManager(
     CollectionEntry entry;
     CatalogCommand.CreateShardKey command;
     try {
-      entry =
-          catalog
-              .state()
-              .require(collection);
+      entry = catalog.state().require(collection);
       command =
           CreateShardKeyCommandFactory.command(
               entry,

@@ -45,9 +45,7 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
   }
 
   CollectionEntry resolve(String collection) {
-    return catalog
-        .state()
-        .require(collection);
+    return catalog.state().require(collection);
   }
 
   private static void checkRequest(CollectionEntry entry, ChangesApi.Request request) {

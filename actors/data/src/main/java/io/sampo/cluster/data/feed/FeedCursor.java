@@ -34,16 +34,6 @@ public record FeedCursor(
     positions = Collections.unmodifiableSortedMap(new TreeMap<>(positions));
   }
 
-  /** Creates a cursor of a collection whose vectors have never changed. */
-  public FeedCursor(
-      UUID collection,
-      long index,
-      @Nullable Set<ShardKey> keys,
-      SortedMap<ShardLog, VersionVector> positions,
-      MigrationCheck migration) {
-    this(collection, index, keys, positions, migration, 0);
-  }
-
   public FeedCursor with(ShardLog log, VersionVector known) {
     return with(Map.of(log, known));
   }

@@ -1,9 +1,9 @@
 package io.sampo.cluster.data.feed;
 
-import io.sampo.shard.model.ReplicaState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.wal.HistorySearch;
@@ -186,14 +186,14 @@ public record FeedPeers(
             .filter(membership::isAlive)
             .map(peer -> of(peer).heads(collection, index, List.of()).thenAccept(count))
             .toList();
-    var _ =
-        Futures.all(requests).handle((_, _) -> majority.complete(OptionalLong.empty()));
+    var _ = Futures.all(requests).handle((_, _) -> majority.complete(OptionalLong.empty()));
     return majority.join();
   }
 
   /** Returns the live peers with an in-sync replica, this one first. */
   private Stream<PeerId> candidates(CollectionEntry entry, ShardId shard) {
-    return entry.holders(shard, ReplicaState::mayLeadWrites)
+    return entry
+        .holders(shard, ReplicaState::mayLeadWrites)
         .filter(membership::isAlive)
         .sorted(Comparator.comparing(peer -> !peer.equals(self)));
   }

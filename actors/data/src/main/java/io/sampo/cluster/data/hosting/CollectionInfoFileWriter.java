@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.hosting;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;

@@ -1,9 +1,9 @@
 package io.sampo.cluster.data.hosting;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.core.HlcPhysicalClock;

@@ -8,7 +8,6 @@ import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -93,8 +92,6 @@ final class LocalReplicaTransitionPlanner {
   }
 
   private static long active(CollectionEntry entry, ShardId shard) {
-    return entry.replicas(shard).values().stream()
-        .filter(ReplicaState::isActive)
-        .count();
+    return entry.replicas(shard).values().stream().filter(ReplicaState::isActive).count();
   }
 }

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.hosting;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;

@@ -1,12 +1,12 @@
 package io.sampo.cluster.data.incarnation;
 
-import io.sampo.runtime.Futures;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;

@@ -19,7 +19,6 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;

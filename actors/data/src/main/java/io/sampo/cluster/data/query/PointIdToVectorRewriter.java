@@ -1,15 +1,12 @@
 package io.sampo.cluster.data.query;
 
-import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.QueryRequest.LookupLocation;
-import io.sampo.cluster.api.points.QueryRequest.Prefetch;
 import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.VectorValue;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -74,5 +71,4 @@ public final class PointIdToVectorRewriter {
     var vector = lookup == null ? null : lookup.vector();
     return new LookupTarget(lookup, vector == null ? using : vector);
   }
-
 }

@@ -146,7 +146,6 @@ public final class ShardResultMerger {
     return Double.compare(a.asDouble(), b.asDouble());
   }
 
-
   private static <T> List<T> distinct(
       List<List<T>> lists, Comparator<T> order, Function<T, PointAddress> address, int limit) {
     var all = new ArrayList<T>();

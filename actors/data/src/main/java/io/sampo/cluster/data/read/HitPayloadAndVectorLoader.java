@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.read;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.ResultPage;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.read;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
@@ -9,6 +8,7 @@ import io.sampo.cluster.data.query.PointIdToVectorRewriter.LookupTarget;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.ShardReadTarget;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.read;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.data.query.ExcludedPoints;
 import io.sampo.cluster.data.query.MergedPrefetchHits;
 import io.sampo.cluster.data.query.QueryStage;
@@ -8,6 +7,7 @@ import io.sampo.cluster.data.query.ShardQuery;
 import io.sampo.cluster.data.query.ShardResultMerger;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.cluster.data.routing.ShardReadTarget;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.read;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
@@ -10,6 +9,7 @@ import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.cluster.data.routing.CollectionRouting;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.shard.Deadline;

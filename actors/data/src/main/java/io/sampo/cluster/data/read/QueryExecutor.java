@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.read;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.GroupOrBatchResultPage;
 import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.cluster.api.points.Query;
@@ -15,6 +14,7 @@ import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.cluster.data.query.QueryValidator;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ProfileDetail;
@@ -233,9 +233,10 @@ final class QueryExecutor {
   private CompletionStage<List<List<ScoredPoint>>> runAll(
       List<QueryStage> stages, PerQueryShardReaders shards) {
     var deadline = shards.deadline();
-    return Futures.results(stages.stream()
-            .map(stage -> run(stage, shards, PayloadAndVectorSelector.NONE))
-            .toList())
+    return Futures.results(
+            stages.stream()
+                .map(stage -> run(stage, shards, PayloadAndVectorSelector.NONE))
+                .toList())
         .thenApply(
             lists -> {
               // Reserve memory for the enclosing query stage, which copies every prefetched hit.
@@ -248,5 +249,4 @@ final class QueryExecutor {
               return lists;
             });
   }
-
 }

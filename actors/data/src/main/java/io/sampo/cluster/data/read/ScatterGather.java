@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.read;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.data.routing.ShardReadTarget;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;

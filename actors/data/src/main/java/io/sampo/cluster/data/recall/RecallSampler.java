@@ -10,8 +10,6 @@ import io.sampo.shard.handle.ReplicaReads;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.NoOpHardwareUsageCounter;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
@@ -207,11 +205,7 @@ public final class RecallSampler {
 
   /** Returns the recall of a collection's recent searches, or fails with a not-found error. */
   public List<RecallReport> report(String nameOrAlias) {
-    var entry =
-        dependencies
-            .catalog()
-            .get()
-            .require(nameOrAlias);
+    var entry = dependencies.catalog().get().require(nameOrAlias);
     return reports().stream().filter(report -> report.collection().equals(entry.name())).toList();
   }
 

@@ -7,7 +7,6 @@ import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,9 +41,7 @@ public final class RoutingTable {
   /** Returns the routes of a collection or alias, or fails with a not-found error. */
   public CollectionRouting of(String nameOrAlias) {
     var state = catalog.state();
-    var entry =
-        state
-            .require(nameOrAlias);
+    var entry = state.require(nameOrAlias);
     var known = routes.get(entry.name());
     if (known != null && known.index() == state.index()) {
       return known.routes();

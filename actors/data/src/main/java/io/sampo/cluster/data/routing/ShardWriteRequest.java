@@ -25,13 +25,6 @@ public sealed interface ShardWriteRequest {
   record Points(
       UpdateRequest part, @Nullable Long ring, @Nullable WriteId id, @Nullable ShardKey target)
       implements ShardWriteRequest {
-    public Points(UpdateRequest part) {
-      this(part, null, null);
-    }
-
-    public Points(UpdateRequest part, @Nullable Long ring) {
-      this(part, ring, null);
-    }
 
     public Points(UpdateRequest part, @Nullable Long ring, @Nullable WriteId id) {
       this(part, ring, id, null);

@@ -25,8 +25,7 @@ public final class UpdateResultMerger {
     if (responses.size() == 1) {
       return responses.getFirst();
     }
-    return Futures.all(responses)
-        .handle((_, _) -> merge(responses));
+    return Futures.all(responses).handle((_, _) -> merge(responses));
   }
 
   private static UpdateResult merge(List<CompletableFuture<UpdateResult>> responses) {

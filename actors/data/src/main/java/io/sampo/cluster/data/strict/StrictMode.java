@@ -160,7 +160,6 @@ public final class StrictMode {
     filters.checkTenant(query.filter());
   }
 
-
   private void check(Prefetch stage, long limit) {
     atMost(limits.maxQueryLimit(), limit, "limit");
     check(stage.params());

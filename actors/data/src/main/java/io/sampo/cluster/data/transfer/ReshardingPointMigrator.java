@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.transfer;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
@@ -8,6 +7,7 @@ import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
@@ -133,8 +133,8 @@ public final class ReshardingPointMigrator {
 
   /** Sends a merge of no points, at which replicas show the copies that are not indexed yet. */
   private CompletionStage<Void> reveal(List<ReplicaId> targets, long resharding) {
-    return Futures.all(targets.stream()
-            .map(target -> client.merge(target, resharding, List.of(), 0)));
+    return Futures.all(
+        targets.stream().map(target -> client.merge(target, resharding, List.of(), 0)));
   }
 
   private Optional<ReshardingHashRings> rings(CollectionEntry entry) {
@@ -156,15 +156,15 @@ public final class ReshardingPointMigrator {
         byShard.computeIfAbsent(division.next(state.id()), _ -> new ArrayList<>()).add(given);
       }
     }
-    return Futures.all(byShard.entrySet().stream()
+    return Futures.all(
+        byShard.entrySet().stream()
             .map(
                 part ->
-                    client
-                        .merge(
-                            new ReplicaId(source.collection(), part.getKey()),
-                            number,
-                            part.getValue(),
-                            lastDrop)));
+                    client.merge(
+                        new ReplicaId(source.collection(), part.getKey()),
+                        number,
+                        part.getValue(),
+                        lastDrop)));
   }
 
   /**

@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.write;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.data.routing.Handover;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
@@ -74,7 +74,8 @@ public final class InternalWriteService implements ReshardingPointMigrator.Shard
               return awaitCommitted(source)
                   .thenCompose(
                       _ ->
-                          Futures.all(targets.stream()
+                          Futures.all(
+                              targets.stream()
                                   .map(
                                       target ->
                                           routes.router(target).write(write, WriteOptions.WAIT))));

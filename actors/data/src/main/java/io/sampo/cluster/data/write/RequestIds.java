@@ -1,12 +1,9 @@
 package io.sampo.cluster.data.write;
 
-import io.sampo.storage.hash.Sha256;
 import io.sampo.shard.model.RequestId;
+import io.sampo.storage.hash.Sha256;
 import io.sampo.storage.model.UpdateRequest;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -46,5 +43,4 @@ final class RequestIds {
     var hash = ByteBuffer.wrap(Sha256.hash(key));
     return new RequestId(hash.getLong(), hash.getLong(), 0, fingerprint);
   }
-
 }

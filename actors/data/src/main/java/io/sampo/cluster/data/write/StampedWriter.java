@@ -7,7 +7,6 @@ import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.WriteOptions;
-import io.sampo.storage.engine.OperationConverter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -56,7 +55,6 @@ public final class StampedWriter {
   public StampedWriter inTerm(long followerTerm) {
     return new StampedWriter(catalog, routes, followerTerm);
   }
-
 
   /** Merges states whose vectors are as they are stored. */
   public void merge(UUID collection, @Nullable ShardKey key, List<ReplicatedPoint> states) {

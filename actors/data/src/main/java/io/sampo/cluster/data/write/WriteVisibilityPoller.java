@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.write;
 
-import io.sampo.runtime.Futures;
 import io.sampo.runtime.Backoff;
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
@@ -58,11 +58,7 @@ final class WriteVisibilityPoller {
   }
 
   private void poll(int round) {
-    var asked =
-        readers.get().stream()
-            .filter(peer -> !done.contains(peer))
-            .map(this::ask)
-            .toList();
+    var asked = readers.get().stream().filter(peer -> !done.contains(peer)).map(this::ask).toList();
     var _ = Futures.all(asked).whenComplete((_, _) -> next(round));
   }
 

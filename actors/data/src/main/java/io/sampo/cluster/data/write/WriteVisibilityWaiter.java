@@ -66,7 +66,8 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
             || (rejected.rejection() instanceof Rejection.ConditionNotMet && updates.size() > 1))) {
       return CompletableFuture.completedFuture(null);
     }
-    return Futures.all(updates.stream()
+    return Futures.all(
+        updates.stream()
             .flatMap(update -> shards(entry, update).stream())
             .distinct()
             .map(shard -> await(routes.router(shard), timeout)));

@@ -41,12 +41,14 @@ class CollectionSizeCacheTest {
             true, null, null, null, null, null, null, null, null, null, null, null, 10L, null, null,
             null, null, null, null, null, null, null);
     return new CollectionConfig(
-        new CollectionParams(VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null),
+        new CollectionParams(
+            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
         HnswConfig.DEFAULTS,
         OptimizersConfig.DEFAULTS,
         WalConfig.DEFAULTS,
         null,
         tenPoints,
+        null,
         null);
   }
 

@@ -267,10 +267,13 @@ class CollectionInfoFileWriterTest {
             null,
             null,
             true,
+            null,
+            null,
             null),
         HnswConfig.DEFAULTS,
         OptimizersConfig.DEFAULTS,
         WalConfig.DEFAULTS,
+        null,
         null,
         null,
         null);

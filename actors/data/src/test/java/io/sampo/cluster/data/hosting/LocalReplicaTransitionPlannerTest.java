@@ -95,10 +95,11 @@ class LocalReplicaTransitionPlannerTest {
     var config =
         new CollectionConfig(
             new CollectionParams(
-                VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null),
+                VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
             HnswConfig.DEFAULTS,
             OptimizersConfig.DEFAULTS,
             WalConfig.DEFAULTS,
+            null,
             null,
             null,
             null);

@@ -40,6 +40,8 @@ class QueryPlanTest {
               null,
               null,
               true,
+              null,
+              null,
               null));
 
   private static Query nearest(float... vector) {

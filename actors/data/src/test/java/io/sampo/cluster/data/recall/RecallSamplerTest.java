@@ -53,10 +53,12 @@ class RecallSamplerTest {
   private void define(VectorsConfig vectors) {
     var config =
         new CollectionConfig(
-            new CollectionParams(vectors, Map.of(), 1, null, 1, 1, null, null, true, null),
+            new CollectionParams(
+                vectors, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
             HnswConfig.DEFAULTS,
             OptimizersConfig.DEFAULTS,
             WalConfig.DEFAULTS,
+            null,
             null,
             null,
             null);

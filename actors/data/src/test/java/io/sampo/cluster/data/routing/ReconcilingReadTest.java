@@ -76,10 +76,13 @@ class ReconcilingReadTest {
               null,
               null,
               true,
+              null,
+              null,
               null),
           HnswConfig.DEFAULTS,
           OptimizersConfig.DEFAULTS,
           WalConfig.DEFAULTS,
+          null,
           null,
           null,
           null);

@@ -89,7 +89,7 @@ class ReshardingWriteFenceTest {
   void aFallbackTakesNoWritesOfATenantThatIsLeavingOrHasLeft() {
     var tenant = new ShardKey.Name("tenant");
     var delete = new UpdateRequest.Delete(new PointSelector.Matching(Filter.ALL), null);
-    var write = new ShardWriteRequest.Points(delete).withTarget(tenant);
+    var write = new ShardWriteRequest.Points(delete, null, null).withTarget(tenant);
     var keyed =
         new Catalog(
             CatalogFixtures.after(
@@ -169,7 +169,7 @@ class ReshardingWriteFenceTest {
     assertThat(admits(staying, running().number())).as("too early").isFalse();
     advance(ReshardingStage.WRITE_HASH_RING_COMMITTED);
     long ring = running().number();
-    agree(new EndResharding(COLLECTION_ID, ring));
+    agree(new EndResharding(COLLECTION_ID, ring, Map.of()));
     assertThat(admits(staying, 0)).as("too late").isFalse();
     assertThat(admits(staying, ring)).isTrue();
   }

@@ -21,7 +21,7 @@ public final class StubReplication {
       Catalog catalog, PeerId self, ClusterMembershipView peers) {
     var committed = new CatalogReplicaMetadataView(catalog);
     return ReplicationComponents.of(
-        new ReplicaSetTracker(committed, self),
+        new ReplicaSetTracker(committed, self, true),
         new ReplicationComponents.Dependencies(
             committed,
             (_, _, _, _, _) ->

@@ -53,12 +53,15 @@ class StrictModeTest {
             null,
             null,
             true,
+            null,
+            null,
             null),
         hnsw,
         OptimizersConfig.DEFAULTS,
         WalConfig.DEFAULTS,
         null,
         limits,
+        null,
         null);
   }
 

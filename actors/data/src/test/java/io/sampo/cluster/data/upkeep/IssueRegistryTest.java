@@ -28,10 +28,12 @@ import org.junit.jupiter.api.Test;
 class IssueRegistryTest {
   private static final CollectionConfig CONFIG =
       new CollectionConfig(
-          new CollectionParams(VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null),
+          new CollectionParams(
+              VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null),
           HnswConfig.DEFAULTS,
           OptimizersConfig.DEFAULTS,
           WalConfig.DEFAULTS,
+          null,
           null,
           null,
           null);

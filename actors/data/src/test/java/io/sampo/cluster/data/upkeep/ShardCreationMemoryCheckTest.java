@@ -20,7 +20,8 @@ class ShardCreationMemoryCheckTest {
     var budget = MemoryBudget.ofHeap(256 << 20, 60);
     var capacity = new ShardCreationMemoryCheck(budget);
     var params =
-        new CollectionParams(VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null);
+        new CollectionParams(
+            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null);
     var here = List.of(new PeerId(1));
 
     capacity.check(params, Collections.nCopies(1_024, here));
@@ -34,7 +35,8 @@ class ShardCreationMemoryCheckTest {
     var budget = MemoryBudget.ofHeap(256 << 20, 60);
     var capacity = new ShardCreationMemoryCheck(budget);
     var params =
-        new CollectionParams(VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null);
+        new CollectionParams(
+            VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null, null, null);
     var placement = Collections.nCopies(3_000, List.of(new PeerId(1)));
     var indexes = budget.open(MemoryBudget.Use.INDEX);
     indexes.grow(40 << 20);

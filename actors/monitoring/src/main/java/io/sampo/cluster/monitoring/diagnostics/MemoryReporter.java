@@ -7,8 +7,6 @@ import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.hosting.ReplicaRegistry;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import java.time.Duration;
 import java.util.List;
@@ -52,10 +50,7 @@ public final class MemoryReporter {
   }
 
   CompletionStage<ClusterWideResult<ShardComponentMemoryUsage>> report(String nameOrAlias) {
-    var entry =
-        catalog
-            .state()
-            .require(nameOrAlias);
+    var entry = catalog.state().require(nameOrAlias);
     var request = new Request(entry.uuid());
     return local(request)
         .thenCompose(

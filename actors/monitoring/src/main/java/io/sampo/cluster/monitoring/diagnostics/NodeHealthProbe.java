@@ -1,6 +1,5 @@
 package io.sampo.cluster.monitoring.diagnostics;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.SchedulesApi;
 import io.sampo.cluster.api.cluster.ClusterApi;
@@ -10,6 +9,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
 import io.sampo.cluster.data.recall.RecallSampler;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.ClusterMembershipView;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.monitoring.overview;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ClusterStatus;
@@ -19,6 +18,7 @@ import io.sampo.cluster.monitoring.diagnostics.SingleFlight;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.replication.ClusterMembershipView;

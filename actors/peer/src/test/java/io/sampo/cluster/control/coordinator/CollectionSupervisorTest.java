@@ -188,7 +188,8 @@ class CollectionSupervisorTest {
               () -> ShardTransferSettings.DEFAULT,
               _ -> Optional.of(Duration.ZERO),
               _ -> pending(recoveries),
-              System::nanoTime);
+              System::nanoTime,
+              (_, _) -> false);
       var resharding =
           (ReshardingClusterClient)
               Proxy.newProxyInstance(

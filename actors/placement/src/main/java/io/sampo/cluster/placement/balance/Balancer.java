@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.balance;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.settings.ClusterKeys;
@@ -16,6 +15,7 @@ import io.sampo.cluster.placement.balance.core.BalancePlanner;
 import io.sampo.cluster.placement.balance.core.BalanceStep;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.placement.balance.core.TransferThrottle;
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaId;
@@ -210,7 +210,8 @@ public final class Balancer {
       plan = agenda.next(now);
     }
     if (!orders.isEmpty()) {
-      return Futures.all(orders.stream().map(order -> propose(order, "update replica targets")).toList());
+      return Futures.all(
+          orders.stream().map(order -> propose(order, "update replica targets")).toList());
     }
 
     return plan.isEmpty() ? CompletableFuture.completedStage(null) : startSteps(plan, now);
@@ -347,7 +348,6 @@ public final class Balancer {
               return null;
             });
   }
-
 
   /** Fetches current shard sizes and returns the balancer's status and plan. */
   public CompletionStage<BalanceReport> report() {

@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.operator;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.cluster.TransferProgress.Records;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -8,6 +7,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;

@@ -62,16 +62,7 @@ public final class RecoveryScheduler {
       Function<PeerId, Optional<Duration>> silence,
       Function<RecoverReplica, CompletionStage<Boolean>> propose,
       LongSupplier nanoTime,
-      BiPredicate<ReplicaId, PeerId> isSmall) {
-    /** Creates the collaborators for recovery without batches. */
-    public Dependencies(
-        Supplier<ShardTransferSettings> policy,
-        Function<PeerId, Optional<Duration>> silence,
-        Function<RecoverReplica, CompletionStage<Boolean>> propose,
-        LongSupplier nanoTime) {
-      this(policy, silence, propose, nanoTime, (_, _) -> false);
-    }
-  }
+      BiPredicate<ReplicaId, PeerId> isSmall) {}
 
   public RecoveryScheduler(Dependencies dependencies) {
     this.dependencies = dependencies;

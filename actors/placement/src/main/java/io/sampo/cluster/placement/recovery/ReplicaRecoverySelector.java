@@ -6,9 +6,7 @@ import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -52,7 +50,6 @@ final class ReplicaRecoverySelector {
    * count as equal.
    */
   static List<PeerId> inState(CollectionEntry entry, ShardId shard, ReplicaState wanted) {
-    return entry.holders(shard, state -> state.isEquivalentTo(wanted))
-        .toList();
+    return entry.holders(shard, state -> state.isEquivalentTo(wanted)).toList();
   }
 }

@@ -1,14 +1,13 @@
 package io.sampo.cluster.placement.recovery;
 
-import io.sampo.cluster.control.membership.ConditionDurationTracker;
 import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
+import io.sampo.cluster.control.membership.ConditionDurationTracker;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -46,7 +45,8 @@ final class ShardRecoveryTracker {
 
   /** Returns the peers whose replica is neither active nor a listener. */
   static Set<PeerId> incomplete(CollectionEntry entry, ShardId shard) {
-    return entry.holders(shard, state -> !state.isActive() && state != ReplicaState.LISTENER)
+    return entry
+        .holders(shard, state -> !state.isActive() && state != ReplicaState.LISTENER)
         .collect(Collectors.toUnmodifiableSet());
   }
 

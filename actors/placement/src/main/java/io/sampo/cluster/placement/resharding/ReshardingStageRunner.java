@@ -1,11 +1,11 @@
 package io.sampo.cluster.placement.resharding;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -335,8 +335,7 @@ final class ReshardingStageRunner {
   }
 
   private List<PeerId> holders(ShardId shard, Predicate<ReplicaState> states) {
-    return entry.holders(shard, states)
-        .toList();
+    return entry.holders(shard, states).toList();
   }
 
   /**
@@ -352,8 +351,7 @@ final class ReshardingStageRunner {
 
   private static <T> CompletionStage<Void> concurrently(
       Collection<T> all, Function<T, CompletionStage<Void>> work) {
-    return Futures.all(all.stream()
-            .map(one -> work.apply(one)));
+    return Futures.all(all.stream().map(one -> work.apply(one)));
   }
 
   private static <T> CompletionStage<Void> each(

@@ -139,10 +139,13 @@ class StandaloneClusterApiTest {
             null,
             null,
             true,
+            null,
+            null,
             null),
         HnswConfig.DEFAULTS,
         OptimizersConfig.DEFAULTS,
         WalConfig.DEFAULTS,
+        null,
         null,
         null,
         null);

@@ -1,13 +1,12 @@
 package io.sampo.cluster.standby.remote;
 
-import io.sampo.runtime.JsonMappers;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;

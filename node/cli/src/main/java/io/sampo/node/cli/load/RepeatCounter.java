@@ -1,8 +1,8 @@
 package io.sampo.node.cli.load;
 
-import io.sampo.storage.hash.SplitMix64;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.cli.rows.DataException;
+import io.sampo.storage.hash.SplitMix64;
 import io.sampo.storage.model.PointId;
 import java.io.EOFException;
 import java.io.IOException;
@@ -68,7 +68,6 @@ final class RepeatCounter implements AutoCloseable {
       case PointId.Uuid(var high, var low) -> SplitMix64.mix(SplitMix64.mix(high + 1) ^ low);
     };
   }
-
 
   private void spill() {
     try {

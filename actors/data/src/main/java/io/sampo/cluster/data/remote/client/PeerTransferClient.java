@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.remote.client;
 
-import io.sampo.runtime.Futures;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.CommandBatcher;
@@ -9,10 +8,10 @@ import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -23,7 +22,6 @@ import io.sampo.transfer.model.TransferMethod;
 import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -101,10 +99,10 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
   @Override
   public CompletionStage<Void> gatherAtSource(Transfer transfer) {
     var others = activePeers(transfer.replica()).filter(peer -> !peer.equals(transfer.from()));
-    return Futures.all(others
-            .map(
-                from ->
-                    peers.pull(transfer.from(), transfer.replica(), from, "Transfer", STEP_TIMEOUT)));
+    return Futures.all(
+        others.map(
+            from ->
+                peers.pull(transfer.from(), transfer.replica(), from, "Transfer", STEP_TIMEOUT)));
   }
 
   @Override
@@ -197,7 +195,8 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
             transfer.to(), transfer, new ReplicationRequest.AwaitCatalog(catalog.state().index()))
         .thenCompose(
             _ ->
-                Futures.all(activePeers(transfer).stream()
+                Futures.all(
+                    activePeers(transfer).stream()
                         .map(peer -> recoverTargetWrites(transfer, peer))));
   }
 

@@ -1,12 +1,10 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.runtime.JsonMappers;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.AnnotationIntrospector;
@@ -18,6 +16,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.data.routing.Handover;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointRecord;

@@ -114,7 +114,7 @@ class ShardCodecTest {
             new Handover(new PeerId(5), 1_700_000_000_000L, null, null)),
         new ReplicationRequest.Write(
             new ShardWriteRequest.Points(
-                new UpdateRequest.Delete(new PointSelector.Matching(FILTER), null)),
+                new UpdateRequest.Delete(new PointSelector.Matching(FILTER), null), null, null),
             false,
             WriteOptions.Ordering.WEAK,
             null,
@@ -164,7 +164,9 @@ class ShardCodecTest {
                     List.of(new Point(NAME, VECTORS, PAYLOAD)),
                     UpdateRequest.UpdateMode.INSERT_ONLY,
                     null,
-                    new ShardKeySelector(List.of(new ShardKey.Name("a")), new ShardKey.Num(7)))),
+                    new ShardKeySelector(List.of(new ShardKey.Name("a")), new ShardKey.Num(7))),
+                null,
+                null),
             true,
             WriteOptions.Ordering.WEAK,
             null,
@@ -218,7 +220,9 @@ class ShardCodecTest {
     var points = List.of(new Point(NAME, VECTORS, PAYLOAD), new Point(NUMBER, Map.of(), PAYLOAD));
     return new ReplicationRequest.Write(
         new ShardWriteRequest.Points(
-            new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null)),
+            new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null),
+            null,
+            null),
         await,
         ordering,
         timeoutMillis,
