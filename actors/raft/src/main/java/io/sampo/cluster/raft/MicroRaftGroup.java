@@ -452,10 +452,8 @@ public final class MicroRaftGroup implements RaftGroup {
   private void enqueue(RaftMessage message) {
     if (waitingMessages.incrementAndGet() > MAX_WAITING) {
       waitingMessages.decrementAndGet();
-      counters.overflow.increment();
       return;
     }
-    counters.received.increment();
     thread.execute(
         () -> {
           waitingMessages.decrementAndGet();

@@ -131,9 +131,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
                 .setRandom(environment.random())
                 .setTransport(
                     new Sender(
-                        new RaftCodec(start.cluster(), start.self()),
-                        environment.transport(),
-                        counters))
+                        new RaftCodec(start.cluster(), start.self()), environment.transport()))
                 .setStateMachine(bridge)
                 .setStore(store)
                 .setModelFactory(MODELS)
@@ -173,16 +171,12 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   }
 
   /** Adapts the Raft transport to MicroRaft's outbound interface. */
-  private record Sender(RaftCodec codec, RaftTransport transport, RaftCounters counters)
-      implements Transport {
+  private record Sender(RaftCodec codec, RaftTransport transport) implements Transport {
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
       var to = MicroRaftMemberId.member(target);
       var bytes = codec.encode(to, message);
-      if (bytes.length > RaftTransport.MAX_MESSAGE_BYTES) {
-        counters.oversize.increment();
-      } else {
-        counters.sent.increment();
+      if (bytes.length <= RaftTransport.MAX_MESSAGE_BYTES) {
         transport.send(to, bytes);
       }
     }

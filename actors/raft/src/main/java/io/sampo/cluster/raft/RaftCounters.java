@@ -10,12 +10,8 @@ import java.util.stream.Collectors;
  * this process. Thread-safe.
  */
 final class RaftCounters {
-  final LongAdder sent = new LongAdder();
-  final LongAdder received = new LongAdder();
-  final LongAdder oversize = new LongAdder();
   final LongAdder undecodable = new LongAdder();
   final LongAdder foreign = new LongAdder();
-  final LongAdder overflow = new LongAdder();
   final LongAdder flushes = new LongAdder();
   final LongAdder elections = new LongAdder();
   final LongAdder restarts = new LongAdder();
@@ -37,12 +33,8 @@ final class RaftCounters {
 
   RaftStats stats() {
     return new RaftStats(
-        sent.sum(),
-        received.sum(),
-        oversize.sum(),
         undecodable.sum(),
         foreign.sum(),
-        overflow.sum(),
         flushes.sum(),
         elections.sum(),
         restarts.sum(),

@@ -5,24 +5,16 @@ import java.util.Map;
 /**
  * Raft counters since the group was created.
  *
- * @param sent messages passed to the transport
- * @param received messages accepted from the transport
- * @param oversize messages not sent because they exceed the frame limit
  * @param undecodable malformed messages dropped
  * @param foreign messages dropped because they were for another cluster or member
- * @param overflow messages dropped because the queue was full
  * @param flushes log writes synced to disk
  * @param elections elections started by this member
  * @param restarts node restarts after a failure
  * @param guards how often each MicroRaft workaround was triggered
  */
 public record RaftStats(
-    long sent,
-    long received,
-    long oversize,
     long undecodable,
     long foreign,
-    long overflow,
     long flushes,
     long elections,
     long restarts,
