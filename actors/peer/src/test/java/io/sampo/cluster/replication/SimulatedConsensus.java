@@ -193,7 +193,8 @@ final class SimulatedConsensus {
                   () -> ShardTransferSettings.DEFAULT,
                   peer.life()::silence,
                   recover -> peer.life().commands.execute(recover, PROPOSAL_TIMEOUT),
-                  cluster.time()::nowNanos, (_, _) -> false));
+                  cluster.time()::nowNanos,
+                  (_, _) -> false));
       process.execute(this::tend);
     }
 

@@ -298,7 +298,7 @@ record BackupCreator(
     var state = catalog.state();
     return named.isEmpty()
         ? state.collections().values()
-        : named.stream().map(name -> state.require(name)).distinct().toList();
+        : named.stream().map(state::require).distinct().toList();
   }
 
   private Collection<CollectionEntry> remaining(Collection<CollectionEntry> entries) {

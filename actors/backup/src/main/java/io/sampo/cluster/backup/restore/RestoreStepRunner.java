@@ -14,7 +14,6 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.VectorShape;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -94,7 +93,7 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
       return step.at(RestoreStage.PREPARING, step.done());
     }
     var holders = holders(entry, target);
-    boolean isSole = replicas(entry, target).size() == 1;
+    boolean isSole = entry.replicas(target).size() == 1;
     boolean takesFiles =
         !isKept
             && !holders.isEmpty()
@@ -225,7 +224,7 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
         .filter(shard -> entry.epochsOf(shard).incarnation() > run.restore().started())
         .filter(
             shard ->
-                replicas(entry, shard).entrySet().stream()
+                entry.replicas(shard).entrySet().stream()
                     .anyMatch(
                         replica ->
                             !replica.getValue().isHealthy()
@@ -234,7 +233,7 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
   }
 
   private List<PeerId> holders(CollectionEntry entry, ShardId shard) {
-    return replicas(entry, shard).entrySet().stream()
+    return entry.replicas(shard).entrySet().stream()
         .filter(replica -> replica.getValue() == ReplicaState.ACTIVE)
         .map(replica -> new PeerId(replica.getKey()))
         .filter(dependencies.members()::isAlive)
@@ -242,10 +241,6 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
   }
 
   private static boolean isLost(CollectionEntry entry, ShardId shard) {
-    return replicas(entry, shard).values().stream().noneMatch(IncarnationRules::isInSync);
-  }
-
-  private static Map<Long, ReplicaState> replicas(CollectionEntry entry, ShardId shard) {
-    return entry.replicas(shard);
+    return entry.replicas(shard).values().stream().noneMatch(IncarnationRules::isInSync);
   }
 }

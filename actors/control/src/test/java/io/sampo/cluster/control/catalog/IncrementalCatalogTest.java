@@ -219,7 +219,8 @@ class IncrementalCatalogTest {
                       ReplicaState.INITIALIZING,
                       ReplicaState.ACTIVE));
           var view = new CatalogReplicaMetadataView(new Catalog(active, SystemScheduler.INSTANCE));
-          assertThat(new ReplicaSetTracker(view, new PeerId(1), true).of(id).isInSync(new PeerId(1)))
+          assertThat(
+                  new ReplicaSetTracker(view, new PeerId(1), true).of(id).isInSync(new PeerId(1)))
               .isTrue();
           commit(active, new CatalogCommand.DropShardKey("c", new ShardKey.Num(0)));
         });

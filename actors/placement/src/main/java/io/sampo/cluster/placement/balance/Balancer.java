@@ -210,8 +210,7 @@ public final class Balancer {
       plan = agenda.next(now);
     }
     if (!orders.isEmpty()) {
-      return Futures.all(
-          orders.stream().map(order -> propose(order, "update replica targets")).toList());
+      return Futures.all(orders.stream().map(order -> propose(order, "update replica targets")));
     }
 
     return plan.isEmpty() ? CompletableFuture.completedStage(null) : startSteps(plan, now);

@@ -351,7 +351,7 @@ final class ReshardingStageRunner {
 
   private static <T> CompletionStage<Void> concurrently(
       Collection<T> all, Function<T, CompletionStage<Void>> work) {
-    return Futures.all(all.stream().map(one -> work.apply(one)));
+    return Futures.all(all.stream().map(work));
   }
 
   private static <T> CompletionStage<Void> each(
