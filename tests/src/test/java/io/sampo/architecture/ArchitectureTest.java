@@ -1,5 +1,6 @@
 package io.sampo.architecture;
 
+import io.sampo.runtime.Backoff;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
@@ -33,70 +34,11 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
-/** Enforces the allowed dependencies between modules and packages. */
+/** Enforces what packages may depend on. {@link ModulesTest} does the same for modules. */
 class ArchitectureTest {
   private static final String[] PURE = {
     "io.sampo..model..", "io.sampo..core..", "io.sampo..port..", "io.sampo..ring.."
   };
-
-  @Test
-  void modulesDependOnlyOnLowerModules() {
-    layeredArchitecture()
-        .consideringOnlyDependenciesInLayers()
-        .withOptionalLayers(true) // modules fill one after the other
-        .layer("storage")
-        .definedBy("io.sampo.storage..")
-        .layer("shard")
-        .definedBy("io.sampo.shard..")
-        .layer("transfer")
-        .definedBy("io.sampo.transfer..")
-        .layer("cluster")
-        .definedBy("io.sampo.cluster..")
-        .layer("http")
-        .definedBy("io.sampo.http..")
-        .layer("grpc")
-        .definedBy("io.sampo.grpc..")
-        .layer("node")
-        .definedBy("io.sampo.node..")
-        .whereLayer("node")
-        .mayNotBeAccessedByAnyLayer()
-        .whereLayer("http")
-        .mayOnlyBeAccessedByLayers("node")
-        .whereLayer("grpc")
-        .mayOnlyBeAccessedByLayers("node")
-        .whereLayer("cluster")
-        .mayOnlyBeAccessedByLayers("http", "grpc", "node")
-        .whereLayer("transfer")
-        .mayOnlyBeAccessedByLayers("cluster", "http", "grpc", "node")
-        .whereLayer("shard")
-        .mayOnlyBeAccessedByLayers("transfer", "cluster", "http", "grpc", "node")
-        .check(ProductClasses.ALL);
-  }
-
-  @Test
-  void operationsUseTheDataPlaneWhichUsesTheControlPlane() {
-    layeredArchitecture()
-        .consideringOnlyDependenciesInLayers()
-        .layer("wire")
-        .definedBy("io.sampo.cluster.wire..")
-        .layer("control")
-        .definedBy("io.sampo.cluster.control..")
-        .layer("data")
-        .definedBy("io.sampo.cluster.data..")
-        .layer("operations")
-        .definedBy("io.sampo.cluster.operations..")
-        .layer("node")
-        .definedBy("io.sampo.cluster.peer..")
-        .whereLayer("node")
-        .mayNotBeAccessedByAnyLayer()
-        .whereLayer("operations")
-        .mayOnlyBeAccessedByLayers("node")
-        .whereLayer("data")
-        .mayOnlyBeAccessedByLayers("operations", "node")
-        .whereLayer("control")
-        .mayOnlyBeAccessedByLayers("data", "operations", "node")
-        .check(ProductClasses.ALL);
-  }
 
   @Test
   void packagesHaveNoCycles() {
@@ -137,7 +79,8 @@ class ArchitectureTest {
                     // The storage engine's API: replica logic makes decisions about views but holds
                     // none.
                     "io.sampo.storage.shard")
-                .or(primitivesAndArrays()))
+                .or(belongToAnyOf(Backoff.class))
+.or(primitivesAndArrays()))
         .check(ProductClasses.ALL);
   }
 

@@ -1,0 +1,180 @@
+package io.sampo.architecture;
+
+import static com.tngtech.archunit.core.domain.JavaModifier.ABSTRACT;
+import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
+import static com.tngtech.archunit.core.domain.JavaModifier.STATIC;
+import static io.sampo.architecture.ModulesTest.FEATURES;
+import static io.sampo.architecture.ModulesTest.partOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaFieldAccess.AccessType;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaParameterizedType;
+import io.sampo.architecture.ModulesTest.Part;
+import io.sampo.cluster.api.points.InferenceApi;
+import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.data.strict.StrictMode;
+import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.runtime.Backoff;
+import io.sampo.runtime.SystemScheduler;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks that each recurring job has one mechanism, and that nothing goes around it. */
+class MechanismsTest {
+  private static final int MAX_POINTS_METHODS = 4;
+  private static final int MAX_REPLICA_METHODS = 15;
+  private static final int MIN_BACKOFF_USERS = 12;
+
+  @Test
+  void delaysGoThroughAnInjectedScheduler() {
+    assertThat(callers(CompletableFuture.class, "delayedExecutor"))
+        .filteredOn(MechanismsTest::isInCluster)
+        .isEmpty();
+    assertThat(users(SystemScheduler.class))
+        .filteredOn(MechanismsTest::isInCluster)
+        .isEmpty();
+  }
+
+  @Test
+  void retriesShareOneBackoff() {
+    assertThat(users(Backoff.class)).hasSizeGreaterThanOrEqualTo(MIN_BACKOFF_USERS);
+  }
+
+  @Test
+  void pointsHaveOneMethodPerKindOfCall() {
+    assertThat(ProductClasses.ALL.get(PointsApi.class).getMethods())
+        .hasSizeLessThanOrEqualTo(MAX_POINTS_METHODS)
+        .allMatch(method -> method.getModifiers().contains(ABSTRACT));
+  }
+
+  @Test
+  void eachAdmissionStepHasOneConcern() {
+    var users =
+        Stream.of(StrictMode.class, InferenceApi.class, NodeQuotaEnforcer.class)
+            .flatMap(concern -> users(concern).stream());
+
+    assertThat(users)
+        .filteredOn(type -> type.getPackageName().equals("io.sampo.cluster.data.admission"))
+        .isNotEmpty()
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void peersAreCalledThroughTypedCallsOrTheShardProtocol() {
+    assertThat(callers(PeerNetwork.class, "ask.*|onRequest"))
+        .map(JavaClass::getPackageName)
+        .isNotEmpty()
+        .allMatch(name -> name.matches("io.sampo.cluster.(wire|data.remote.*)"));
+  }
+
+  @Test
+  void restoresForksAndArchivesHaveTheirOwnCalls() {
+    var calls = ProductClasses.ALL.get("io.sampo.cluster.backup.incremental.BackupCalls");
+
+    assertThat(calls.getModifiers()).doesNotContain(PUBLIC);
+  }
+
+  /** The control plane hosts the jobs of features. The balancer is a cluster singleton. */
+  @Test
+  void theBalancerIsTheOnlyActorOfAFeature() {
+    assertThat(ProductClasses.ALL)
+        .filteredOn(type -> FEATURES.contains(partOf(type)))
+        .filteredOn(
+            type ->
+                type.getDirectDependenciesFromSelf().stream()
+                    .anyMatch(it -> it.getTargetClass().getSimpleName().matches(".*Behaviors?")))
+        .extracting(JavaClass::getSimpleName)
+        .containsExactly("BalancerActor");
+  }
+
+  @Test
+  void featuresNeitherSleepNorPark() {
+    assertThat(
+            Stream.of(
+                    callers(Thread.class, "sleep"),
+                    callers(TimeUnit.class, "sleep"),
+                    callers(LockSupport.class, "park.*"))
+                .flatMap(List::stream))
+        .noneMatch(type -> FEATURES.contains(partOf(type)));
+  }
+
+  /** A function that is set after construction hides a dependency from all other rules. */
+  @Test
+  void noHookIsSetAfterConstruction() {
+    var fields = ProductClasses.ALL.stream().flatMap(type -> type.getFields().stream()).toList();
+
+    assertThat(
+            fields.stream()
+                .filter(field -> isFunction(field.getRawType()))
+                .flatMap(field -> field.getAccessesToSelf().stream()))
+        .filteredOn(access -> access.getAccessType() == AccessType.SET)
+        .filteredOn(access -> access.getOrigin() instanceof JavaMethod)
+        .filteredOn(access -> access.getOrigin().getModifiers().contains(PUBLIC))
+        .filteredOn(access -> access.getOrigin().getRawParameterTypes().stream().anyMatch(MechanismsTest::isFunction))
+        .isEmpty();
+    assertThat(fields)
+        .filteredOn(field -> field.getRawType().isEquivalentTo(AtomicReference.class))
+        .noneMatch(
+            field ->
+                field.getType() instanceof JavaParameterizedType holder
+                    && isFunction(holder.getActualTypeArguments().getFirst().toErasure()));
+  }
+
+  @Test
+  void theInterfacesOfAReplicaAreSmall() {
+    assertThat(ProductClasses.ALL)
+        .filteredOn(type -> type.getPackageName().equals("io.sampo.shard.handle"))
+        .filteredOn(JavaClass::isInterface)
+        .isNotEmpty()
+        .allSatisfy(
+            type ->
+                assertThat(type.getAllMethods())
+                    .as(type.getName())
+                    .filteredOn(method -> method.getOwner().isInterface())
+                    .filteredOn(method -> !method.getModifiers().contains(STATIC))
+                    .hasSizeLessThanOrEqualTo(MAX_REPLICA_METHODS));
+  }
+
+  private static boolean isFunction(JavaClass type) {
+    return type.getPackageName().equals("java.util.function")
+        || type.isEquivalentTo(Runnable.class)
+        || type.isAnnotatedWith(FunctionalInterface.class);
+  }
+
+  private static boolean isInCluster(JavaClass type) {
+    return type.getName().matches("io.sampo.(shard|transfer|cluster).*");
+  }
+
+  /** Returns the other top-level classes that depend on a class. */
+  private static List<JavaClass> users(Class<?> used) {
+    return ProductClasses.ALL.get(used).getDirectDependenciesToSelf().stream()
+        .map(dependency -> topLevel(dependency.getOriginClass()))
+        .filter(type -> !type.isEquivalentTo(used))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the top-level classes that call or refer to a method whose name matches. */
+  private static List<JavaClass> callers(Class<?> owner, String methods) {
+    return ProductClasses.ALL.stream()
+        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+        .filter(call -> call.getTargetOwner().isEquivalentTo(owner) && call.getName().matches(methods))
+        .map(JavaAccess::getOriginOwner)
+        .map(MechanismsTest::topLevel)
+        .distinct()
+        .toList();
+  }
+
+  private static JavaClass topLevel(JavaClass type) {
+    return type.getEnclosingClass().map(MechanismsTest::topLevel).orElse(type);
+  }
+}

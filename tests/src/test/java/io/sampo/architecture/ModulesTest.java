@@ -1,0 +1,148 @@
+package io.sampo.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static java.util.stream.Collectors.groupingBy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Enforces the table of modules, so that a new dependency in a pom cannot change it unnoticed. */
+class ModulesTest {
+  /** A module's directory and package, and the modules that it imports directly. */
+  enum Part {
+    RUNTIME("storage", "runtime"),
+    STORAGE("storage", "storage", RUNTIME),
+    SHARD("shard-actors", "shard", STORAGE),
+    TRANSFER("transfer-fsm", "transfer", SHARD),
+    API("actors/api", "cluster.api", TRANSFER),
+    LISTENER("actors/listener", "cluster.listener", STORAGE),
+    WIRE("actors/wire", "cluster.wire", STORAGE),
+    RAFT("actors/raft", "cluster.raft", STORAGE),
+    CONTROL("actors/control", "cluster.control", API, WIRE, RAFT),
+    DATA("actors/data", "cluster.data", CONTROL),
+    PLACEMENT("actors/placement", "cluster.placement", DATA),
+    BACKUP("actors/backup", "cluster.backup", DATA),
+    STANDBY("actors/standby", "cluster.standby", DATA),
+    INFERENCE("actors/inference", "cluster.inference", DATA),
+    MONITORING("actors/monitoring", "cluster.monitoring", DATA),
+    PEER("actors/peer", "cluster.peer", PLACEMENT, BACKUP, STANDBY, INFERENCE, MONITORING),
+    HTTP("http", "http", API, LISTENER),
+    GRPC("grpc", "grpc", API, LISTENER),
+    NETWORK("node/network", "node.network", STORAGE),
+    CLI("node/cli", "node.cli", NETWORK, BACKUP, HTTP),
+    NODE("node", "node", PEER, HTTP, GRPC, CLI);
+
+    private final String directory;
+    private final String prefix;
+    private final Part[] imports;
+
+    Part(String directory, String name, Part... imports) {
+      this.directory = directory;
+      this.prefix = "io.sampo." + name + ".";
+      this.imports = imports;
+    }
+
+    static Part of(String className) {
+      return Arrays.stream(values())
+          .filter(part -> className.startsWith(part.prefix))
+          .max(Comparator.comparingInt(part -> part.prefix.length()))
+          .orElseThrow(() -> new AssertionError(className + " is in no module"));
+    }
+
+    boolean sees(Part other) {
+      return this == other || Arrays.stream(imports).anyMatch(part -> part.sees(other));
+    }
+  }
+
+  static final Set<Part> FEATURES = EnumSet.range(Part.PLACEMENT, Part.MONITORING);
+
+  @ParameterizedTest
+  @EnumSource
+  void importsOnlyWhatTheTableAllows(Part part) {
+    var members = ProductClasses.ALL.stream().filter(type -> partOf(type) == part).toList();
+
+    assertThat(members).isNotEmpty();
+    assertThat(members.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
+        .filteredOn(dependency -> ProductClasses.ALL.contain(target(dependency).getName()))
+        .filteredOn(dependency -> !part.sees(partOf(target(dependency))))
+        .map(Dependency::getDescription)
+        .isEmpty();
+  }
+
+  @Test
+  void eachClassIsInTheDirectoryOfItsModule() {
+    for (var file : Sources.ofProduct()) {
+      var path = Sources.root().relativize(file).toString().split("/src/main/java/");
+      assertThat(path[0]).as("%s", file).isEqualTo(Part.of(path[1].replace('/', '.')).directory);
+    }
+  }
+
+  @Test
+  void runtimeNeedsOnlyTheJdkJacksonAndLogging() {
+    classes()
+        .that()
+        .resideInAPackage("io.sampo.runtime..")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "io.sampo.runtime..",
+            "java..",
+            "com.fasterxml.jackson..",
+            "org.slf4j..",
+            "org.jspecify..")
+        .check(ProductClasses.ALL);
+  }
+
+  @Test
+  void theServerUsesTheCommandsOnlyToStartThem() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.sampo.node.cli..")
+        .and()
+        .haveNameNotMatching("io.sampo.node.(Main|CommandLineParser)\\b.*")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.sampo.node.cli..")
+        .check(ProductClasses.ALL);
+  }
+
+  /** The Enforcer checks the poms. A module could still import what it inherits from another. */
+  @ParameterizedTest
+  @CsvSource({"io.microraft, RAFT", "software.amazon.awssdk, BACKUP", "dev.hardwood, CLI"})
+  void aConfinedLibraryHasOneUser(String library, Part user) {
+    assertThat(ProductClasses.ALL)
+        .filteredOn(
+            type ->
+                type.getDirectDependenciesFromSelf().stream()
+                    .anyMatch(dependency -> target(dependency).getName().startsWith(library)))
+        .extracting(ModulesTest::partOf)
+        .containsOnly(user);
+  }
+
+  @Test
+  void noTwoClassesShareAName() {
+    var byName = Sources.ofProduct().stream().collect(groupingBy(Path::getFileName));
+    byName.remove(Path.of("package-info.java"));
+
+    assertThat(byName.values()).filteredOn(files -> files.size() > 1).isEmpty();
+  }
+
+  static Part partOf(JavaClass type) {
+    return Part.of(type.getName());
+  }
+
+  private static JavaClass target(Dependency dependency) {
+    return dependency.getTargetClass().getBaseComponentType();
+  }
+}
