@@ -12,7 +12,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaFieldAccess.AccessType;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaParameterizedType;
-import io.sampo.architecture.ModulesTest.Part;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.data.strict.StrictMode;
@@ -39,9 +38,7 @@ class MechanismsTest {
     assertThat(callers(CompletableFuture.class, "delayedExecutor"))
         .filteredOn(MechanismsTest::isInCluster)
         .isEmpty();
-    assertThat(users(SystemScheduler.class))
-        .filteredOn(MechanismsTest::isInCluster)
-        .isEmpty();
+    assertThat(users(SystemScheduler.class)).filteredOn(MechanismsTest::isInCluster).isEmpty();
   }
 
   @Test
@@ -119,7 +116,10 @@ class MechanismsTest {
         .filteredOn(access -> access.getAccessType() == AccessType.SET)
         .filteredOn(access -> access.getOrigin() instanceof JavaMethod)
         .filteredOn(access -> access.getOrigin().getModifiers().contains(PUBLIC))
-        .filteredOn(access -> access.getOrigin().getRawParameterTypes().stream().anyMatch(MechanismsTest::isFunction))
+        .filteredOn(
+            access ->
+                access.getOrigin().getRawParameterTypes().stream()
+                    .anyMatch(MechanismsTest::isFunction))
         .isEmpty();
     assertThat(fields)
         .filteredOn(field -> field.getRawType().isEquivalentTo(AtomicReference.class))
@@ -167,7 +167,8 @@ class MechanismsTest {
   private static List<JavaClass> callers(Class<?> owner, String methods) {
     return ProductClasses.ALL.stream()
         .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
-        .filter(call -> call.getTargetOwner().isEquivalentTo(owner) && call.getName().matches(methods))
+        .filter(
+            call -> call.getTargetOwner().isEquivalentTo(owner) && call.getName().matches(methods))
         .map(JavaAccess::getOriginOwner)
         .map(MechanismsTest::topLevel)
         .distinct()

@@ -7,6 +7,7 @@ import io.sampo.cluster.data.write.RepetitionExemption;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,11 @@ public record IncomingUpdate(
   /** Runs admitted updates. */
   public interface Writer {
     CompletionStage<List<UpdateResult>> write(List<UpdateRequest> requests, UpdateOptions options);
+  }
+
+  /** Returns the collection's own limit on the memory of a peer that takes its updates. */
+  Optional<Long> maxResidentMemoryPercent() {
+    return Optional.ofNullable(strict).map(StrictMode::maxResidentMemoryPercent);
   }
 
   IncomingUpdate withEmbedded(List<UpdateRequest> embedded) {

@@ -1,12 +1,10 @@
 package io.sampo.cluster.data.admission;
 
-import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -23,7 +21,7 @@ public record QuotaStep(NodeQuotaEnforcer quotas, PeerQuotaChecker peers) implem
     if (update.requests().stream().allMatch(UpdateRequest.Delete.class::isInstance)) {
       return Admission.PASSED;
     }
-    quotas.check(Optional.ofNullable(update.strict()).map(StrictMode::maxResidentMemoryPercent));
+    quotas.check(update.maxResidentMemoryPercent());
     return peers.admit(update.entry());
   }
 }
