@@ -6,7 +6,6 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.model.PeerId;
@@ -69,10 +68,7 @@ class ArchiveOutageTest extends ArchiveFixture {
   @Test
   void theRangeDoesNotGrowWhileTheArchivingPeerLacksAMajority() {
     var first = start(1, 2);
-    Polling.await(
-        () ->
-            first.node().cluster().status().orElseThrow().peers().values().stream()
-                .allMatch(ClusterStatus.Peer::voter));
+    first.awaitVoters();
     first.create(1, 1, null);
     archive(first, 3600);
     var archiving =

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.access.Rights;
-import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.backup.store.S3SnapshotStore;
@@ -43,10 +42,7 @@ class ArchivesTest extends ArchiveFixture {
   void restoresAcrossMovesReshardingsAndTheLossOfTheArchivingPeer() throws Exception {
     bucket = TestBucket.start();
     var first = start(1, 2, 3);
-    Polling.await(
-        () ->
-            first.node().cluster().status().orElseThrow().peers().values().stream()
-                .allMatch(ClusterStatus.Peer::voter));
+    first.awaitVoters();
     first.create(2, 1, null);
     write(first, "c", 0, 300, 1);
     archive(first, 3600);

@@ -503,6 +503,7 @@ class ChangesTest {
   @Tag("long")
   void deliversMovedPointsWhileAReshardingWaitsForADownPeer() throws IOException {
     TestNode.startAll(folder, 3, peers);
+    peers.getFirst().awaitVoters();
     create(3, 2, null);
     upsert(0, 200, null);
     churn(0);

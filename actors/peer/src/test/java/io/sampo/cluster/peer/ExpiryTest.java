@@ -301,6 +301,7 @@ class ExpiryTest {
     awaitStored(50);
     write(wrong, renew(ids(0, 50), START.plusSeconds(1)));
 
+    first.awaitVoters();
     close(second);
     Polling.await(() -> !wrong.node().metadataPlane().peers().isAlive(second.id()));
     write(first, upsert(ids(100, 150), LONG_AGO));

@@ -6,7 +6,6 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.raft.TestInstruments;
@@ -165,10 +164,7 @@ class ForksTest {
   void theReplicaOfAPeerThatIsDownIsRecoveredLater() throws IOException {
     TestNode.startAll(folder, 3, peers);
     var first = peers.getFirst();
-    Polling.await(
-        () ->
-            first.node().cluster().status().orElseThrow().peers().values().stream()
-                .allMatch(ClusterStatus.Peer::voter));
+    first.awaitVoters();
     first.create(1, 3, null);
     write(first, "c", 0, 100, 1);
     var absent = peers.removeLast();

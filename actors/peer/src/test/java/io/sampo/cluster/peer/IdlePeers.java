@@ -75,6 +75,7 @@ final class IdlePeers implements AutoCloseable {
     start(EAGER);
     start(EAGER);
     first.create(shards, 3, null);
+    first.awaitVoters();
     return first;
   }
 

@@ -4,7 +4,6 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -50,10 +49,7 @@ class IncarnationsTest {
     TestNode.startAll(folder, 3, running);
     peers.addAll(running);
     peer(1).create(1, 3, null);
-    Polling.await(
-        () ->
-            peer(1).node().cluster().status().orElseThrow().peers().values().stream()
-                .allMatch(ClusterStatus.Peer::voter));
+    peer(1).awaitVoters();
     upsert(1, 0, 100);
   }
 

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.backup.BackupsApi;
-import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
@@ -57,10 +56,7 @@ class RestoresTest {
   void anotherPeerFinishesTheRestoreOfOneThatIsGone() {
     start(3);
     var first = peers.getFirst();
-    Polling.await(
-        () ->
-            first.node().cluster().status().orElseThrow().peers().values().stream()
-                .allMatch(ClusterStatus.Peer::voter));
+    first.awaitVoters();
     first.create(3, 3, null);
     write(first, "c", 0, 300, 1);
     var before = points(first, "c");

@@ -1,6 +1,7 @@
 package io.sampo.cluster.peer;
 
 import com.typesafe.config.ConfigFactory;
+import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.SnapshotSettings;
@@ -247,5 +248,13 @@ record TestNode(
             .build(id);
     var node = get(LocalNode.start(system, settings));
     return new TestNode(new PeerId(id), port, uri, node, system, control, settings.memory());
+  }
+
+  /** Waits until all peers vote. Before that, stopping one of three can cost the majority. */
+  void awaitVoters() {
+    Polling.await(
+        () ->
+            node().cluster().status().orElseThrow().peers().values().stream()
+                .allMatch(ClusterStatus.Peer::voter));
   }
 }
