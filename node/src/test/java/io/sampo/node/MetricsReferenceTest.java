@@ -36,9 +36,8 @@ class MetricsReferenceTest {
   @Test
   void theScrapeHasEveryMetricInTheSources() throws IOException {
     var declared = new TreeSet<String>();
-    for (var module :
-        List.of("storage", "shard-actors", "transfer-fsm", "actors", "http", "grpc", "node")) {
-      try (var files = Files.walk(Path.of("..", module, "src/main/java"))) {
+    for (var sources : sourceDirectories()) {
+      try (var files = Files.walk(sources)) {
         for (var file :
             files.filter(path -> path.toString().matches(".*Metrics\\w*\\.java")).toList()) {
           declared.addAll(
@@ -49,6 +48,15 @@ class MetricsReferenceTest {
       }
     }
     assertThat(declared).isNotEmpty().isSubsetOf(names());
+  }
+
+  private static List<Path> sourceDirectories() throws IOException {
+    try (var modules = Files.walk(Path.of(".."), 2)) {
+      return modules
+          .map(module -> module.resolve("src/main/java"))
+          .filter(Files::isDirectory)
+          .toList();
+    }
   }
 
   @Test
