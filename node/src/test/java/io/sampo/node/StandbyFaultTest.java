@@ -57,6 +57,34 @@ class StandbyFaultTest {
   }
 
   @Test
+  void theLagOfAFormerPrimaryCountsFromItsFence() throws Exception {
+    try (var east = site("east", 1);
+        var west = site("west", 1);
+        var fence = new StallingProxy(east, "fence");
+        var reads = new StallingProxy(west, "read")) {
+      west.addRemote("EAST", List.of(fence.url()), TestSite.KEY);
+      east.addRemote("WEST", List.of(reads.url()), TestSite.KEY);
+      east.start();
+      west.start();
+      east.call("PUT /collections/c", "{" + VECTORS + "}");
+      west.sampo("follow", "east").assertExit(0);
+      var switchover = new FutureTask<>(() -> west.sampo("switchover", "--yes"));
+      Thread.ofVirtual().start(switchover);
+      fence.awaitStalled();
+      long fencedMillis = System.currentTimeMillis();
+      fence.release();
+      reads.awaitStalled();
+
+      long askedMillis = System.currentTimeMillis();
+      double lag = east.call("GET /standby", "").at("/collections/0/lag_sec").asDouble();
+
+      assertThat(Math.round(lag * 1000)).isGreaterThanOrEqualTo(askedMillis - fencedMillis);
+      reads.release();
+      switchover.get().assertExit(0);
+    }
+  }
+
+  @Test
   void aStandbyTellsItsOwnStandbysWhatItLacks() throws Exception {
     try (var east = site("east", 1);
         var proxy = new StallingProxy(east, "compare");

@@ -42,7 +42,9 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
       request.copies().keySet().forEach(id -> versions.checkSettled(site.entry(id)));
       var link = reverseLink(request);
       var names = Objects.requireNonNullElse(request.names(), request.collections());
-      site.commitAll(null, new FollowedNames(link, names).store());
+      var fence = new ArrayList<>(new FollowedNames(link, names).store());
+      fence.addFirst(StandbyKey.FENCED_MILLIS.set(site.clock().millis()));
+      site.commitAll(null, fence);
       LOG.info("Rejecting writes for a switchover to remote {}", link.remote());
     }
     var link =

@@ -33,7 +33,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
       return;
     }
     if (fence.link().equals(listing.link())) {
-      site.commit(link, StandbyKey.LINK.remove());
+      site.commit(link, StandbyKey.FENCED_MILLIS.remove(), StandbyKey.LINK.remove());
       LOG.info(
           "Accepting writes again, because remote {} has aborted the switchover", link.remote());
       return;
@@ -48,6 +48,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
                       release(
                           entry, role.source(), fence.switchover().equals(listing.promotedBy()))));
     }
+    commands.add(StandbyKey.FENCED_MILLIS.remove());
     commands.add(StandbyKey.LINK.set(link.withTakeover(null)));
     site.commitAll(link, commands);
     LOG.info("Remote {} is the primary now", link.remote());
@@ -59,9 +60,10 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
       return List.of(setRole(entry, source, State.DIVERGED));
     }
     long index = site.state().index();
+    // The remote may have accepted writes for a long time before this cluster learns of it.
+    long syncedMillis = StandbyKey.FENCED_MILLIS.get(site.state()).orElseGet(site.clock()::millis);
     var checkpoint =
-        Checkpoint.after(
-            start, new ReplicaVersions(site).awaitLevel(entry), site.clock().millis(), index);
+        Checkpoint.after(start, new ReplicaVersions(site).awaitLevel(entry), syncedMillis, index);
     return List.of(
         StandbyKey.checkpoint(entry.uuid()).set(checkpoint),
         setRole(entry, source, State.FOLLOWING));

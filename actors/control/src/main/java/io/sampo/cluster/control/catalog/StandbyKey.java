@@ -21,6 +21,10 @@ public record StandbyKey<T>(String name, Class<T> type) {
   public static final StandbyKey<Promotion> PROMOTION =
       new StandbyKey<>(PREFIX + "promotion", Promotion.class);
 
+  /** When the running switchover began to reject writes here, in this cluster's time. */
+  public static final StandbyKey<Long> FENCED_MILLIS =
+      new StandbyKey<>(PREFIX + "fenced", Long.class);
+
   /** A role outlives its link, and then tells where a promoted collection came from. */
   public static StandbyKey<StandbyRole> role(UUID collection) {
     return new StandbyKey<>(PREFIX + "roles/" + collection, StandbyRole.class);

@@ -35,13 +35,13 @@ public record Checkpoint(
 
   /** Returns the checkpoint of a former primary, whose stamps are at most {@code latestHlt}. */
   public static Checkpoint after(
-      SwitchoverPoint start, long latestHlt, long nowMillis, long localIndex) {
+      SwitchoverPoint start, long latestHlt, long syncedMillis, long localIndex) {
     return new Checkpoint(
         start.cursor(),
         latestHlt,
         Long.MIN_VALUE,
         start.cursor() == null ? FIRST_PAGE : null,
-        nowMillis,
+        syncedMillis,
         localIndex,
         start.index());
   }
