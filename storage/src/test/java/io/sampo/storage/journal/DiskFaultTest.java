@@ -350,6 +350,7 @@ class DiskFaultTest {
 
   @ParameterizedTest
   @Tag("long")
+  @Timeout(600)
   @ValueSource(booleans = false)
   void historyFillsNoRealDiskWithTheJavaIndex(boolean nativeIndex) throws Exception {
     aRealDiskIsNeverFullBecauseOfHistory(nativeIndex);
