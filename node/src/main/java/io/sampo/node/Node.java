@@ -19,7 +19,6 @@ import io.sampo.node.config.AuditKeys;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.jvm.HeapHeadroomSwitch;
-import io.sampo.node.jvm.JitThreadPriorityAdjuster;
 import io.sampo.node.jvm.PeriodicGcSwitch;
 import io.sampo.node.logging.JsonAuditLog;
 import io.sampo.node.logging.Logging;
@@ -150,7 +149,6 @@ final class Node {
               ? Optional.of(ModuleSettingsFactory.cluster(settings, peering.get()))
               : Optional.empty(),
           snapshots);
-      JitThreadPriorityAdjuster.lowerPriority();
       PeriodicGcSwitch.start(node.system);
       HeapHeadroomSwitch.start();
       return node;

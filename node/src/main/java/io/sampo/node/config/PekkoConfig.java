@@ -170,7 +170,6 @@ public final class PekkoConfig {
   private static Map<String, Object> local(NodeSettings settings) {
     var own = new HashMap<String, Object>();
     own.put("pekko.loglevel", pekkoLevel(LogKeys.level(settings.config())));
-    own.put("pekko.scheduler.implementation", TicklessScheduler.class.getName());
     own.put("sampo.journal.dir", settings.storagePath().resolve("journal").toString());
     // Flushed WAL is retained only for other replicas to catch up, so a standalone node needs none.
     own.put(

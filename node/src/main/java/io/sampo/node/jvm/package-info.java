@@ -1,6 +1,6 @@
 /**
- * Tunes the JVM for a server: garbage collection, compiler and carrier threads, and limits. Each
- * class stands alone. It must not know requests or the cluster.
+ * Tunes the JVM for a server: garbage collection, carrier threads, and limits. Each class stands
+ * alone. It must not know requests or the cluster.
  */
 @NullMarked
 package io.sampo.node.jvm;

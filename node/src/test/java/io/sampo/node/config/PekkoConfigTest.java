@@ -74,8 +74,6 @@ class PekkoConfigTest {
     assertThat(cluster.getBoolean("run-coordinated-shutdown-when-down")).isTrue();
     assertThat(cluster.getBoolean("jmx.enabled")).isFalse();
     assertThat(cluster.getDuration("singleton.hand-over-retry-interval")).hasMillis(200);
-    assertThat(config.getString("pekko.scheduler.implementation"))
-        .isEqualTo(TicklessScheduler.class.getName());
     assertThat(cluster.getDuration("singleton-proxy.singleton-identification-interval"))
         .hasMillis(50);
     speaksNoJavaSerialization(config);

@@ -63,11 +63,6 @@ public enum ThreadPriority {
    * nice value but not the time slice.
    */
   public void adopt() {
-    assign(CALLER);
-  }
-
-  /** Applies this priority to the thread of this process with the given OS thread id. */
-  public void assign(long thread) {
     if (!LibcFunction.IS_LINUX || SCHED_SETATTR == 0) {
       return;
     }
@@ -82,7 +77,7 @@ public enum ThreadPriority {
         attributes.set(
             JAVA_INT, NICE_AT, Math.min(NICEST, attributes.get(JAVA_INT, NICE_AT) + niceIncrement));
         attributes.set(JAVA_LONG, RUNTIME_AT, SLICE_NANOS);
-        var _ = SYSCALL.call(SCHED_SETATTR, thread, attributes, 0L, 0L);
+        var _ = SYSCALL.call(SCHED_SETATTR, CALLER, attributes, 0L, 0L);
       }
     }
   }
