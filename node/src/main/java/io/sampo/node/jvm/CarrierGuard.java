@@ -20,6 +20,12 @@ public final class CarrierGuard implements Runnable, AutoCloseable {
   /** The scheduler's own default limit. */
   private static final int MAX_CARRIERS = 256;
 
+  /** The initial capacity of each of the pool's queues. */
+  private static final int QUEUE_CAPACITY = 512;
+
+  /** Bounds the tasks that a stall without end can pile up. */
+  private static final int MAX_QUEUED = 1 << 16;
+
   /** A task without effect, which is linked before any stall. */
   private static final Runnable PROBE = Thread::onSpinWait;
 
@@ -43,6 +49,7 @@ public final class CarrierGuard implements Runnable, AutoCloseable {
         if (isStalled()) {
           int more = Math.min(4 * scheduler.getParallelism(), MAX_CARRIERS);
           scheduler.setParallelism(Math.max(more, usualCarriers));
+          wakeCarrier();
         } else {
           restore();
           Thread.sleep(INTERVAL);
@@ -56,6 +63,18 @@ public final class CarrierGuard implements Runnable, AutoCloseable {
   private boolean isStalled() throws InterruptedException {
     return scheduler.getQueuedVirtualThreadCount() > 0
         && !Thread.startVirtualThread(PROBE).join(INTERVAL);
+  }
+
+  /**
+   * The pool wakes a carrier only for a task that finds its queue empty or full, so a higher limit
+   * alone may have no effect. Each call at least doubles the queued tasks, until that queue is
+   * full.
+   */
+  private void wakeCarrier() {
+    long queued = scheduler.getQueuedVirtualThreadCount();
+    for (long task = 0; task < queued + QUEUE_CAPACITY && queued < MAX_QUEUED; task++) {
+      Thread.startVirtualThread(PROBE);
+    }
   }
 
   private void restore() {

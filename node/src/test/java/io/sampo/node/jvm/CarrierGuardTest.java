@@ -35,6 +35,8 @@ class CarrierGuardTest {
             .toList();
     Thread.startVirtualThread(() -> RELEASED.complete(null));
 
+    fillEveryQueue();
+
     try (var _ = CarrierGuard.start()) {
       for (var thread : pinned) {
         thread.join();
@@ -42,6 +44,13 @@ class CarrierGuardTest {
       assertThat(RELEASED).isDone();
     } finally {
       RELEASED.complete(null);
+    }
+  }
+
+  /** Each thread submits to a queue of its own choice. One that holds a task wakes no carrier. */
+  private static void fillEveryQueue() throws InterruptedException {
+    for (int i = 0; i < 200; i++) {
+      Thread.ofPlatform().start(() -> Thread.startVirtualThread(Thread::onSpinWait)).join();
     }
   }
 }
