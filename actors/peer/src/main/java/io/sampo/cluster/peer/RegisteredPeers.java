@@ -27,8 +27,8 @@ record RegisteredPeers(PeerId self, ClusterStateHolder metadata, PeerNetwork net
   }
 
   @Override
-  public boolean knowsProtocolOf(MemberId member) {
-    return address(member).flatMap(network::announcedProtocol).isPresent();
+  public Optional<Integer> protocolOf(MemberId member) {
+    return address(member).flatMap(network::announcedProtocol);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.sampo.cluster.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.raft.LargeClusterSimulation.Peer;
+import io.sampo.cluster.raft.LargeClusterSimulation.Start;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ class LargeClusterSimTest {
   private static final Duration DETECTION_LIMIT = Duration.ofSeconds(3);
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final int MAX_MESSAGES_PER_SECOND = 30;
+  private static final int MAX_BYTES_PER_SECOND = 1_000_000;
 
   @Test
   void twelvePeersSurviveTheLossOfAZone() {
@@ -32,8 +34,42 @@ class LargeClusterSimTest {
         Integer.getInteger("peers", 200), Integer.getInteger("shards", 5_000), System.out::println);
   }
 
+  @Test
+  @Tag("long")
+  @Timeout(1800)
+  void aVoterOfAThousandPeersSendsAtMostAMegabyteASecondWhileAZoneIsLost() {
+    try (var cluster =
+        new LargeClusterSimulation(SEED, Integer.getInteger("peers", 1_000), 0, Start.FORMED)) {
+      awaitVoters(cluster, 1, 2, 2);
+      cluster.idle(2); // until the leader counts all followers as stable
+      cluster.takePeakBytes();
+      cluster.idle(1);
+      assertPeakBytes("idle", cluster);
+
+      var zone = cluster.leader().orElseThrow().zone();
+      cluster.running().stream()
+          .filter(peer -> peer.zone().equals(zone))
+          .forEach(peer -> peer.member.crash());
+      cluster.await(
+          "failover",
+          DETECTION_LIMIT,
+          () -> cluster.agreesOnLiveness() && cluster.leader().isPresent());
+      cluster.idle(2);
+      assertPeakBytes("failover", cluster);
+
+      cluster.idle(1);
+      assertPeakBytes("idle without the zone", cluster);
+    }
+  }
+
+  private static void assertPeakBytes(String phase, LargeClusterSimulation cluster) {
+    long bytes = cluster.takePeakBytes();
+    System.out.printf("%s: at most %d bytes a second%n", phase, bytes);
+    assertThat(bytes).as(phase).isLessThanOrEqualTo(MAX_BYTES_PER_SECOND);
+  }
+
   private static void loseAZone(int size, int shards, Consumer<String> report) {
-    try (var cluster = new LargeClusterSimulation(SEED, size, shards, true)) {
+    try (var cluster = new LargeClusterSimulation(SEED, size, shards, Start.JOINING)) {
       awaitVoters(cluster, 1, 2, 2);
       report.accept("idle: " + idleTraffic(cluster));
 
@@ -70,7 +106,7 @@ class LargeClusterSimTest {
 
   @Test
   void anUpgradedClusterShrinksToFiveVoters() {
-    try (var cluster = new LargeClusterSimulation(SEED, 9, 0, false)) {
+    try (var cluster = new LargeClusterSimulation(SEED, 9, 0, Start.ALL_VOTE)) {
       awaitVoters(cluster, 3, 3, 3);
       var peers = cluster.running();
       peers.forEach(peer -> peer.member.crash());
@@ -83,7 +119,7 @@ class LargeClusterSimTest {
 
   @Test
   void learnersStillHearEachOtherWithoutAnyVoter() {
-    try (var cluster = new LargeClusterSimulation(SEED, 9, 0, true)) {
+    try (var cluster = new LargeClusterSimulation(SEED, 9, 0, Start.JOINING)) {
       awaitVoters(cluster, 1, 2, 2);
 
       cluster.voters().forEach(peer -> peer.member.crash());
@@ -96,7 +132,7 @@ class LargeClusterSimTest {
 
   @Test
   void aVoterKeepsItsVoteForThirtySeconds() {
-    try (var cluster = new LargeClusterSimulation(SEED, 5, 0, true)) {
+    try (var cluster = new LargeClusterSimulation(SEED, 5, 0, Start.JOINING)) {
       awaitVoters(cluster, 1, 2, 2);
 
       cluster.voters().getLast().member.crash();

@@ -1,12 +1,16 @@
 package io.sampo.cluster.raft;
 
+import io.microraft.RaftEndpoint;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.HeartbeatExchange;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.MembershipChangePlanner;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.storage.keyvalue.KeyValueBatch;
 import io.sampo.storage.model.PeerId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +31,9 @@ import java.util.stream.LongStream;
 final class LargeClusterSimulation implements AutoCloseable {
   private static final Duration FAILURE_TIMEOUT = Duration.ofMillis(1500);
   private static final long PERIOD_NANOS = HeartbeatExchange.PERIOD.toNanos();
+  private static final long EPOCH_MILLIS = 1_800_000_000_000L;
+  private static final int VOTERS = 5;
+
   private static final UUID CLUSTER = new UUID(13, 14);
 
   private final EventScheduler scheduler = new EventScheduler();
@@ -38,6 +45,7 @@ final class LargeClusterSimulation implements AutoCloseable {
   private final SimNetwork heartbeatNetwork;
   private final SimCatalog catalog;
   private int proposals;
+  private long peakBytes;
 
   /** Messages and payload bytes that a running peer sends per second. */
   record Traffic(long mean, long median, long max, long meanBytes, long maxBytes) {}
@@ -51,8 +59,17 @@ final class LargeClusterSimulation implements AutoCloseable {
     private MembershipChangePlanner planner;
     private long messages;
     private long bytes;
+    private long uid;
 
-    private Peer(MemberId id, List<MemberId> all, boolean limitsVoters) {
+    /** The peers whose present process this one has heard, by id. */
+    private final BitSet heard = new BitSet();
+
+    /** The bytes of the last four heartbeat intervals, which make a second. */
+    private final long[] recentBytes = new long[4];
+
+    private final long clockSkewMillis = random.nextLong(-10, 11);
+
+    private Peer(MemberId id, List<MemberId> all, Start start) {
       others = all.stream().filter(other -> !other.equals(id)).toList();
       member =
           new SimMember(
@@ -66,18 +83,38 @@ final class LargeClusterSimulation implements AutoCloseable {
               raftNetwork,
               history,
               new Trace(scheduler::nowNanos, null));
-      start(limitsVoters);
+      if (start == Start.FORMED) {
+        storeMembers(all);
+      }
+      start(start != Start.ALL_VOTE);
       scheduler.after(random.nextLong(PERIOD_NANOS), this::tick);
+    }
+
+    private void storeMembers(List<MemberId> all) {
+      var members = all.stream().<RaftEndpoint>map(MicroRaftMemberId::new).toList();
+      var view = RaftStoreCodec.view(members, members.subList(0, VOTERS));
+      try (var store = member.disk().open()) {
+        store.write(
+            new KeyValueBatch()
+                .put(RaftStoreKeys.identity(), RaftStoreCodec.identity(member.id(), CLUSTER))
+                .put(
+                    RaftStoreKeys.voting(),
+                    RaftStoreCodec.voting(all.indexOf(member.id()) < VOTERS))
+                .put(RaftStoreKeys.firstMembers(), RaftStoreCodec.view(view)),
+            true);
+      }
     }
 
     /** Starts the process. Without a limit on voters, it promotes all peers, as 0.1.0 did. */
     void start(boolean limitsVoters) {
-
+      uid = random.nextLong();
+      heard.clear();
+      peers.values().forEach(other -> other.heard.clear((int) self().value()));
       liveness = new PeerLivenessTracker(FAILURE_TIMEOUT);
       exchange = new HeartbeatExchange(liveness, this);
       planner =
           new MembershipChangePlanner(
-              limitsVoters ? 5 : Integer.MAX_VALUE, FAILURE_TIMEOUT, scheduler::nowNanos);
+              limitsVoters ? VOTERS : Integer.MAX_VALUE, FAILURE_TIMEOUT, scheduler::nowNanos);
 
       member.start();
     }
@@ -105,8 +142,8 @@ final class LargeClusterSimulation implements AutoCloseable {
     }
 
     @Override
-    public boolean knowsProtocolOf(MemberId other) {
-      return true;
+    public Optional<Integer> protocolOf(MemberId other) {
+      return Optional.of(PeerProtocolVersions.CURRENT);
     }
 
     @Override
@@ -120,19 +157,28 @@ final class LargeClusterSimulation implements AutoCloseable {
         return;
       }
       var view = view();
-      var own =
-          new Heartbeat(
-              member.id(),
-              millis(),
-              0,
-              view.leader().isPresent(),
-              view.applied(),
-              Optional.of(new Heartbeat.Control("", self().value(), 1, view.votes())),
-              false,
-              false);
       liveness.tick(scheduler.nowNanos());
-      exchange.beat(own, view, view.leader().filter(_ -> view.votes()), scheduler.nowNanos());
+      exchange.beat(
+          heartbeat(), view, view.leader().filter(_ -> view.votes()), scheduler.nowNanos());
       changeMembers();
+    }
+
+    private Heartbeat heartbeat() {
+      var view = view();
+      var address = "pekko://sampo-control@sampo-%s.sampo-headless:6336".formatted(self());
+      return new Heartbeat(
+          member.id(),
+          clockMillis(),
+          random.nextLong(300),
+          view.leader().isPresent(),
+          view.applied(),
+          Optional.of(new Heartbeat.Control(address, uid, view.votes() ? 1 : 0, view.votes())),
+          false,
+          false);
+    }
+
+    private long clockMillis() {
+      return EPOCH_MILLIS + millis() + clockSkewMillis;
     }
 
     private void changeMembers() {
@@ -143,12 +189,22 @@ final class LargeClusterSimulation implements AutoCloseable {
 
     private void receiveHeartbeat(byte[] message) {
       if (member.runs()) {
-        exchange.receive(message, scheduler.nowNanos(), millis());
+        exchange.receive(message, scheduler.nowNanos(), clockMillis());
       }
     }
   }
 
-  LargeClusterSimulation(long seed, int size, int shards, boolean limitsVoters) {
+  /** How the cluster comes to be. */
+  enum Start {
+    /** The peers join one by one. */
+    JOINING,
+    /** The peers join, and all become voters. */
+    ALL_VOTE,
+    /** All are members already and have heard a voter, which saves most of the work. */
+    FORMED
+  }
+
+  LargeClusterSimulation(long seed, int size, int shards, Start start) {
     random = new SplittableRandom(seed);
     raftNetwork = network((to, message) -> to.member.receive(message));
     heartbeatNetwork = network(Peer::receiveHeartbeat);
@@ -159,7 +215,12 @@ final class LargeClusterSimulation implements AutoCloseable {
             shards,
             id -> leader().orElseThrow().hears(peer(MemberId.of(id, 0))),
             scheduler::nowNanos);
-    ids.forEach(id -> peers.put(id, new Peer(id, ids, limitsVoters)));
+    ids.forEach(id -> peers.put(id, new Peer(id, ids, start)));
+    if (start == Start.FORMED) {
+      scheduler.run(1, () -> false);
+      var heartbeat = peer(ids.getFirst()).heartbeat().toBytes();
+      ids.stream().skip(1).forEach(id -> peer(id).receiveHeartbeat(heartbeat));
+    }
   }
 
   private SimNetwork network(BiConsumer<Peer, byte[]> receiver) {
@@ -169,6 +230,7 @@ final class LargeClusterSimulation implements AutoCloseable {
         (from, to, message) -> {
           peer(from).messages++;
           peer(from).bytes += message.length;
+          peer(from).recentBytes[0] += message.length;
           receiver.accept(peer(to), message);
         });
   }
@@ -255,17 +317,30 @@ final class LargeClusterSimulation implements AutoCloseable {
   /** Advances by one heartbeat interval. No peer may lose sight of one that keeps running. */
   private void step() {
     var running = running();
-    var heard = running.stream().map(one -> running.stream().filter(one::hears).toList()).toList();
     scheduler.run(PERIOD_NANOS, () -> false);
-    for (int i = 0; i < running.size(); i++) {
-      if (!heard.get(i).stream().allMatch(running.get(i)::hears)) {
-        history.violated(
-            "NoFalseSuspicion: peer %s at %d ms".formatted(running.get(i).self(), millis()));
+    for (var one : running) {
+      for (var other : running) {
+        int bit = (int) other.self().value();
+        if (one.hears(other)) {
+          one.heard.set(bit);
+        } else if (one.heard.get(bit)) {
+          history.violated("NoFalseSuspicion: peer %s at %d ms".formatted(one.self(), millis()));
+        }
       }
+      peakBytes = Math.max(peakBytes, LongStream.of(one.recentBytes).sum());
+      System.arraycopy(one.recentBytes, 0, one.recentBytes, 1, one.recentBytes.length - 1);
+      one.recentBytes[0] = 0;
     }
     if (history.violation() != null) {
       throw new AssertionError(history.violation());
     }
+  }
+
+  /** Returns the most bytes that any peer has sent within a second since the last call. */
+  long takePeakBytes() {
+    long peak = peakBytes;
+    peakBytes = 0;
+    return peak;
   }
 
   /** Lets the cluster idle, and returns its traffic meanwhile. */

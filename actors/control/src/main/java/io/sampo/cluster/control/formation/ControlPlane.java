@@ -344,9 +344,10 @@ public final class ControlPlane<T> implements AutoCloseable {
         }
       }
       case Action.Join(var number, var at) -> {
-        var heartbeat = heartbeats.get(at);
-        if (heartbeat != null && heartbeat.control().isPresent()) {
-          var address = AddressFromURIString.parse(heartbeat.control().get().address());
+        // Heartbeats to learners have no address. A new voter soon gets one that has.
+        var seed = Optional.ofNullable(heartbeats.get(at)).flatMap(Heartbeat::control);
+        if (seed.isPresent() && !seed.get().address().isEmpty()) {
+          var address = AddressFromURIString.parse(seed.get().address());
           LOG.info("Joining control cluster generation {} at {}", number, address);
           join(now, number, at, address);
         }

@@ -43,12 +43,17 @@ public record Heartbeat(
 
   private static final int FORMAT = 1;
 
-  /** Returns this heartbeat without the address of an actor system that cannot be joined. */
-  Heartbeat compact() {
-    var shorter =
-        control.map(now -> now.up() ? now : new Control("", now.uid(), now.formation(), false));
+  /** Returns this heartbeat without the address at which its control cluster can be joined. */
+  Heartbeat withoutAddress() {
+    var shorter = control.map(now -> new Control("", now.uid(), now.formation(), now.up()));
     return new Heartbeat(
         from, clockMillis, logAgeMillis, led, catalogIndex, shorter, opensNothing, cold);
+  }
+
+  /** Returns this heartbeat with another clock and index, and without what only voters act on. */
+  Heartbeat forLearners(long millis, long index) {
+    return new Heartbeat(
+        from, millis, 0, true, index, control.filter(Control::up), opensNothing, cold);
   }
 
   /** Encodes the heartbeat. Newer formats may only append fields. */

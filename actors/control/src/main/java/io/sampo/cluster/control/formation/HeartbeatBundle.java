@@ -12,18 +12,34 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A peer's heartbeat together with those that it relays. Only for peers of the current protocol.
+ * A peer's heartbeat together with those that it relays.
  *
  * @param subscribes true if the receiver should relay heartbeats from and to the sender
  * @param coordinator the host of the coordinator, if the sender is in the control cluster
+ * @param relayed the relayed heartbeats, if the receiver is of 0.3.0, which ignores later fields
+ * @param knownTable the id of a table that the sender has, from which it can be sent changes
+ * @param changes the relayed heartbeats as changes of a {@link HeartbeatTable}, or no bytes
  */
 record HeartbeatBundle(
-    Heartbeat own, boolean subscribes, Optional<MemberId> coordinator, List<Relayed> relayed) {
+    Heartbeat own,
+    boolean subscribes,
+    Optional<MemberId> coordinator,
+    List<Relayed> relayed,
+    long knownTable,
+    ByteBuffer changes) {
   /** The first byte, which tells a bundle from a single {@link Heartbeat}. */
   private static final byte FORMAT = 'B';
 
   /** Another peer's heartbeat, and how long relays have held it. */
   record Relayed(Heartbeat heartbeat, int ageMillis) {}
+
+  HeartbeatBundle(Heartbeat own, boolean subscribes, Optional<MemberId> host, List<Relayed> all) {
+    this(own, subscribes, host, all, HeartbeatTable.EMPTY.id(), ByteBuffer.allocate(0));
+  }
+
+  HeartbeatBundle with(Heartbeat beat, long table, ByteBuffer tableChanges) {
+    return new HeartbeatBundle(beat, subscribes, coordinator, List.of(), table, tableChanges);
+  }
 
   static boolean isBundle(byte[] bytes) {
     return bytes.length > 0 && bytes[0] == FORMAT;
@@ -42,6 +58,8 @@ record HeartbeatBundle(
         write(out, entry.heartbeat());
         out.writeInt(entry.ageMillis());
       }
+      out.writeLong(knownTable);
+      out.write(changes.array(), changes.arrayOffset() + changes.position(), changes.remaining());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -66,7 +84,8 @@ record HeartbeatBundle(
       for (int left = in.getInt(); left > 0; left--) {
         relayed.add(new Relayed(heartbeat(in), Math.max(0, in.getInt())));
       }
-      return Optional.of(new HeartbeatBundle(own, subscribes, coordinator, relayed));
+      long known = in.hasRemaining() ? in.getLong() : HeartbeatTable.EMPTY.id();
+      return Optional.of(new HeartbeatBundle(own, subscribes, coordinator, relayed, known, in));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       return Optional.empty();
     }

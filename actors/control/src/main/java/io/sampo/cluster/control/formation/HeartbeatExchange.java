@@ -1,16 +1,21 @@
 package io.sampo.cluster.control.formation;
 
+import io.sampo.cluster.control.formation.PeerClockSkewTracker.Clock;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Decides which peers get this peer's heartbeats, and records those that arrive. Does no IO.
@@ -24,7 +29,9 @@ import java.util.concurrent.TimeUnit;
  *   <li>A voter sends all recent heartbeats to its subscribers.
  * </ol>
  *
- * <p>No heartbeat travels in a cycle, so relays cannot keep a dead peer alive.
+ * <p>No heartbeat travels in a cycle, so relays cannot keep a dead peer alive. Relayed heartbeats
+ * form a {@link HeartbeatTable}, of which a receiver gets the changes from one that it has named.
+ * No message depends on the one before it, so messages may be lost, repeated or reordered.
  */
 public final class HeartbeatExchange {
   /** The heartbeat interval. Several must fit in the failure timeout. */
@@ -41,10 +48,16 @@ public final class HeartbeatExchange {
   /** The silence of all voters after which a learner sends to every peer. */
   private static final Duration ISOLATION_TIMEOUT = Duration.ofSeconds(1);
 
+  /** The latest tables that stay usable as bases; they outlast {@link #CONTACT_TIMEOUT}. */
+  private static final int MAX_TABLES = 12;
+
   private final PeerLivenessTracker liveness;
   private final Peers peers;
+  private final HeartbeatSummarizer summarizer = new HeartbeatSummarizer();
   private final Map<MemberId, Contact> contacts = new ConcurrentHashMap<>();
   private volatile Optional<MemberId> coordinator = Optional.empty();
+  private volatile HeartbeatTable healthy = HeartbeatTable.EMPTY;
+  private List<HeartbeatTable> sent = List.of();
 
   /** The peers of the cluster, as this one reaches them. */
   public interface Peers {
@@ -53,15 +66,16 @@ public final class HeartbeatExchange {
     /** Returns the registered members except this peer, in a stable order. */
     List<MemberId> others();
 
-    /** Returns true if the member has announced its protocol version to this process. */
-    boolean knowsProtocolOf(MemberId member);
+    /** Returns the protocol version that the member has announced to this process, if any. */
+    Optional<Integer> protocolOf(MemberId member);
 
     /** Sends a message, which may be lost. */
     void send(MemberId to, byte[] message);
   }
 
-  /** The arrival of a member's latest bundle. */
-  private record Contact(long nanos, boolean subscribes) {}
+  /** A member's latest bundle, its clock, and the tables that it has sent, latest first. */
+  private record Contact(
+      long nanos, HeartbeatBundle bundle, Clock clock, List<HeartbeatTable> tables) {}
 
   public HeartbeatExchange(PeerLivenessTracker liveness, Peers peers) {
     this.liveness = liveness;
@@ -89,47 +103,89 @@ public final class HeartbeatExchange {
   }
 
   private Heartbeat unpack(HeartbeatBundle bundle, long nowNanos, long clockMillis) {
-    contacts.put(bundle.own().from(), new Contact(nowNanos, bundle.subscribes()));
+    var last = contacts.get(bundle.own().from());
+    var tables = last == null ? List.<HeartbeatTable>of() : last.tables();
+    var table = bases(tables).flatMap(base -> base.apply(bundle.changes()).stream()).findFirst();
+    tables = table.isEmpty() ? tables : prepend(table.get(), tables);
+    var clock = last == null ? new Clock(nowNanos) : last.clock();
+    contacts.put(bundle.own().from(), new Contact(nowNanos, bundle, clock, tables));
     if (bundle.coordinator().isPresent()) {
       coordinator = bundle.coordinator();
     }
-    for (var entry : bundle.relayed()) {
+    // A table that was delayed on its way must not make its members seem alive for longer. More
+    // than a second is ignored, because the sender's clock may have been set back.
+    long sample = bundle.own().clockMillis() - TimeUnit.NANOSECONDS.toMillis(nowNanos);
+    clock.read(sample, nowNanos);
+    long delay =
+        table.isEmpty() || clock.baseMillis() - sample > 1_000 ? 0 : clock.baseMillis() - sample;
+    for (var entry : table.map(HeartbeatTable::heartbeats).orElse(bundle.relayed())) {
       if (!entry.heartbeat().from().peer().equals(peers.self())) {
-        liveness.recordRelayed(
-            entry.heartbeat(),
-            nowNanos - TimeUnit.MILLISECONDS.toNanos(entry.ageMillis()),
-            clockMillis - entry.ageMillis());
+        long arrivalNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(entry.ageMillis() + delay);
+        liveness.recordRelayed(entry.heartbeat(), arrivalNanos, clockMillis - entry.ageMillis());
       }
     }
     return bundle.own();
   }
 
   /** Sends one round of heartbeats; {@code host} is the coordinator's host, if known first-hand. */
-  public void beat(Heartbeat own, RaftMemberStatus raft, Optional<MemberId> host, long nowNanos) {
+  public synchronized void beat(
+      Heartbeat own, RaftMemberStatus raft, Optional<MemberId> host, long nowNanos) {
     contacts.values().removeIf(last -> nowNanos - last.nanos() > CONTACT_TIMEOUT.toNanos());
     var others = peers.others();
     if (!isRelayed(others.size() + 1)) {
-      send(others, own.toBytes());
+      others.forEach(member -> peers.send(member, own.toBytes()));
       return;
     }
     var voters = others.stream().filter(raft.voters()::contains).toList();
     var relays = raft.votes() ? voters : relays(own, voters, nowNanos);
     var subscribers = others.stream().filter(this::subscribes).toList();
-    send(
-        relays,
-        new HeartbeatBundle(own, !raft.votes(), host, recent(subscribers, nowNanos)).toBytes());
+    healthy = HeartbeatTable.healthy(Stream.concat(Stream.of(own.from()), others.stream()));
+    var some = recent(subscribers, nowNanos);
+    var exact = healthy.with(some, 0, own.clockMillis(), own.catalogIndex());
+    relay(relays, new HeartbeatBundle(own, !raft.votes(), host, some), exact);
     if (!subscribers.isEmpty()) {
-      send(subscribers, new HeartbeatBundle(own, false, host, recent(others, nowNanos)).toBytes());
+      var all = recent(others, nowNanos);
+      relay(subscribers, new HeartbeatBundle(own, false, host, all), summarizer.next(healthy, all));
     }
 
     boolean isolated =
         !raft.votes() && voters.stream().allMatch(voter -> isSilent(voter, nowNanos));
-    var direct =
-        others.stream()
-            .filter(member -> !relays.contains(member) && !subscribes(member))
-            .filter(member -> isolated || needsDirect(member, raft, nowNanos))
-            .toList();
-    send(direct, own.toBytes());
+    others.stream()
+        .filter(member -> !relays.contains(member) && !subscribes(member))
+        .filter(member -> isolated || needsDirect(member, raft, nowNanos))
+        .forEach(to -> peers.send(to, (isOld(to) ? own : own.withoutAddress()).toBytes()));
+  }
+
+  /** Sends the bundle with the table's changes in place of its heartbeats, except to 0.3.0. */
+  private void relay(List<MemberId> receivers, HeartbeatBundle bundle, HeartbeatTable table) {
+    var changesByBase = new HashMap<HeartbeatTable, ByteBuffer>();
+    byte[] whole = null;
+    for (var to : receivers) {
+      if (isOld(to)) {
+        whole = whole == null ? bundle.toBytes() : whole;
+        peers.send(to, whole);
+        continue;
+      }
+      var last = contacts.get(to);
+      var known = last == null || last.tables().isEmpty() ? healthy : last.tables().getFirst();
+      var named =
+          bases(sent).filter(base -> last != null && base.id() == last.bundle().knownTable());
+      var changes =
+          changesByBase.computeIfAbsent(
+              named.findFirst().orElse(HeartbeatTable.EMPTY), table::changesFrom);
+      var own = subscribes(to) ? bundle.own().withoutAddress() : bundle.own();
+      peers.send(to, bundle.with(own, known.id(), changes).toBytes());
+    }
+    sent = prepend(table, sent);
+  }
+
+  private Stream<HeartbeatTable> bases(List<HeartbeatTable> latest) {
+    return Stream.concat(latest.stream(), Stream.of(healthy, HeartbeatTable.EMPTY));
+  }
+
+  private static List<HeartbeatTable> prepend(HeartbeatTable table, List<HeartbeatTable> tables) {
+    var older = tables.stream().filter(other -> other.id() != table.id());
+    return Stream.concat(Stream.of(table), older).limit(MAX_TABLES).toList();
   }
 
   /**
@@ -151,13 +207,13 @@ public final class HeartbeatExchange {
    */
   private boolean needsDirect(MemberId member, RaftMemberStatus raft, long nowNanos) {
     return (raft.leads() && !raft.steady().contains(member))
-        || (!peers.knowsProtocolOf(member)
+        || (peers.protocolOf(member).isEmpty()
             && (raft.voters().contains(member) || liveness.isAlive(member, nowNanos)));
   }
 
   private boolean subscribes(MemberId member) {
     var contact = contacts.get(member);
-    return contact != null && contact.subscribes();
+    return contact != null && contact.bundle().subscribes();
   }
 
   private boolean isSilent(MemberId voter, long nowNanos) {
@@ -171,7 +227,7 @@ public final class HeartbeatExchange {
     return members.stream().flatMap(member -> liveness.toRelay(member, nowNanos).stream()).toList();
   }
 
-  private void send(List<MemberId> members, byte[] message) {
-    members.forEach(member -> peers.send(member, message));
+  private boolean isOld(MemberId member) {
+    return peers.protocolOf(member).orElse(0) < PeerProtocolVersions.RELEASE_0_4;
   }
 }

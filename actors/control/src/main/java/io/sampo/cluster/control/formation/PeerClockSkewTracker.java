@@ -34,10 +34,10 @@ public final class PeerClockSkewTracker {
   private volatile long medianBaseMillis = UNKNOWN;
 
   /**
-   * Estimates one peer's wall clock as an offset from the local monotonic clock. The largest recent
-   * offset is used, because it comes from the heartbeat with the least delay.
+   * Estimates one peer's wall clock as an offset from a local clock. The largest recent offset is
+   * used, because it comes from the heartbeat with the least delay.
    */
-  private static final class Clock {
+  static final class Clock {
     long heardNanos;
     long windowFromNanos;
     long inWindowMillis = UNKNOWN;

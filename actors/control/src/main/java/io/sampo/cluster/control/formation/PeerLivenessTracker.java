@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.formation;
 
+import io.sampo.cluster.control.formation.Heartbeat.Control;
+import io.sampo.cluster.control.formation.HeartbeatBundle.Relayed;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -41,12 +43,6 @@ public final class PeerLivenessTracker {
   private static final int MAX_LEADERLESS_TIMEOUTS = 3;
 
   /**
-   * The length of the sampling window for estimating a peer's clock offset. If a clock is changed,
-   * the estimate reflects that within two windows.
-   */
-  private static final Duration CLOCK_WINDOW = Duration.ofSeconds(5);
-
-  /**
    * Extends the timeout of a relayed heartbeat: one interval per relay and one to switch relays.
    */
   private static final Duration RELAY_ALLOWANCE = HeartbeatExchange.PERIOD.multipliedBy(3);
@@ -71,15 +67,15 @@ public final class PeerLivenessTracker {
     Heartbeat heartbeat;
     boolean relayed;
     long ledNanos;
-    long windowFromNanos;
-    long leastInWindowMillis = Long.MAX_VALUE;
-    long leastBeforeMillis = Long.MAX_VALUE;
+
+    /** The member's wall clock, relative to this peer's. */
+    final PeerClockSkewTracker.Clock clock;
 
     LastHeartbeat(Heartbeat heartbeat, long nowNanos) {
       this.heartbeat = heartbeat;
       this.nanos = nowNanos;
       this.ledNanos = nowNanos;
-      this.windowFromNanos = nowNanos;
+      this.clock = new PeerClockSkewTracker.Clock(nowNanos);
     }
 
     /**
@@ -92,23 +88,6 @@ public final class PeerLivenessTracker {
       if (nanos - nowNanos > 0) {
         nanos = nowNanos;
       }
-    }
-
-    /**
-     * Records one sample of the difference between the local clock and the peer's clock. The
-     * smallest recent sample is the best estimate, because its heartbeat had the least delay.
-     */
-    void clock(long differenceMillis, long nowNanos) {
-      if (nowNanos - windowFromNanos > CLOCK_WINDOW.toNanos()) {
-        windowFromNanos = nowNanos;
-        leastBeforeMillis = leastInWindowMillis;
-        leastInWindowMillis = Long.MAX_VALUE;
-      }
-      leastInWindowMillis = Math.min(leastInWindowMillis, differenceMillis);
-    }
-
-    long offsetMillis() {
-      return Math.min(leastInWindowMillis, leastBeforeMillis);
     }
   }
 
@@ -146,12 +125,10 @@ public final class PeerLivenessTracker {
   }
 
   /** Returns the member's latest heartbeat with its age, if the member is alive. */
-  synchronized Optional<HeartbeatBundle.Relayed> toRelay(MemberId member, long nowNanos) {
+  synchronized Optional<Relayed> toRelay(MemberId member, long nowNanos) {
     return heartbeat(member, nowNanos)
-        .map(
-            last ->
-                new HeartbeatBundle.Relayed(
-                    last.compact(), (int) age(member, nowNanos).orElseThrow().toMillis()));
+        .map(last -> last.control().filter(Control::up).isPresent() ? last : last.withoutAddress())
+        .map(last -> new Relayed(last, (int) age(member, nowNanos).orElseThrow().toMillis()));
   }
 
   private boolean isRecent(LastHeartbeat known, long nowNanos) {
@@ -167,7 +144,7 @@ public final class PeerLivenessTracker {
     known.heartbeat = heartbeat;
     known.relayed = relayed;
     known.ledNanos = heartbeat.led() ? nowNanos : known.ledNanos;
-    known.clock(clockMillis - heartbeat.clockMillis(), nowNanos);
+    known.clock.read(heartbeat.clockMillis() - clockMillis, nowNanos);
     heartbeat.control().ifPresent(control -> incarnations.put(control.uid(), heartbeat.from()));
   }
 
@@ -217,7 +194,8 @@ public final class PeerLivenessTracker {
             || recordHeartbeat.values().stream()
                 .filter(known -> isRecent(known, nowNanos))
                 .allMatch(
-                    known -> known.heartbeat.clockMillis() + known.offsetMillis() >= wokeMillis));
+                    known ->
+                        known.heartbeat.clockMillis() - known.clock.baseMillis() >= wokeMillis));
   }
 
   private synchronized boolean beat(long nowNanos) {
@@ -293,7 +271,7 @@ public final class PeerLivenessTracker {
     return recordHeartbeat.entrySet().stream()
         .filter(entry -> new MemberId(entry.getKey()).peer().equals(peer))
         .max((one, other) -> Long.signum(one.getValue().nanos - other.getValue().nanos))
-        .map(entry -> moment.plusMillis(entry.getValue().offsetMillis()))
+        .map(entry -> moment.minusMillis(entry.getValue().clock.baseMillis()))
         .orElse(moment);
   }
 
