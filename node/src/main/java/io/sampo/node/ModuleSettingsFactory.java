@@ -2,8 +2,8 @@ package io.sampo.node;
 
 import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
-import io.sampo.cluster.api.access.JwtValueExistsClaimValidator;
 import io.sampo.cluster.api.monitoring.StaticNodeInfo;
+import io.sampo.cluster.api.points.ValueExistsLookup;
 import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.api.requests.RequestProfiler;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
@@ -174,12 +174,12 @@ final class ModuleSettingsFactory {
    * verifies client certificates.
    */
   static ClientSecuritySettings clientSecurity(
-      NodeSettings settings, JwtValueExistsClaimValidator existence, AuditLog audit, boolean rest)
-      throws StartFailure {
+      NodeSettings settings, LocalNode node, AuditLog audit, boolean rest) throws StartFailure {
     var tls = settings.clientTls();
     return new ClientSecuritySettings(
         settings.clientKeys(),
-        existence,
+        new ValueExistsLookup(node.internalPoints()),
+        node::awaitMetadata,
         tls.isPresent() ? Optional.of(engines(tls.get(), rest)) : Optional.empty(),
         audit,
         settings.get(ServiceKeys.HARDWARE_REPORTING));

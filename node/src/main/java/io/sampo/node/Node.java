@@ -1,7 +1,6 @@
 package io.sampo.node;
 
 import io.sampo.cluster.api.access.AuditLog;
-import io.sampo.cluster.api.points.ValueExistsLookup;
 import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.api.requests.TraceExporter;
 import io.sampo.cluster.api.settings.ClusterKeys;
@@ -89,7 +88,7 @@ final class Node {
   private final List<ServerBinding> servers = new ArrayList<>();
   private final KamonMetricsRegistry metrics = KamonMetricsRegistry.start();
 
-  /** Closes what requests write to, after the servers have stopped. */
+  /** Closes unused ports and what requests write to, after the servers have stopped. */
   private final List<Runnable> closers = new ArrayList<>();
 
   /** In a Kubernetes pod, drains this peer before it stops if a scale-down removes the pod. */
@@ -176,20 +175,14 @@ final class Node {
       Optional<DistributedModeSettings> cluster,
       StartupSnapshotRestore snapshots)
       throws StartFailure {
-    PortAvailabilityCheck.check(settings);
+    closers.add(PortAvailabilityCheck.check(settings));
     var recorded = new NodeMetrics(metrics.instruments());
     metrics.beforeEach(recorded::refresh);
     var memory = ModuleSettingsFactory.memory(settings);
-    var warm = new CompletableFuture<Void>();
     var opened =
-        opened(
-            system,
-            settings,
-            ModuleSettingsFactory.local(settings, cluster, recorded, memory),
-            warm);
+        opened(system, settings, ModuleSettingsFactory.local(settings, cluster, recorded, memory));
     local = opened;
     var host = settings.get(ServiceKeys.HOST);
-    var existence = new ValueExistsLookup(opened.internalPoints());
     var audit =
         settings.get(AuditKeys.ENABLED)
             ? JsonAuditLog.open(settings.config(), InstantSource.system())
@@ -207,54 +200,38 @@ final class Node {
           new Warmup(
               opened,
               new WarmupServerLauncher(system, settings, memory, api)::start,
-              new ClientRequestCounts(telemetry.rest(), telemetry.grpc()),
-              warm);
+              new ClientRequestCounts(telemetry.rest(), telemetry.grpc()));
       warmup.start();
-    } else {
-      warm.complete(null);
     }
     // gRPC binds first, so that both APIs are available once /healthz responds.
     if (settings.get(ServiceKeys.GRPC_PORT).isPresent()) {
       var port = settings.get(ServiceKeys.GRPC_PORT).get();
-      var security = ModuleSettingsFactory.clientSecurity(settings, existence, audit, false);
+      var security = ModuleSettingsFactory.clientSecurity(settings, opened, audit, false);
       var grpc =
-          bound(
-              GrpcServer.start(
-                  system,
-                  ModuleSettingsFactory.grpc(settings, memory, host, port, security),
-                  System::nanoTime,
-                  api,
-                  telemetry.grpc(),
-                  () -> opened.cluster().ready(Duration.ZERO).thenApply(ready -> ready && serving)),
-              ServiceKeys.GRPC_PORT,
-              port);
-      LOG.info("gRPC on {}:{}", host, grpc.localAddress().getPort());
+          GrpcServer.start(
+              system,
+              ModuleSettingsFactory.grpc(settings, memory, host, port, security),
+              System::nanoTime,
+              api,
+              telemetry.grpc(),
+              () -> opened.cluster().ready(Duration.ZERO).thenApply(ready -> ready && serving));
+      LOG.info("gRPC on {}:{}", host, portOf(bound(grpc, ServiceKeys.GRPC_PORT, port)));
     }
     int httpPort = settings.get(ServiceKeys.HTTP_PORT);
-    var security = ModuleSettingsFactory.clientSecurity(settings, existence, audit, true);
+    var security = ModuleSettingsFactory.clientSecurity(settings, opened, audit, true);
     var rest =
-        bound(
-            RestServer.start(
-                system,
-                ModuleSettingsFactory.rest(
-                    settings, memory, host, httpPort, security, () -> serving),
-                api,
-                FolderStaticAssetProvider.select(settings.config())),
-            ServiceKeys.HTTP_PORT,
-            httpPort);
-    LOG.info("REST on {}:{}", host, rest.localAddress().getPort());
+        RestServer.start(
+            system,
+            ModuleSettingsFactory.rest(settings, memory, host, httpPort, security, () -> serving),
+            api,
+            FolderStaticAssetProvider.select(settings.config()));
+    LOG.info("REST on {}:{}", host, portOf(bound(rest, ServiceKeys.HTTP_PORT, httpPort)));
     if (settings.get(ServiceKeys.METRICS_PORT).isPresent()) {
       var port = settings.get(ServiceKeys.METRICS_PORT).get();
-      var metrics =
-          bound(
-              RestServer.startMetrics(
-                  system,
-                  ModuleSettingsFactory.metrics(settings, memory, port, () -> serving),
-                  api),
-              ServiceKeys.METRICS_PORT,
-              port);
-      metricsServer = metrics;
-      LOG.info("Metrics on {}:{}", host, metrics.localAddress().getPort());
+      var scraped = ModuleSettingsFactory.metrics(settings, memory, port, () -> serving);
+      var binding = RestServer.startMetrics(system, scraped, api);
+      metricsServer = bound(binding, ServiceKeys.METRICS_PORT, port);
+      LOG.info("Metrics on {}:{}", host, portOf(metricsServer));
     }
     settings
         .get(StorageKeys.RECOVERY_MODE)
@@ -270,7 +247,6 @@ final class Node {
       opened.loaded().whenComplete((_, failure) -> loadedAsPeer(opened, failure));
     } else {
       awaitLoaded(opened, settings);
-      warm.join();
       logLoaded(opened);
     }
   }
@@ -328,14 +304,14 @@ final class Node {
     }
   }
 
+  private static int portOf(ServerBinding server) {
+    return server.localAddress().getPort();
+  }
+
   private static LocalNode opened(
-      ActorSystem<?> system,
-      NodeSettings settings,
-      LocalNode.Settings local,
-      CompletionStage<Void> warm)
-      throws StartFailure {
+      ActorSystem<?> system, NodeSettings settings, LocalNode.Settings local) throws StartFailure {
     try {
-      return LocalNode.start(system, local, warm).toCompletableFuture().join();
+      return LocalNode.start(system, local).toCompletableFuture().join();
     } catch (ClusterJoinException e) {
       throw StartFailure.consensus(String.valueOf(e.getMessage()), e);
     } catch (PeerBindException e) {

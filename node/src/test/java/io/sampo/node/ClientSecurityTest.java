@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.node.network.TestCertificates;
 import io.sampo.node.network.TestCertificates.Authority;
 import io.sampo.node.network.TestCertificates.Issued;
+import io.sampo.node.pod.Pod;
+import io.sampo.node.pod.TcpPodProber;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -85,6 +87,9 @@ class ClientSecurityTest {
     try (var socket = connect(rest, null)) {
       assertThat(ask(socket, COLLECTIONS + "Content-Length: 0 0\r\n")).startsWith("HTTP/1.1 400 ");
     }
+
+    var pod = Pod.of(Map.of("POD_NAME", "db-1", "SERVICE_NAME", "127.0.0.1"));
+    assertThat(new TcpPodProber(pod, "127.0.0.1", rest, 0).findMember()).isPresent();
 
     AUTHORITY.issue("second", "EC").write(folder);
     Files.move(

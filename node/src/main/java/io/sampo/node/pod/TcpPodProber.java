@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Discovers other pods by probing the addresses of the headless Service. An open REST port
+ * Discovers other pods by probing the addresses of the headless Service. A REST port that is served
  * identifies a cluster member. A pod with an empty volume announces itself by sending its name to
  * anyone who connects to its p2p port. That port is free until the pod starts its node.
  */
@@ -70,12 +71,17 @@ public record TcpPodProber(Pod self, String bindHost, int restPort, int p2pPort)
     }
   }
 
+  /** A pod opens its port before it joins, but only a member ends a connection without requests. */
   private boolean servesClients(InetAddress address) {
-    try (var socket = new Socket()) {
+    var socket = new Socket();
+    try (socket) {
       socket.connect(new InetSocketAddress(address, restPort), TIMEOUT_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
+      socket.shutdownOutput();
+      var _ = socket.getInputStream().read();
       return true;
-    } catch (IOException _) {
-      return false;
+    } catch (IOException e) {
+      return socket.isConnected() && !(e instanceof SocketTimeoutException);
     }
   }
 

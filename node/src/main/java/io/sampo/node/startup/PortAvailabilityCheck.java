@@ -2,34 +2,53 @@ package io.sampo.node.startup;
 
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.ServiceKeys;
+import io.sampo.cluster.listener.ReservedPorts;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.runtime.settings.ConfigKey;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks that all of this node's ports are free before it joins a cluster. A peer that joined and
  * then exited because of a port conflict would leave the cluster with an unreachable voter.
  */
 public final class PortAvailabilityCheck {
+  private static final Set<?> CLIENTS = Set.of(ServiceKeys.HTTP_PORT, ServiceKeys.GRPC_PORT);
+
   private PortAvailabilityCheck() {}
 
-  /** Binds all ports at the same time, then releases them. */
-  public static void check(NodeSettings settings) throws StartFailure {
-    var listening = new ArrayDeque<ServerSocket>();
+  /**
+   * Binds all ports at the same time, and releases them. A peer's client ports stay open, so that
+   * whoever learns that it is a member can connect; the result closes those that were never served.
+   */
+  public static Runnable check(NodeSettings settings) throws StartFailure {
+    var tested = new ArrayList<Closeable>();
+    var kept = new ArrayList<Closeable>();
     try {
-      for (var port : of(settings).entrySet()) {
-        var host = isForPeers(port.getKey()) ? settings.peerHost() : settings.get(ServiceKeys.HOST);
-        listening.add(listen(host, port.getKey(), port.getValue()));
+      for (var entry : of(settings).entrySet()) {
+        var key = entry.getKey();
+        int port = entry.getValue();
+        var host = isForPeers(key) ? settings.peerHost() : settings.get(ServiceKeys.HOST);
+        boolean staysOpen = settings.get(ClusterKeys.ENABLED) && port != 0 && CLIENTS.contains(key);
+        try {
+          (staysOpen ? kept : tested).add(ReservedPorts.reserve(new InetSocketAddress(host, port)));
+        } catch (BindException e) {
+          tested.addAll(kept);
+          throw taken(key, port, e);
+        } catch (IOException _) {
+          // Not a port conflict. The server reports the error when it binds.
+        }
       }
     } finally {
-      listening.forEach(PortAvailabilityCheck::close);
+      tested.forEach(PortAvailabilityCheck::close);
     }
+    return () -> kept.forEach(PortAvailabilityCheck::close);
   }
 
   private static Map<ConfigKey<?>, Integer> of(NodeSettings settings) {
@@ -46,25 +65,6 @@ public final class PortAvailabilityCheck {
     return ports;
   }
 
-  private static ServerSocket listen(String host, ConfigKey<?> key, int port) throws StartFailure {
-    try {
-      var socket = new ServerSocket();
-      try {
-        socket.setReuseAddress(
-            true); // as the servers do, because a connection of the last run may be in TIME_WAIT
-        socket.bind(new InetSocketAddress(host, port));
-      } catch (BindException e) {
-        close(socket);
-        throw taken(key, port, e);
-      } catch (IOException _) {
-        // Not a port conflict. The server reports the error when it binds.
-      }
-      return socket;
-    } catch (IOException e) {
-      throw new StartFailure("no socket can be opened: " + e.getMessage(), e);
-    }
-  }
-
   /** Returns the startup error for a port that is in use. */
   public static StartFailure taken(ConfigKey<?> key, int port, BindException cause) {
     var reason =
@@ -75,11 +75,11 @@ public final class PortAvailabilityCheck {
         : new StartFailure(reason, cause);
   }
 
-  private static void close(ServerSocket socket) {
+  private static void close(Closeable socket) {
     try {
       socket.close();
     } catch (IOException _) {
-      // Ignore the error: the socket was opened only to test the port.
+      // No client was served on it.
     }
   }
 

@@ -20,14 +20,10 @@ import org.slf4j.LoggerFactory;
 public final class Warmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Warmup.class);
 
-  /** The longest time by which the warm-up delays readiness. */
-  private static final Duration MAX_READINESS_DELAY = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  /**
-   * The number of warm-up searches to run before the node reports ready. This is enough for the JIT
-   * to compile the distance kernels.
-   */
-  private static final int SEARCHES_BEFORE_READY = 600;
+  /** The searches that never pause. They are enough for the JIT to compile the distance kernels. */
+  private static final int FIRST_SEARCHES = 600;
 
   /**
    * The maximum time for which this peer announces that it is warming up. During that time, other
@@ -72,57 +68,39 @@ public final class Warmup implements AutoCloseable {
   private final LocalNode node;
   private final Function<PointsApi, Servers> startServers;
   private final ClientRequestCounts clients;
-  private final CompletableFuture<Void> ready;
   private final CompletableFuture<Void> warm = new CompletableFuture<>();
   private final Thread thread =
       Thread.ofPlatform().daemon().name("sampo-warmup").unstarted(this::run);
   private final CountDownLatch closed = new CountDownLatch(1);
-  private volatile long indexedSearches;
 
-  private WarmupProgress progress = WarmupProgress.NONE;
+  private volatile WarmupProgress progress = WarmupProgress.NONE;
   private long countedClientSearches;
   private long countedClientUpdates;
   private long lastLookupNanos;
 
-  /**
-   * Creates a warm-up that has not started.
-   *
-   * @param ready completed when the warm-up no longer delays readiness
-   */
+  /** Creates a warm-up that has not started. */
   public Warmup(
-      LocalNode node,
-      Function<PointsApi, Servers> startServers,
-      ClientRequestCounts clients,
-      CompletableFuture<Void> ready) {
+      LocalNode node, Function<PointsApi, Servers> startServers, ClientRequestCounts clients) {
     this.node = node;
     this.startServers = startServers;
     this.clients = clients;
-    this.ready = ready;
   }
 
   /** Starts the warm-up as soon as the node's shards are open. */
   public void start() {
     node.warmup().announceWarmingUp(true);
-    warm.thenRun(
-        () -> {
-          ready.complete(null);
-          node.warmup().announceWarmingUp(false);
-        });
+    warm.thenRun(() -> node.warmup().announceWarmingUp(false));
     node.loaded()
         .whenComplete(
             (_, _) -> {
-              ready.completeOnTimeout(null, MAX_READINESS_DELAY.toMillis(), TimeUnit.MILLISECONDS);
               warm.completeOnTimeout(null, MAX_COLD_TIME.toMillis(), TimeUnit.MILLISECONDS);
               thread.start();
             });
   }
 
-  /**
-   * Returns the number of searches that have run on indexed data. The count is updated after each
-   * burst of warm-up searches.
-   */
+  /** Returns the number of searches on indexed data, as of the latest burst. */
   public long indexedSearches() {
-    return indexedSearches;
+    return progress.indexedSearches();
   }
 
   private void run() {
@@ -208,17 +186,13 @@ public final class Warmup implements AutoCloseable {
         && clients.searches() - countedClientSearches < BUSY_SEARCHES) {
       long start = System.nanoTime();
       sent += client.search(grpcShare);
-      if (progress.indexedSearches() + sent >= SEARCHES_BEFORE_READY) {
-        ready.complete(null);
-      }
-      if (ready.isDone()) {
+      if (warm.isDone() || progress.searches() + sent >= FIRST_SEARCHES) {
         // Leave half of the time to the JIT compiler. A long pause would not help, because the
         // compiler drops queued methods that are no longer called.
         var _ = closed.await(System.nanoTime() - start, TimeUnit.NANOSECONDS);
       }
     }
     progress = progress.plus(sent, indexed, WarmupCpuTimeMeter.now().minus(cpuBefore));
-    indexedSearches = progress.indexedSearches();
   }
 
   /**
@@ -234,7 +208,7 @@ public final class Warmup implements AutoCloseable {
 
   /** The first searches never wait, because a client's search would be very slow without them. */
   private boolean delaysOtherWork() {
-    return progress.searches() >= SEARCHES_BEFORE_READY && node.warmup().isMovingData();
+    return progress.searches() >= FIRST_SEARCHES && node.warmup().isMovingData();
   }
 
   /** Returns true if clients have written since the last call. */
@@ -257,7 +231,7 @@ public final class Warmup implements AutoCloseable {
   public void close() {
     closed.countDown();
     try {
-      thread.join(MAX_READINESS_DELAY.toMillis());
+      thread.join(STOP_TIMEOUT.toMillis());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

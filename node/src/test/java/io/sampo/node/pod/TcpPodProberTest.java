@@ -6,6 +6,7 @@ import io.sampo.cluster.wire.FreePortAllocator;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests the probes of a pod against itself. */
@@ -32,9 +33,16 @@ class TcpPodProberTest {
   }
 
   @Test
-  void podWithAnOpenRestPortIsAMember() throws Exception {
-    try (var _ = new ServerSocket(network.restPort(), 1, InetAddress.ofLiteral(HOST))) {
-      assertThat(network.findMember()).contains(HOST);
+  void podIsAMemberOnlyOnceItServesItsRestPort() throws Exception {
+    try (var port = new ServerSocket(network.restPort(), 5, InetAddress.ofLiteral(HOST))) {
+      assertThat(network.findMember()).as("while it joins").isEmpty();
+      port.accept().close();
+
+      var member = CompletableFuture.supplyAsync(network::findMember);
+      try (var probe = port.accept()) {
+        assertThat(probe.getInputStream().read()).isEqualTo(-1);
+      }
+      assertThat(member.join()).contains(HOST);
     }
   }
 }

@@ -51,8 +51,8 @@ class PortAvailabilityCheckTest {
 
     assertThatCode(
             () -> {
-              PortAvailabilityCheck.check(settings);
-              PortAvailabilityCheck.check(settings);
+              PortAvailabilityCheck.check(settings).run();
+              PortAvailabilityCheck.check(settings).run();
             })
         .doesNotThrowAnyException();
   }

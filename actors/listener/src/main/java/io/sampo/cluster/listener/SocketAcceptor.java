@@ -70,9 +70,11 @@ final class SocketAcceptor {
       ServerSettings settings,
       BiConsumer<SocketStage, InetSocketAddress> handler)
       throws IOException {
-    var server = ServerSocketChannel.open();
+    var server = ReservedPorts.take(address);
     try {
-      server.socket().bind(address, settings.getBacklog());
+      if (!server.socket().isBound()) {
+        server.socket().bind(address, settings.getBacklog());
+      }
       var acceptor = new SocketAcceptor(server, settings, handler);
       acceptor.thread.start();
       return acceptor;

@@ -58,6 +58,8 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import io.sampo.transfer.files.TransferRateLimiter;
 import java.time.Duration;
@@ -78,6 +80,7 @@ import java.util.function.Supplier;
  */
 final class ClusterMetadataServices implements MetadataServices {
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration CATCH_UP_WAIT = Duration.ofSeconds(4);
 
   private final RaftGroup group;
   private final ClusterStateHolder metadata;
@@ -108,6 +111,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private final PeerShardRequestClient remote;
   private final PeerStatusService status;
   private final RecoveryAndBalancerWiring care;
+  private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
   private volatile boolean removed;
   private volatile boolean cold;
 
@@ -442,8 +446,24 @@ final class ClusterMetadataServices implements MetadataServices {
     boolean isRelayed = isRelayed();
     network.onHeartbeat(isRelayed);
     var view = group.view();
-    heartbeats.beat(
-        heartbeat(view), view, isRelayed ? control.singletonHost() : Optional.empty(), now);
+    var own = heartbeat(view);
+    heartbeats.beat(own, view, isRelayed ? control.singletonHost() : Optional.empty(), now);
+    // A restarted peer that finds no leader serves the metadata that it has stored.
+    if (!caughtUp.isDone()
+        && (peers.isUpToDate() || !(joined || own.led() || liveness.hasJustResumed(now)))) {
+      caughtUp.completeAsync(() -> null, executors.gathers());
+    }
+  }
+
+  @Override
+  public CompletionStage<?> awaitMetadata() {
+    if (caughtUp.isDone()) {
+      return caughtUp;
+    }
+    var why = new Rejection.ShardUnavailable("this peer has not yet received the metadata");
+    var error = CompletableFuture.failedFuture(new RejectedException(why));
+    var timeout = settings.scheduler().pause(CATCH_UP_WAIT).thenCompose(_ -> error);
+    return CompletableFuture.anyOf(caughtUp, timeout);
   }
 
   private Heartbeat heartbeat(RaftMemberStatus view) {

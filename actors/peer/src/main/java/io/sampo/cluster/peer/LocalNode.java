@@ -207,8 +207,7 @@ public final class LocalNode {
       Settings settings,
       PeerId self,
       NodeExecutors executors,
-      MetadataServices plane,
-      CompletionStage<Void> warm) {
+      MetadataServices plane) {
     this.settings = settings;
     this.self = self;
     this.executors = executors;
@@ -244,7 +243,7 @@ public final class LocalNode {
     var report =
         new CollectionClusterInfoProvider(
             catalog, data.registry(), self, executors.management(), executors.reads());
-    cluster = plane.operations(report, data.registry(), loaded.thenCompose(_ -> warm));
+    cluster = plane.operations(report, data.registry(), loaded);
     openings = new CollectionLoadTimes(settings.nanoTime());
     var counts = new SnapshotOperationCounters();
     telemetry =
@@ -398,12 +397,6 @@ public final class LocalNode {
    * #loaded()}. Fails with a {@code StorageException} if the metadata or the WAL is corrupt.
    */
   public static CompletionStage<LocalNode> start(ActorSystem<?> system, Settings settings) {
-    return start(system, settings, CompletableFuture.completedStage(null));
-  }
-
-  /** Starts a node that reports readiness only after {@code warm} has completed. */
-  public static CompletionStage<LocalNode> start(
-      ActorSystem<?> system, Settings settings, CompletionStage<Void> warm) {
     DISK.createFolder(settings.storagePath());
     var self = peerId(settings);
     var executors =
@@ -419,7 +412,7 @@ public final class LocalNode {
             self,
             DISK,
             executors,
-            plane -> new LocalNode(system, settings, self, executors, plane, warm).startAsPeer());
+            plane -> new LocalNode(system, settings, self, executors, plane).startAsPeer());
     return node.plane
         .recovered()
         .thenCompose(_ -> journal(system, node.catalog()))
@@ -495,6 +488,11 @@ public final class LocalNode {
   /** Completes when every shard is serving or has failed to open. */
   public CompletionStage<Void> loaded() {
     return loaded.minimalCompletionStage();
+  }
+
+  /** Fails with a retryable error unless this node has caught up once, or does so shortly. */
+  public CompletionStage<?> awaitMetadata() {
+    return plane.awaitMetadata();
   }
 
   CatalogState catalog() {

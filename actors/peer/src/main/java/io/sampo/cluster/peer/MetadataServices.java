@@ -108,6 +108,11 @@ interface MetadataServices {
   ClusterApi operations(
       CollectionClusterInfoProvider report, ReplicaRegistry replicas, CompletionStage<Void> loaded);
 
+  /** See {@link LocalNode#awaitMetadata}. */
+  default CompletionStage<?> awaitMetadata() {
+    return CompletableFuture.completedFuture(null);
+  }
+
   /** Tells the other peers whether this peer is still warming up. */
   default void announceWarmingUp(boolean cold) {}
 

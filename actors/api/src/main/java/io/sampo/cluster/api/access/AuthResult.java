@@ -27,6 +27,6 @@ public sealed interface AuthResult {
   /** The token is well-formed but rejected, for example because it has expired. */
   record Rejected(String text) implements AuthResult {}
 
-  /** The token could not be checked, because its {@code value_exists} lookup failed. */
+  /** The node has no metadata yet, or the token's {@code value_exists} lookup failed. */
   record LookupFailed(Throwable failure) implements AuthResult {}
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.access;
 
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys authenticates clients
  * @param existence checks that the point required by a JWT's {@code value_exists} claim exists
+ * @param started delays or fails a request while the node lacks the metadata to serve it
  * @param tls creates an engine per connection; empty means plaintext
  * @param audit records every request except health checks and scrapes
  * @param reportsUsage true if responses include hardware usage
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record ClientSecuritySettings(
     ApiKeyAuthenticator keys,
     JwtValueExistsClaimValidator existence,
+    Supplier<CompletionStage<?>> started,
     Optional<Supplier<SSLEngine>> tls,
     AuditLog audit,
     boolean reportsUsage) {
@@ -32,6 +35,7 @@ public record ClientSecuritySettings(
     return new ClientSecuritySettings(
         keys,
         (_, _) -> CompletableFuture.completedFuture(false),
+        () -> CompletableFuture.completedFuture(null),
         Optional.empty(),
         AuditLog.NONE,
         false);
@@ -40,7 +44,10 @@ public record ClientSecuritySettings(
   /** Authenticates a client by its {@code api-key} or {@code Authorization} header. */
   public CompletionStage<AuthResult> authenticate(
       Optional<String> apiKey, Optional<String> authorization) {
-    return keys.authenticate(apiKey, authorization, existence);
+    return started
+        .get()
+        .thenCompose(_ -> keys.authenticate(apiKey, authorization, existence))
+        .exceptionally(failure -> new AuthResult.LookupFailed(Futures.cause(failure)));
   }
 
   /** Returns new hardware usage counters for a request; {@code null} if reporting is off. */

@@ -24,7 +24,8 @@ class RequestAuditTest {
                     method.getName().equals("isKept") || events.add((AuditEvent) arguments[0]));
     var open = ClientSecuritySettings.OPEN;
     var security =
-        new ClientSecuritySettings(open.keys(), open.existence(), open.tls(), log, false);
+        new ClientSecuritySettings(
+            open.keys(), open.existence(), open.started(), open.tls(), log, false);
     Set<ShardKey> keys = Set.of(new ShardKey.Num(7));
     var rights =
         new Rights.PerCollection(
