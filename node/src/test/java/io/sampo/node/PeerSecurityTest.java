@@ -82,6 +82,17 @@ class PeerSecurityTest {
     return started;
   }
 
+  @Test
+  void aPeerReachesItsOwnPortOverTls() throws Exception {
+    var network = own().network();
+
+    var response =
+        network.askUnlessSuspected(
+            network.address(), PeerRpcService.STATUS, "x".getBytes(UTF_8), PATIENCE);
+
+    assertThat(response.toCompletableFuture().get()).asString(UTF_8).isEqualTo("x");
+  }
+
   @AfterEach
   void end() {
     peers.forEach(peer -> peer.network().close());

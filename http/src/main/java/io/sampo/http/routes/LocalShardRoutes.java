@@ -47,7 +47,7 @@ public final class LocalShardRoutes {
                   (json, at) ->
                       new Body<>(
                           parser.read(json, at), PointReadRequestReader.hashRingFilter(json)));
-          var local = options.restrictedTo(new ReadOptions.LocalShard(shard, body.owner()));
+          var local = options.restrictedTo(new ReadOptions.LocalShard(shard, body.owner(), null));
           return PointRoutes.pages(
               points.readPages(collection, body.request(), local).thenApply(writer), local);
         });

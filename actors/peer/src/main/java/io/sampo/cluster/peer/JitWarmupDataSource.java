@@ -4,6 +4,7 @@ import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -15,15 +16,20 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.ShardStats;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -48,14 +54,14 @@ public final class JitWarmupDataSource {
   private final PeerId self;
   private final MetadataServices plane;
   private final ReplicaRegistry replicas;
-  private final PointsApi points;
+  private final CollectionAndPointApis apis;
 
   JitWarmupDataSource(
-      PeerId self, MetadataServices plane, ReplicaRegistry replicas, PointsApi points) {
+      PeerId self, MetadataServices plane, ReplicaRegistry replicas, CollectionAndPointApis apis) {
     this.self = self;
     this.plane = plane;
     this.replicas = replicas;
-    this.points = points;
+    this.apis = apis;
   }
 
   /**
@@ -133,7 +139,9 @@ public final class JitWarmupDataSource {
    * bypass strict mode and rate limits, and do not count as hardware usage of the collection.
    */
   public PointsApi points(Target target) {
-    var replica = new ReadOptions.LocalShard(target.shard(), null);
+    var catalog = plane.metadata().catalog();
+    var echo = plane.peers().known().size() > 1 ? echo(target) : null;
+    var replica = new ReadOptions.LocalShard(target.shard(), null, echo);
     InvocationHandler restricting =
         (_, method, arguments) -> {
           if (arguments != null && arguments[arguments.length - 1] instanceof ReadOptions options) {
@@ -143,8 +151,10 @@ public final class JitWarmupDataSource {
                     .restrictedTo(replica)
                     .partial(options.missing());
           }
+          var limits = catalog.state().require(target.collection()).config().strictMode();
+          boolean isStrict = limits != null && Boolean.TRUE.equals(limits.enabled());
           try {
-            return method.invoke(points, arguments);
+            return method.invoke(isStrict ? apis.internalPoints() : apis.points(), arguments);
           } catch (InvocationTargetException e) {
             throw Objects.requireNonNullElse(e.getCause(), e);
           }
@@ -152,6 +162,43 @@ public final class JitWarmupDataSource {
     return (PointsApi)
         Proxy.newProxyInstance(
             PointsApi.class.getClassLoader(), new Class<?>[] {PointsApi.class}, restricting);
+  }
+
+  /** Returns views that are routed like those of a shard on other peers, but end at the target. */
+  private Supplier<ShardReader> echo(Target target) {
+    var entry = plane.metadata().catalog().state().require(target.collection());
+    var id = entry.replica(target.shard());
+    var loopback = new Loopback(plane.replicas().view(self, id), replicas.find(id).orElseThrow());
+    var router =
+        entry.shardIds().stream()
+            .filter(shard -> entry.stateAt(self, shard).isEmpty())
+            .findFirst()
+            .map(shard -> apis.routes().router(entry.replica(shard)).redirectedTo(loopback));
+    return () ->
+        router
+            .filter(other -> !other.readers().isEmpty())
+            .map(other -> other.retryingView(ReadOptions.DEFAULT))
+            .orElse(loopback);
+  }
+
+  /** Reads a replica through this peer's own port, or directly if that fails. */
+  private record Loopback(ShardReader remote, ReplicaHandle replica) implements ShardReader {
+    @Override
+    public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+      var own = Deadline.in(RemoteShardClient.WARM_UP, Duration.ofSeconds(1));
+      return remote
+          .read(
+              request,
+              own.reserving(deadline.memory())
+                  .within(deadline.profile())
+                  .loadingAtMost(deadline.maxContentBytes()))
+          .exceptionallyCompose(_ -> replica.reads().data().read(request, deadline));
+    }
+
+    @Override
+    public boolean isRemote() {
+      return true;
+    }
   }
 
   /**

@@ -546,7 +546,7 @@ public final class LocalNode {
   }
 
   public JitWarmupDataSource warmup() {
-    return new JitWarmupDataSource(self, plane, data.registry(), apis.internalPoints());
+    return new JitWarmupDataSource(self, plane, data.registry(), apis);
   }
 
   public SnapshotsApi snapshots() {

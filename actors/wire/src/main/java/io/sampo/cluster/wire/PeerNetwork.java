@@ -67,6 +67,7 @@ public final class PeerNetwork implements AutoCloseable {
     var self = settings.self();
     this.self = self.port() == 0 ? new PeerAddress(self.host(), sockets.port()) : self;
     this.nanoTime = nanoTime;
+    protocols.put(this.self, PeerProtocolVersions.CURRENT);
   }
 
   /**
@@ -102,9 +103,7 @@ public final class PeerNetwork implements AutoCloseable {
 
   /** Returns the version that a peer announced when it last connected to this process. */
   public Optional<Integer> announcedProtocol(PeerAddress peer) {
-    return peer.equals(self)
-        ? Optional.of(PeerProtocolVersions.CURRENT)
-        : Optional.ofNullable(protocols.get(peer));
+    return Optional.ofNullable(protocols.get(peer));
   }
 
   /**
@@ -197,9 +196,13 @@ public final class PeerNetwork implements AutoCloseable {
   /** Sends a request that stays pending until its peer has been silent for {@code maxSilence}. */
   public CompletionStage<byte[]> ask(
       PeerAddress to, PeerRpcService service, byte[] body, Duration limit, Duration maxSilence) {
-    if (to.equals(self)) {
-      return own(service, body, limit).first();
-    }
+    return to.equals(self)
+        ? own(service, body, limit).first()
+        : askRemotely(to, service, body, limit, maxSilence);
+  }
+
+  private CompletionStage<byte[]> askRemotely(
+      PeerAddress to, PeerRpcService service, byte[] body, Duration limit, Duration maxSilence) {
     long number = nextNumber();
     var response = expect(number, to, service, limit, maxSilence).thenApply(Frame::array);
     send(to, service, body, number, List.of(number));
@@ -209,13 +212,13 @@ public final class PeerNetwork implements AutoCloseable {
   /**
    * Sends a request that its caller retries, and fails it as soon as the peer is suspected. While
    * the peer is suspected, it fails without being sent, so that a starved peer does not find a copy
-   * from every attempt when it resumes.
+   * from every attempt when it resumes. It uses a connection even if the peer is this one.
    */
   public CompletionStage<byte[]> askUnlessSuspected(
       PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
     return failureDetector.checkSuspected(to)
         ? CompletableFuture.failedFuture(PeerRequestException.silent(to, false))
-        : ask(to, service, body, limit, FailureDetector.SILENCE);
+        : askRemotely(to, service, body, limit, FailureDetector.SILENCE);
   }
 
   /**

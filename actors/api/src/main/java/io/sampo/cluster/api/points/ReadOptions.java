@@ -1,7 +1,9 @@
 package io.sampo.cluster.api.points;
 
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.ShardReader;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,8 @@ public record ReadOptions(
    *
    * @param owner restricts the read to points that the hash ring assigns to the shard with this id;
    *     if null, all points that the replica stores are read
+   * @param echo opens a second view of the replica, which the warm-up reads like another shard
    */
-  public record LocalShard(ShardId shard, @Nullable ShardId owner) {}
+  public record LocalShard(
+      ShardId shard, @Nullable ShardId owner, @Nullable Supplier<ShardReader> echo) {}
 }

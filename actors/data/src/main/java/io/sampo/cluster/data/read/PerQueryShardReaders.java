@@ -236,12 +236,14 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
   }
 
   private ScatterGather.Source owner(ScoredPoint hit) {
+    var first = all.sources().getFirst();
     if (all.sources().size() == 1) {
-      return all.sources().getFirst();
+      return first;
     }
+    boolean isWarmUp = first.shard().equals(all.sources().getLast().shard());
     var shard = collection.owner(hit.shardKey(), hit.id());
     return all.sources().stream()
-        .filter(source -> source.shard().shard().equals(shard))
+        .filter(source -> source.shard().shard().equals(shard) || isWarmUp)
         .findFirst()
         .orElseThrow(() -> new IllegalStateException(hit.id() + " is of no shard that was asked"));
   }

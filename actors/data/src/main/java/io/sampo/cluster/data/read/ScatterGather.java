@@ -7,6 +7,7 @@ import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -48,10 +49,14 @@ public record ScatterGather(List<Source> sources) {
 
   /** Opens a view of each shard. Fails if a shard has no available replica. */
   public static ScatterGather over(Collection<ShardReadTarget> shards, ReadOptions options) {
-    return new ScatterGather(
-        shards.stream()
-            .map(shard -> new Source(shard, shard.router().retryingView(options)))
-            .toList());
+    var sources = new ArrayList<Source>();
+    for (var shard : shards) {
+      sources.add(new Source(shard, shard.router().retryingView(options)));
+      if (options.local() instanceof ReadOptions.LocalShard(_, _, var echo) && echo != null) {
+        sources.add(new Source(shard, echo.get()));
+      }
+    }
+    return new ScatterGather(sources);
   }
 
   /**

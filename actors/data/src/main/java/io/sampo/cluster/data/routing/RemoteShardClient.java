@@ -20,6 +20,9 @@ import java.util.concurrent.CompletionStage;
 
 /** The client for remote replicas. Thread-safe; futures fail with {@code RejectedException}. */
 public interface RemoteShardClient {
+  /** The operation of a read that a peer sends to its own port, and that no metric counts. */
+  String WARM_UP = "Warm-up";
+
   /** Fetches the statistics of a peer's replica. */
   CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica);
 

@@ -66,11 +66,19 @@ public final class ShardRouter {
   private final ReplicaSelector selector;
 
   public ShardRouter(ReplicaId id, Dependencies dependencies) {
+    this(id, dependencies, peer -> dependencies.others().view(peer, id));
+  }
+
+  private ShardRouter(
+      ReplicaId id, Dependencies dependencies, Function<PeerId, ShardReader> views) {
     this.id = id;
     this.dependencies = dependencies;
-    selector =
-        new ReplicaSelector(
-            peer -> dependencies.others().view(peer, id), dependencies.scheduler()::nanoTime);
+    selector = new ReplicaSelector(views, dependencies.scheduler()::nanoTime);
+  }
+
+  /** Returns a router with its own latencies, which reads {@code view} in place of other peers. */
+  public ShardRouter redirectedTo(ShardReader view) {
+    return new ShardRouter(id, dependencies, _ -> view);
   }
 
   /** Returns a view for reading the shard from any one replica. Fails if none serves reads. */

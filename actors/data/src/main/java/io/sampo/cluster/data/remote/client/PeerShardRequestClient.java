@@ -176,8 +176,17 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       Duration limit,
       RemoteReadLimits limits) {
     var body = encode(replica, request, operation, limit, limits);
+    var wait = limit.plus(NETWORK_MARGIN);
+    // A read does not wait for a suspected peer, because it can be retried.
     return send(
-        peer, body, limits, (at, sent) -> transmit(at, request, sent, limit.plus(NETWORK_MARGIN)));
+        peer,
+        body,
+        limits,
+        (at, sent) ->
+            request instanceof ReadRequest<?>
+                    && (!at.equals(network.address()) || operation.equals(WARM_UP))
+                ? network.askUnlessSuspected(at, PeerRpcService.SHARD, sent, wait)
+                : network.ask(at, PeerRpcService.SHARD, sent, wait));
   }
 
   private static byte[] encode(
@@ -249,16 +258,6 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
                       .formatted(PeerNetwork.MAX_MESSAGE_BYTES))));
     }
     return reach(peer, transmit);
-  }
-
-  /** Sends a request. A read does not wait for a suspected peer, because it can be retried. */
-  private CompletionStage<byte[]> transmit(
-      PeerAddress to, ShardRequest<?> request, byte[] body, Duration limit) {
-    if (request instanceof ReadRequest<?>) {
-      return network.askUnlessSuspected(to, PeerRpcService.SHARD, body, limit);
-    }
-
-    return network.ask(to, PeerRpcService.SHARD, body, limit);
   }
 
   /** Requests a file chunk from a peer and receives it directly into the buffer {@code place}. */

@@ -3,9 +3,11 @@ package io.sampo.cluster.data.remote.server;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.ReplicaNotServingException;
 import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
 import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.storage.model.NoOpHardwareUsageCounter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ProfileStep;
@@ -30,8 +32,10 @@ import java.util.concurrent.Executor;
 record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   CompletionStage<ShardResponse> handle(
       RequestEnvelope envelope, ReadRequest<?> request, Reservation memory, ProfileStep step) {
+    boolean isWarmUp = envelope.operation().equals(RemoteShardClient.WARM_UP);
     var deadline =
         Deadline.in(envelope.operation(), envelope.timeout())
+            .chargedTo(isWarmUp ? NoOpHardwareUsageCounter.INSTANCE : null)
             .reserving(memory)
             .within(step)
             .loadingAtMost(
