@@ -1,5 +1,6 @@
 package io.sampo.shard.actor;
 
+import io.sampo.runtime.ChainedExecutor;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
@@ -16,6 +17,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -165,6 +167,13 @@ public final class ShardReplica
             });
   }
 
+  /** Pekko would wake another actor to publish each event. Only its Scala API can turn that off. */
+  @Override
+  @SuppressWarnings("unchecked") // Java does not see that the Scala behavior is a Behavior
+  public Behavior<Command> apply(TypedActorContext<Command> actor) {
+    return (Behavior<Command>) createEventSourcedBehavior().withEventPublishing(false);
+  }
+
   @Override
   public ReplicaFsmState emptyState() {
     return logic.flushedState();
@@ -239,17 +248,19 @@ public final class ShardReplica
         .forState(_ -> first != null)
         .onCommand(
             command -> command.equals(first),
-            (state, command) ->
-                effect(logic.handle(state, command)).thenRun(() -> first = null).thenUnstashAll())
+            (state, command) -> handle(state, command).thenRun(() -> first = null).thenUnstashAll())
         .onAnyCommand(() -> Effect().stash());
     // Ignore commands if the WAL does not match the segments: nothing may be logged or flushed.
     builder.forState(_ -> !logic.isLive()).onAnyCommand(() -> Effect().none());
-    builder.forAnyState().onAnyCommand((state, command) -> effect(logic.handle(state, command)));
+    builder.forAnyState().onAnyCommand(this::handle);
     return builder.build();
   }
 
-  private EffectBuilder<ReplicaEvent, ReplicaFsmState> effect(ReplicaCommandHandler.Step step) {
-    return switch (step) {
+  private EffectBuilder<ReplicaEvent, ReplicaFsmState> handle(
+      ReplicaFsmState state, Command command) {
+    // A stashed command follows the previous one in the same task, and may wait for the engine.
+    ChainedExecutor.releaseFollowUp();
+    return switch (logic.handle(state, command)) {
       case ReplicaCommandHandler.Step.Persist(var events, var then) ->
           Effect().persist(events).thenRun(then::accept);
       case ReplicaCommandHandler.Step.None _ -> Effect().none();

@@ -107,7 +107,8 @@ final class UpdateBatcher {
       wakeIfPending();
       return;
     }
-    worker.runAfterPending(
+    worker.resolveAfterPending(
+        started,
         () ->
             onResolution.accept(
                 new Resolution(

@@ -125,6 +125,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       ReadPolicy reads,
       Optional<String> recoveryMode,
       Executor opens,
+      Executor smallApplies,
       Executor applies,
       ResidencySettings residency,
       BooleanSupplier memoryPressure) {}

@@ -55,7 +55,8 @@ final class ReplicaActorRegistry {
     var folder = hosted.desired().folder();
     var host = context.getSelf();
     Consumer<StorageFailure> onFailure = why -> host.tell(new Event.Failed(id, why));
-    var applying = new WalApplyWorker.Setup(folder, setup.applies(), onFailure);
+    var applying =
+        new WalApplyWorker.Setup(folder, setup.smallApplies(), setup.applies(), onFailure);
     var replica = setup.registry().serve(id, engine, applying, dependencies);
     engine.onDamage(onFailure);
     if (hosted.desired().alone()) {

@@ -11,6 +11,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.OperationSizeEstimator;
+import io.sampo.storage.operation.SchemaOperations;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
@@ -37,6 +38,9 @@ public record PendingUpdate(
 
   /** Heap overhead of an update: its futures, callbacks, event and task. */
   private static final long OWN_HEAP_BYTES = 1 << 10;
+
+  /** Room for one point with a vector of 4,096 dimensions and a page of text. */
+  static final long MAX_SMALL_BYTES = 32 << 10;
 
   public static PendingUpdate of(ReplicaWriteRequest draft, boolean await, WriteTerms terms) {
     return new PendingUpdate(
@@ -73,6 +77,14 @@ public record PendingUpdate(
       case ReplicaWriteRequest.Local(var update) -> update;
       case ReplicaWriteRequest.Conditional(_, var bound) -> bound;
     };
+  }
+
+  /** Returns true if the update lists its points, and these are few. */
+  boolean isSmall() {
+    var operation = bytes > MAX_SMALL_BYTES ? null : bound();
+    return operation != null
+        && !SchemaOperations.changesSchema(operation)
+        && OperationSizeEstimator.estimateBytes(operation) <= MAX_SMALL_BYTES;
   }
 
   public long heapBytes() {

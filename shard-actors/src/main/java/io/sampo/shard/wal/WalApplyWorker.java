@@ -1,5 +1,6 @@
 package io.sampo.shard.wal;
 
+import io.sampo.runtime.ChainedExecutor;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -24,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies logged operations to the engine in WAL order, on a shared executor. After an engine
+ * Applies logged operations to the engine in WAL order, on shared executors. After an engine
  * failure all later operations fail; they are replayed from the WAL when the engine is reopened.
  */
 public final class WalApplyWorker {
@@ -42,7 +43,8 @@ public final class WalApplyWorker {
   private final ShardEngine engine;
   private final Path folder;
   private final JvmErrorTranslator errors;
-  private final Executor executor;
+  private final Executor small;
+  private final Executor bulk;
   private final Consumer<StorageFailure> onFailure;
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
   private final Set<Runnable> awaitingRoom = new HashSet<>();
@@ -51,21 +53,25 @@ public final class WalApplyWorker {
   private boolean running;
   private volatile @Nullable StorageFailure failed;
 
-  private record Task(long bytes, Runnable work) {}
+  private record Task(long bytes, Executor executor, Runnable work) {}
 
   /**
    * Dependencies of the worker other than the engine.
    *
    * @param folder the shard's directory, for log messages
+   * @param small runs {@linkplain PendingUpdate#isSmall small} updates, without a thread wakeup
+   * @param bulk runs all other work, on threads that yield to requests
    * @param onFailure called on an executor thread when the engine fails
    */
-  public record Setup(Path folder, Executor executor, Consumer<StorageFailure> onFailure) {}
+  public record Setup(
+      Path folder, Executor small, Executor bulk, Consumer<StorageFailure> onFailure) {}
 
   public WalApplyWorker(ShardEngine engine, Setup setup) {
     this.engine = engine;
     this.folder = setup.folder();
     this.errors = new JvmErrorTranslator(folder);
-    this.executor = setup.executor();
+    this.small = setup.small();
+    this.bulk = setup.bulk();
     this.onFailure = setup.onFailure();
   }
 
@@ -84,12 +90,18 @@ public final class WalApplyWorker {
   /** Queues a logged operation for the engine, and completes {@code update} once it is applied. */
   public void apply(OperationLogged taken, PendingUpdate update) {
     unapplied.incrementAndGet();
-    enqueue(update.bytes(), () -> applyNow(taken, update));
+    enqueue(
+        new Task(update.bytes(), update.isSmall() ? small : bulk, () -> applyNow(taken, update)));
   }
 
   /** Runs {@code work} after all previously queued operations are applied. */
   public void runAfterPending(Runnable work) {
-    enqueue(0, work);
+    enqueue(new Task(0, bulk, work));
+  }
+
+  /** As {@link #runAfterPending}, for work that evaluates the conditions of these updates. */
+  public void resolveAfterPending(List<PendingUpdate> updates, Runnable work) {
+    enqueue(new Task(0, updates.stream().allMatch(PendingUpdate::isSmall) ? small : bulk, work));
   }
 
   /** Returns the number of operations that are not applied yet. Other tasks do not count. */
@@ -174,19 +186,24 @@ public final class WalApplyWorker {
     };
   }
 
-  private void enqueue(long bytes, Runnable work) {
+  private void enqueue(Task task) {
     synchronized (this) {
-      tasks.addLast(new Task(bytes, work));
-      backlogBytes += bytes;
+      tasks.addLast(task);
+      backlogBytes += task.bytes();
       if (running) {
         return;
       }
       running = true;
     }
-    executor.execute(this::run);
+    runOn(task.executor());
   }
 
-  private void run() {
+  private void runOn(Executor executor) {
+    executor.execute(() -> run(executor));
+  }
+
+  /** Runs the queued tasks, until it is time to yield or one needs the executor for bulk work. */
+  private void run(Executor current) {
     long doneBytes = 0;
     while (doneBytes < YIELD_AFTER_BYTES) {
       Task task;
@@ -199,6 +216,10 @@ public final class WalApplyWorker {
         }
         task = next;
       }
+      if (!current.equals(task.executor()) && !current.equals(bulk)) {
+        break;
+      }
+      ChainedExecutor.releaseFollowUp();
       try {
         errors.contain(
             () -> {
@@ -223,7 +244,7 @@ public final class WalApplyWorker {
       doneBytes += task.bytes();
     }
     try {
-      executor.execute(this::run);
+      runOn(bulk);
     } catch (RejectedExecutionException _) {
       LOG.debug("{}: the node is stopping; unapplied operations remain in the WAL", folder);
     }
@@ -236,7 +257,7 @@ public final class WalApplyWorker {
   public void revealUnindexed() {
     synchronized (this) {
       if (running) {
-        tasks.addLast(new Task(0, engine::revealUnindexed));
+        tasks.addLast(new Task(0, bulk, engine::revealUnindexed));
       }
     }
     engine.revealUnindexed();

@@ -53,7 +53,7 @@ public final class ReplicaFixture {
       LocalReplica.opened(
           ID,
           engine,
-          new WalApplyWorker.Setup(Path.of("shard"), work::add, _ -> {}),
+          new WalApplyWorker.Setup(Path.of("shard"), work::add, work::add, _ -> {}),
           new LocalReplica.Dependencies(
               new MissedWrites(),
               new NoHost(),

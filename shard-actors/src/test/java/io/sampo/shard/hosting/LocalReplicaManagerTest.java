@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import io.sampo.runtime.ChainedExecutor;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.actor.ReadPolicy;
@@ -114,7 +115,8 @@ class LocalReplicaManagerTest {
   private ActorTestKit kit =
       ActorTestKit.create(
           PersistenceTestKitPlugin.getInstance().config().withFallback(ConfigFactory.load()));
-  private ExecutorService pool = Executors.newFixedThreadPool(3);
+  private final ExecutorService pool = Executors.newFixedThreadPool(3);
+  private ExecutorService smallApplies = new ChainedExecutor("small-applies", 2);
   private ActorRef<LocalReplicaManager.Command> host = kit.system().ignoreRef();
 
   @BeforeEach
@@ -126,6 +128,7 @@ class LocalReplicaManagerTest {
   void stop() {
     kit.shutdownTestKit();
     pool.shutdownNow();
+    smallApplies.shutdownNow();
   }
 
   private void truncate(String pid, long to) {
@@ -209,6 +212,7 @@ class LocalReplicaManagerTest {
                     new ReadPolicy(_ -> readable, _ -> Optional.empty(), (_, view) -> view),
                     recoveryMode,
                     pool,
+                    smallApplies,
                     pool,
                     ResidencySettings.UNLIMITED,
                     () -> false)));
@@ -415,13 +419,7 @@ class LocalReplicaManagerTest {
   @Test
   void anErrorOfTheWholeProcessIsLeftToTheThread() {
     var uncaught = new CompletableFuture<Throwable>();
-    pool.shutdownNow();
-    pool =
-        Executors.newFixedThreadPool(
-            3,
-            Thread.ofPlatform()
-                .uncaughtExceptionHandler((_, error) -> uncaught.complete(error))
-                .factory());
+    smallApplies = new ChainedExecutor("small-applies", 2, (_, error) -> uncaught.complete(error));
     startHost();
     want(true);
     var error = new OutOfMemoryError("Cannot reserve direct buffer memory");

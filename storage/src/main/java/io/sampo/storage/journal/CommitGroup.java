@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A group commit: the requests that share one fsync. Commit thread only. */
+/** A group commit: the requests that share one fsync. Commit loop only. */
 final class CommitGroup {
   final List<CommitRequest> members = new ArrayList<>();
   final List<Runnable> responses = new ArrayList<>();

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A request to the WAL's commit thread, which completes its future exactly once. */
+/** A request to the WAL's commit loop, which completes its future exactly once. */
 sealed interface CommitRequest {
   CompletableFuture<?> response();
 
@@ -21,6 +21,6 @@ sealed interface CommitRequest {
   /** Reads the highest sequence number, after all earlier requests are committed. */
   record Highest(String persistenceId, CompletableFuture<Long> response) implements CommitRequest {}
 
-  /** Fsyncs the WAL and stops its commit thread. */
+  /** Fsyncs the WAL and stops its commit loop. */
   record Close(CompletableFuture<Void> response) implements CommitRequest {}
 }

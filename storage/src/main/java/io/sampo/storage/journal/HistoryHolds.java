@@ -7,7 +7,7 @@ import java.util.function.ToLongFunction;
  *
  * @param maxBytes the limit on the segments that are retained for their history
  * @param sinceMillis returns the time from which a persistence id's events are needed, or {@link
- *     Long#MAX_VALUE} if none is. It runs on the commit thread, and must not block.
+ *     Long#MAX_VALUE} if none is. It runs in the commit loop, and must not block.
  */
 record HistoryHolds(long maxBytes, ToLongFunction<String> sinceMillis) {
   boolean covers(String persistenceId) {

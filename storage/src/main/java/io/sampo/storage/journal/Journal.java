@@ -1,5 +1,6 @@
 package io.sampo.storage.journal;
 
+import io.sampo.runtime.ChainedExecutor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
@@ -8,12 +9,15 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The WAL shared by a node's replicas: an append-only log, its index and the commit thread.
+ * The WAL shared by a node's replicas: an append-only log, its index and the commit loop. The
+ * loop's steps are chained tasks, so a lone request is committed on the thread that submits it.
  * Independent of actors; {@link ReplicaJournal} adapts it to Pekko Persistence. Thread-safe.
  */
 final class Journal implements AutoCloseable {
@@ -23,8 +27,16 @@ final class Journal implements AutoCloseable {
   private final WalWriter log;
   private final WalIndexHolder indexes;
   private final BlockingQueue<CommitRequest> queue;
-  private final Thread thread;
-  private volatile boolean ended;
+  private final WalGroupCommitLoop loop;
+  private final LongSupplier nanoTime;
+  private final ChainedExecutor steps = new ChainedExecutor("replica-log-commit", 1);
+
+  /** True while a step is due or running, and for good after the last one. */
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+
+  // Only steps use the timer.
+  private CompletableFuture<Boolean> timer = CompletableFuture.completedFuture(true);
+  private long timerNanos;
 
   private Journal(
       WalSegmentStore files,
@@ -38,21 +50,8 @@ final class Journal implements AutoCloseable {
     this.log = log;
     this.indexes = indexes;
     this.queue = new ArrayBlockingQueue<>(settings.queueLength());
-    var loop =
-        new WalGroupCommitLoop(queue, files, settings, listener, nanoTime, log, indexes, holds);
-    this.thread =
-        Thread.ofPlatform()
-            .name("replica-log-commit")
-            .daemon(true)
-            .unstarted(
-                () -> {
-                  try {
-                    loop.run();
-                  } finally {
-                    ended = true;
-                    rejectWaiting();
-                  }
-                });
+    this.nanoTime = nanoTime;
+    loop = new WalGroupCommitLoop(queue, files, settings, listener, nanoTime, log, indexes, holds);
   }
 
   /** Locks and recovers the WAL in the configured directory. Blocking. */
@@ -97,7 +96,7 @@ final class Journal implements AutoCloseable {
         recovered.index().apply(List.of(), end, true);
         var journal = new Journal(files, settings, listener, nanoTime, log, indexes, holds);
         listener.historyRetained(recovered.index().space().historyBytes());
-        journal.thread.start();
+        journal.wake();
         return journal;
       } catch (IOException | RuntimeException e) {
         indexes.close();
@@ -166,13 +165,61 @@ final class Journal implements AutoCloseable {
 
   private void submit(CommitRequest request) {
     try {
-      queue.put(request);
-      if (ended) {
+      if (!queue.offer(request)) {
+        ChainedExecutor.releaseFollowUp();
+        queue.put(request);
+      }
+      wake();
+      if (steps.isShutdown()) {
         rejectWaiting();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       request.response().completeExceptionally(e);
+    }
+  }
+
+  private void wake() {
+    if (scheduled.compareAndSet(false, true)) {
+      steps.execute(this::step);
+    }
+  }
+
+  private void step() {
+    boolean goesOn = false;
+    try {
+      goesOn = loop.step();
+    } finally {
+      if (goesOn) {
+        scheduleNextStep();
+      } else {
+        end();
+      }
+    }
+  }
+
+  /** Clears the flag first, so that no request or timer is missed. Steps still cannot overlap. */
+  private void scheduleNextStep() {
+    scheduled.set(false);
+    long pauseNanos = queue.isEmpty() ? loop.nanosUntilWork() : 0;
+    long dueNanos = nanoTime.getAsLong() + pauseNanos;
+    if (pauseNanos <= 0) {
+      wake();
+    } else if (pauseNanos != Long.MAX_VALUE && (timer.isDone() || dueNanos - timerNanos < 0)) {
+      timer.cancel(false);
+      timerNanos = dueNanos;
+      timer = new CompletableFuture<>();
+      timer.completeOnTimeout(true, pauseNanos, TimeUnit.NANOSECONDS).thenRun(this::wake);
+    }
+  }
+
+  private void end() {
+    try {
+      loop.finish();
+    } finally {
+      timer.cancel(false);
+      steps.shutdown();
+      rejectWaiting();
     }
   }
 
@@ -192,8 +239,9 @@ final class Journal implements AutoCloseable {
   @Override
   public void close() {
     submit(new CommitRequest.Close(new CompletableFuture<>()));
+    ChainedExecutor.releaseFollowUp();
     try {
-      thread.join();
+      var _ = steps.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -1,6 +1,6 @@
 package io.sampo.storage.journal;
 
-/** Callbacks from the WAL's commit thread. They must return quickly and not throw. */
+/** Callbacks from the WAL's commit loop. They must return quickly and not throw. */
 public interface JournalListener {
   /** Reports the duration of an fsync. */
   void forced(long nanos);

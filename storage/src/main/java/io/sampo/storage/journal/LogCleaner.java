@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reclaims WAL disk space in small steps on the commit thread. A closed segment is deleted once
- * none of its events are needed. Its current deletion records are first copied to the end of the
- * log, so that the index can still be rebuilt. An old segment with few live events is compacted by
- * copying those events too, so that one idle persistence id cannot keep it on disk. Deleted events
- * that are retained for replica catch-up are never copied, and are evicted oldest first.
+ * Reclaims WAL disk space in small steps in the commit loop. A closed segment is deleted once none
+ * of its events are needed. Its current deletion records are first copied to the end of the log, so
+ * that the index can still be rebuilt. An old segment with few live events is compacted by copying
+ * those events too, so that one idle persistence id cannot keep it on disk. Deleted events that are
+ * retained for replica catch-up are never copied, and are evicted oldest first.
  */
 final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
@@ -57,7 +57,9 @@ final class LogCleaner {
 
   /** A segment under compaction. {@link #close} releases its mapping. */
   private static final class Copying implements AutoCloseable {
-    private final Arena arena = Arena.ofConfined();
+    /** Shared, because the steps run on changing threads. */
+    private final Arena arena = Arena.ofShared();
+
     final int segment;
     final ByteBuffer file;
 

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * any later batches, so recovery rescans the log from {@code d}. Changes are idempotent.
  *
  * <p>{@link #entries}, {@link #find}, {@link #kept}, {@link #highest} and {@link #firstRetained}
- * are thread-safe; all other methods are for the commit thread.
+ * are thread-safe; all other methods are for the commit loop.
  */
 final class LogIndex implements AutoCloseable {
   private static final byte[] CHECKPOINT = {'p'};

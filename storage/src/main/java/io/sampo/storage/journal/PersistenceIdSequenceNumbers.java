@@ -3,7 +3,7 @@ package io.sampo.storage.journal;
 /**
  * The watermarks of one replica's events in the shared WAL: the last sequence number written, the
  * last one truncated, and the first one still readable. Pekko calls the replica's key a persistence
- * id. Only the commit thread writes; any thread may read the volatile fields.
+ * id. Only the commit loop writes; any thread may read the volatile fields.
  */
 final class PersistenceIdSequenceNumbers {
   /**

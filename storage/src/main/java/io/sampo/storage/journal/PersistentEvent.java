@@ -12,7 +12,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent actor's event, queued for the WAL. The commit thread serializes it later, directly
+ * A persistent actor's event, queued for the WAL. The commit loop serializes it later, directly
  * into its buffer if possible, so events must be immutable.
  */
 final class PersistentEvent implements WalSerializableEvent {

@@ -1,10 +1,11 @@
 package io.sampo.storage.journal;
 
+import io.sampo.runtime.ChainedExecutor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -12,17 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The WAL's commit thread. It appends all queued requests, fsyncs once, updates the index in one
- * batch and then completes the requests.
+ * The WAL's commit loop. It appends all queued requests, fsyncs once, updates the index in one
+ * batch and then completes the requests. {@link Journal} runs its steps one at a time, on changing
+ * threads.
  *
  * <p>If a commit fails, its records are rolled back before its requests fail. If the cause was a
  * full disk, the next commit is attempted as usual. After any other error, writes stop until the
  * journal is reopened.
  */
-final class WalGroupCommitLoop implements Runnable {
+final class WalGroupCommitLoop {
   private static final Logger LOG = LoggerFactory.getLogger(WalGroupCommitLoop.class);
 
-  private final BlockingQueue<CommitRequest> queue;
+  private final Queue<CommitRequest> queue;
   private final WalSegmentStore files;
   private final JournalSettings settings;
   private final JournalListener listener;
@@ -47,7 +49,7 @@ final class WalGroupCommitLoop implements Runnable {
   private int syncedSegment;
 
   WalGroupCommitLoop(
-      BlockingQueue<CommitRequest> queue,
+      Queue<CommitRequest> queue,
       WalSegmentStore files,
       JournalSettings settings,
       JournalListener listener,
@@ -84,34 +86,27 @@ final class WalGroupCommitLoop implements Runnable {
   /** Maximum old WAL events evicted in one step, which pauses commits for tens of milliseconds. */
   private static final int EVICTION_BATCH = 16_384;
 
-  @Override
-  public void run() {
-    try {
-      while (!closing) {
-        var first = next();
-        if (first != null) {
-          commit(first);
-          commitsSinceStep++;
-        }
-        if (first == null || commitsSinceStep >= COMMITS_PER_STEP) {
-          whenIdle();
-          commitsSinceStep = 0;
-        }
-      }
-    } catch (InterruptedException e) {
-      stop(new StorageException(new StorageFailure.Lost(settings.folder(), "interrupted"), e));
-    } finally {
-      finish();
+  /** Commits the queued requests or does background work. Returns false once it is closed. */
+  boolean step() {
+    var first = queue.poll();
+    if (first != null) {
+      commit(first);
+      commitsSinceStep++;
     }
+    if (first == null || commitsSinceStep >= COMMITS_PER_STEP) {
+      whenIdle();
+      commitsSinceStep = 0;
+    }
+    return !closing;
   }
 
-  /** Returns the next request, or {@code null} if background work is due first. */
-  private @Nullable CommitRequest next() throws InterruptedException {
+  /** Returns the time until background work is due, or {@link Long#MAX_VALUE} if none will be. */
+  long nanosUntilWork() {
     if (stopped != null) {
-      return queue.take();
+      return Long.MAX_VALUE;
     }
     if (reclaimer.hasWork()) {
-      return queue.poll();
+      return 0;
     }
     long pause = Long.MAX_VALUE;
     if (settings.fsync() == JournalSettings.Fsync.INTERVAL && log.isDirty()) {
@@ -120,9 +115,7 @@ final class WalGroupCommitLoop implements Runnable {
     if (!indexIsBroken && reclaimer.oldestEvictableSegment(indexes.current()) != 0) {
       pause = Math.min(pause, nanosUntilCheck());
     }
-    return pause == Long.MAX_VALUE
-        ? queue.take()
-        : queue.poll(Math.max(0, pause), TimeUnit.NANOSECONDS);
+    return pause;
   }
 
   private long nanosUntilCheck() {
@@ -139,6 +132,7 @@ final class WalGroupCommitLoop implements Runnable {
     if (stopped != null || !(reclaimer.hasWork() || looks)) {
       return;
     }
+    ChainedExecutor.releaseFollowUp();
     var group = new CommitGroup();
     try {
       restoreIndex();
@@ -326,6 +320,7 @@ final class WalGroupCommitLoop implements Runnable {
     if (log.pendingBytes() == 0 && !rolled && !(force && log.isDirty())) {
       return;
     }
+    ChainedExecutor.releaseFollowUp(); // the response to a request that has been rejected
     long bytes = log.pendingBytes();
     log.flush();
     if (force) {
@@ -357,6 +352,7 @@ final class WalGroupCommitLoop implements Runnable {
         || nanosUntilForce() > 0) {
       return;
     }
+    ChainedExecutor.releaseFollowUp();
     try {
       log.force();
       lastForceNanos = nanoTime.getAsLong();
@@ -441,7 +437,7 @@ final class WalGroupCommitLoop implements Runnable {
   }
 
   /** Syncs log and index at shutdown, so that the next start has nothing to recover. */
-  private void finish() {
+  void finish() {
     reclaimer.pause();
     try {
       if (rollbackIsDue) {

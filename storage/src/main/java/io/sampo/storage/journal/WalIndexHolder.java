@@ -7,7 +7,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds the current WAL index, which the commit thread replaces if it breaks. */
+/** Holds the current WAL index, which the commit loop replaces if it breaks. */
 final class WalIndexHolder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalIndexHolder.class);
 

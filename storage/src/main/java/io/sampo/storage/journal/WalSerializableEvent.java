@@ -3,8 +3,8 @@ package io.sampo.storage.journal;
 import java.nio.ByteBuffer;
 
 /**
- * An event that can serialize itself into the WAL. The commit thread calls its methods, repeatedly
- * if the buffer is too small. Any exception rejects the event's atomic write.
+ * An event that can serialize itself into the WAL. The commit loop calls its methods, repeatedly if
+ * the buffer is too small. Any exception rejects the event's atomic write.
  */
 interface WalSerializableEvent {
   String persistenceId();

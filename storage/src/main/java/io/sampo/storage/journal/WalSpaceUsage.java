@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /**
  * Tracks the bytes of live events and of history per WAL segment. History consists of deleted
- * events that are retained for replica catch-up. Commit thread only.
+ * events that are retained for replica catch-up. Commit loop only.
  */
 final class WalSpaceUsage {
   private final Map<Integer, Long> live = new HashMap<>();

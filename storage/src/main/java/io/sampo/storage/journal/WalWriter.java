@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The append side of the WAL: encodes records into a reused direct buffer and writes them from
- * there. Commit thread only.
+ * there. Commit loop only.
  *
  * <p>{@link #rollback} discards everything appended since the last {@link #commit}.
  */

@@ -3,7 +3,7 @@ package io.sampo.storage.journal;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Blocks the commit thread at an fsync until {@code open} or {@code close} is called. */
+/** Blocks the commit loop at an fsync until {@code open} or {@code close} is called. */
 final class FsyncGate implements Runnable, AutoCloseable {
   private static final long PATIENCE_SECONDS = 20;
 
@@ -16,7 +16,7 @@ final class FsyncGate implements Runnable, AutoCloseable {
     await(opened);
   }
 
-  /** Waits until the commit thread is blocked at this gate. */
+  /** Waits until the commit loop is blocked at this gate. */
   void awaitReached() {
     await(reached);
   }

@@ -164,7 +164,7 @@ final class JournalCost {
         .filter(
             id -> {
               var info = THREADS.getThreadInfo(id);
-              return info != null && info.getThreadName().equals("replica-log-commit");
+              return info != null && info.getThreadName().startsWith("replica-log-commit");
             })
         .map(THREADS::getThreadCpuTime)
         .sum();

@@ -59,7 +59,7 @@ final class PowerLossSimulator {
   }
 
   /**
-   * Captures the files at the chosen fsync. Runs on the commit thread, so nothing more becomes
+   * Captures the files at the chosen fsync. Runs in the commit loop, so nothing more becomes
    * durable meanwhile.
    */
   void beforeForce(int forcesSoFar) {

@@ -152,6 +152,7 @@ final class DataPlane {
             readPolicy(sets),
             settings.get(StorageKeys.RECOVERY_MODE),
             executors.opens(),
+            idle.watching(executors.smallApplies()),
             idle.watching(executors.applies()),
             settings.residency(),
             settings.memory().spiller()::exceedsLowWatermark);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.runtime.ChainedExecutor;
 import io.sampo.storage.system.ThreadPriority;
 import java.time.Duration;
 import java.util.List;
@@ -12,13 +13,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The node's thread pools, separated by workload so that none starves another: reads and searches,
- * management requests, applying updates, flushes, optimization, optimization on idle cores, short
- * chores, opening shards, joins, waiting for other peers, snapshot copies, backup files, steps of
- * restores and resharding, and samples of recall.
+ * management requests, applying small and large updates, flushes, optimization, optimization on
+ * idle cores, short chores, opening shards, joins, waiting for other peers, snapshot copies, backup
+ * files, steps of restores and resharding, and samples of recall.
  */
 record NodeExecutors(
     ThreadPoolExecutor reads,
     ExecutorService management,
+    ExecutorService smallApplies,
     ExecutorService applies,
     ExecutorService flushes,
     ExecutorService background,
@@ -68,6 +70,7 @@ record NodeExecutors(
     return new NodeExecutors(
         pool("reads", readThreads),
         pool("management", MANAGEMENT_THREADS),
+        new ChainedExecutor("sampo-small-applies", shardThreads),
         pool("applies", shardThreads, ThreadPriority.BULK),
         flushes,
         pool("background", backgroundThreads, ThreadPriority.BACKGROUND),
@@ -136,6 +139,7 @@ record NodeExecutors(
             chores,
             background,
             spare,
+            smallApplies,
             applies,
             flushes,
             management,
