@@ -19,25 +19,32 @@ public final class GeoPredicates {
 
   private GeoPredicates() {}
 
+  /** Where a point or an area lies relative to a shape. */
+  public enum Side {
+    INSIDE,
+    /** A point is on the shape's edge. An area may have points on both sides. */
+    BOUNDARY,
+    OUTSIDE
+  }
+
+  /** A predicate that can also decide for a whole area. */
+  public interface GeoShape extends GeoPredicate {
+    /** Locates an area that does not cross the antimeridian. In doubt it is on the boundary. */
+    Side side(GeoBounds area);
+  }
+
   /** A predicate on a geo point in degrees. */
   @FunctionalInterface
   public interface GeoPredicate {
     boolean test(double lon, double lat);
   }
 
-  public static GeoPredicate box(GeoBoundingBox box) {
-    double left = box.topLeft().lon();
-    double right = box.bottomRight().lon();
-    double top = box.topLeft().lat();
-    double bottom = box.bottomRight().lat();
-    boolean crosses = left > right;
-    return (lon, lat) ->
-        lat < top
-            && lat > bottom
-            && (crosses ? lon > left || lon < right : lon > left && lon < right);
+  public static GeoShape box(GeoBoundingBox box) {
+    return new Box(
+        box.topLeft().lon(), box.bottomRight().lon(), box.topLeft().lat(), box.bottomRight().lat());
   }
 
-  public static GeoPredicate radius(GeoRadius radius) {
+  public static GeoShape radius(GeoRadius radius) {
     return new Circle(radius.center(), radius.radiusMetres());
   }
 
@@ -54,20 +61,9 @@ public final class GeoPredicates {
         new GeoPoint(lons.getMin(), lats.getMax()), new GeoPoint(lons.getMax(), lats.getMin()));
   }
 
-  public static GeoPredicate polygon(GeoPolygon polygon) {
-    var exterior = new Ring(polygon.exterior());
-    var interiors = polygon.interiors().stream().map(Ring::new).toList();
-    return (lon, lat) -> {
-      if (exterior.side(lon, lat) != Side.INSIDE) {
-        return false;
-      }
-      for (var hole : interiors) {
-        if (hole.side(lon, lat) != Side.OUTSIDE) {
-          return false;
-        }
-      }
-      return true;
-    };
+  public static GeoShape polygon(GeoPolygon polygon) {
+    return new Polygon(
+        new Ring(polygon.exterior()), polygon.interiors().stream().map(Ring::new).toList());
   }
 
   /** Returns the great-circle distance in metres (haversine). */
@@ -97,10 +93,57 @@ public final class GeoPredicates {
     return value < 0 ? Double.NaN : Cbor.number(bytes, value);
   }
 
+  private record Box(double left, double right, double top, double bottom) implements GeoShape {
+    @Override
+    public boolean test(double lon, double lat) {
+      return lat < top && lat > bottom && isBetweenSides(lon, lon);
+    }
+
+    private boolean isBetweenSides(double west, double east) {
+      return left > right ? west > left || east < right : west > left && east < right;
+    }
+
+    @Override
+    public Side side(GeoBounds area) {
+      if (area.north() < top && area.south() > bottom && isBetweenSides(area.west(), area.east())) {
+        return Side.INSIDE;
+      }
+      boolean isWest = area.east() <= left;
+      boolean isEast = area.west() >= right;
+      boolean isBeside = left > right ? isWest && isEast : isWest || isEast;
+      return isBeside || area.south() >= top || area.north() <= bottom
+          ? Side.OUTSIDE
+          : Side.BOUNDARY;
+    }
+  }
+
+  private record Polygon(Ring exterior, List<Ring> holes) implements GeoShape {
+    @Override
+    public boolean test(double lon, double lat) {
+      if (exterior.side(lon, lat) != Side.INSIDE) {
+        return false;
+      }
+      for (var hole : holes) {
+        if (hole.side(lon, lat) != Side.OUTSIDE) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    @Override
+    public Side side(GeoBounds area) {
+      if (exterior.touches(area) || holes.stream().anyMatch(hole -> hole.touches(area))) {
+        return Side.BOUNDARY;
+      }
+      return test(area.west(), area.south()) ? Side.INSIDE : Side.OUTSIDE;
+    }
+  }
+
   /**
    * Tests the great-circle distance. Polynomial bounds decide all points but those near the edge.
    */
-  private static final class Circle implements GeoPredicate {
+  private static final class Circle implements GeoShape {
     /** The relative margin that covers rounding errors. */
     private static final double SLACK = 1e-6;
 
@@ -119,6 +162,7 @@ public final class GeoPredicates {
     private final double minCosines;
 
     private final double maxCosines;
+    private final double centerCosine;
 
     Circle(GeoPoint center, double metres) {
       this.center = center;
@@ -127,8 +171,9 @@ public final class GeoPredicates {
       band = Math.toDegrees(angle) * (1 + SLACK);
       limit = Math.pow(Math.sin(Math.min(angle, Math.PI) / 2), 2);
       double lat = Math.abs(center.lat());
-      minCosines = cosine(lat) * cosine(Math.min(90, lat + band));
-      maxCosines = cosine(lat) * cosine(Math.max(0, lat - band));
+      centerCosine = cosine(lat);
+      minCosines = centerCosine * cosine(Math.min(90, lat + band));
+      maxCosines = centerCosine * cosine(Math.max(0, lat - band));
     }
 
     private static double cosine(double degrees) {
@@ -151,17 +196,40 @@ public final class GeoPredicates {
           || metres(center.lon(), center.lat(), lon, lat) < metres;
     }
 
+    /** Bounds each term of the haversine formula over the area. */
+    @Override
+    public Side side(GeoBounds area) {
+      double toSouth = area.south() - center.lat();
+      double toNorth = center.lat() - area.north();
+      double minLatGap = Math.max(0, Math.max(toSouth, toNorth));
+      if (!(minLatGap <= band)) {
+        return Side.OUTSIDE;
+      }
+      double halfWidth = (area.east() - area.west()) / 2;
+      double gap = Math.abs(area.west() + halfWidth - center.lon());
+      double lonGap = gap > 180 ? 360 - gap : gap;
+      double maxLat = Math.min(90, Math.max(-area.south(), area.north()));
+      if (haversine(minLatGap, maxLat, Math.max(0, lonGap - halfWidth)) > limit * (1 + SLACK)) {
+        return Side.OUTSIDE;
+      }
+      double maxLatGap = Math.min(180, -Math.min(toSouth, toNorth));
+      double minLat = Math.max(0, Math.max(area.south(), -area.north()));
+      return haversine(maxLatGap, minLat, Math.min(180, lonGap + halfWidth)) < limit * (1 - SLACK)
+          ? Side.INSIDE
+          : Side.BOUNDARY;
+    }
+
+    private double haversine(double latGap, double lat, double lonGap) {
+      double y = Math.sin(latGap * HALF_RADIANS_PER_DEGREE);
+      double x = Math.sin(lonGap * HALF_RADIANS_PER_DEGREE);
+      return y * y + centerCosine * cosine(lat) * x * x;
+    }
+
     /** Returns a lower bound from the Taylor series, for angles up to a right angle. */
     private static double minSineSquared(double angle) {
       double square = angle * angle;
       return square * (1 - square * (1.0 / 3));
     }
-  }
-
-  private enum Side {
-    INSIDE,
-    BOUNDARY,
-    OUTSIDE
   }
 
   /** A closed polygon ring, treated as planar in degrees. */
@@ -172,6 +240,26 @@ public final class GeoPredicates {
     Ring(List<GeoPoint> points) {
       lons = points.stream().mapToDouble(GeoPoint::lon).toArray();
       lats = points.stream().mapToDouble(GeoPoint::lat).toArray();
+    }
+
+    /** Returns true if an edge passes through the area. */
+    boolean touches(GeoBounds area) {
+      double halfWidth = (area.east() - area.west()) / 2;
+      double halfHeight = (area.north() - area.south()) / 2;
+      for (int i = 1; i < lons.length; i++) {
+        // Two convex figures are apart if their projections on the normal of some side are.
+        double x = (lons[i] - lons[i - 1]) / 2;
+        double y = (lats[i] - lats[i - 1]) / 2;
+        double lonGap = area.west() + halfWidth - (lons[i] - x);
+        double latGap = area.south() + halfHeight - (lats[i] - y);
+        if (Math.abs(lonGap) <= halfWidth + Math.abs(x)
+            && Math.abs(latGap) <= halfHeight + Math.abs(y)
+            && Math.abs(x * latGap - y * lonGap)
+                <= Math.abs(x) * halfHeight + Math.abs(y) * halfWidth) {
+          return true;
+        }
+      }
+      return false;
     }
 
     /** Locates a point by ray casting: counts the edges that a ray to the east crosses. */

@@ -73,12 +73,16 @@ public final class IndexFileSectionWriter {
     }
   }
 
-  /** Writes a whole section. */
-  public void putSection(MemorySegment content) {
+  public void putBytes(MemorySegment content) {
     for (long at = 0; at < content.byteSize(); at += BUFFER_BYTES) {
       long length = Math.min(BUFFER_BYTES, content.byteSize() - at);
       putBytes(content.asSlice(at, length).toArray(ValueLayout.JAVA_BYTE));
     }
+  }
+
+  /** Writes a whole section. */
+  public void putSection(MemorySegment content) {
+    putBytes(content);
     endSection();
   }
 

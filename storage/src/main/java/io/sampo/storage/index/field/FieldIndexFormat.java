@@ -2,6 +2,7 @@ package io.sampo.storage.index.field;
 
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
+import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
@@ -68,6 +69,8 @@ public final class FieldIndexFormat {
     var counts = ValuesCountIndex.open(in);
     if (values instanceof GeoIndex geo && in.remaining() > 1) {
       values = geo.withCells(in.nextLongs());
+    } else if (values instanceof NumberIndex numbers && in.remaining() > 1) {
+      values = numbers.withBuckets(in.nextLongs());
     }
     return new FieldIndex(elements, values, present, nulls, counts);
   }
@@ -84,18 +87,22 @@ public final class FieldIndexFormat {
           Part.map(byRow, index -> Objects.requireNonNull(index.elements())), out);
       parts = byElement(byRow);
     }
+    Ints rowsByKey = null;
     switch (schema.type()) {
       case KEYWORD, UUID, BOOL -> TermIndex.write(values(parts, TermIndex.class), out);
-      case INTEGER, FLOAT, DATETIME -> NumberIndex.write(values(parts, NumberIndex.class), out);
+      case INTEGER, FLOAT, DATETIME ->
+          rowsByKey = NumberIndex.write(values(parts, NumberIndex.class), out);
       case GEO -> GeoIndex.write(values(parts, GeoIndex.class), out);
       case TEXT -> TextIndex.write(schema.text(), values(parts, TextIndex.class), out);
     }
     RowBitmap.write(Part.map(parts, FieldIndex::present), out);
     RowBitmap.write(Part.map(parts, index -> index.nulls()), out);
     ValuesCountIndex.write(Part.map(parts, index -> Objects.requireNonNull(index.counts())), out);
+    // A release that does not know a section in this place ignores it.
     if (schema.type() == FieldType.GEO) {
-      // 0.2.0 ignores a section in this place.
       GeoIndex.writeCells(values(parts, GeoIndex.class), out);
+    } else if (rowsByKey != null) {
+      RowBuckets.write(rowsByKey, out);
     }
     out.putBytes(definition(field, schema));
     out.endSection();

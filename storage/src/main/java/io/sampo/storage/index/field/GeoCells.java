@@ -5,6 +5,8 @@ import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.payload.GeoBounds;
+import io.sampo.storage.payload.GeoPredicates.GeoShape;
+import io.sampo.storage.payload.GeoPredicates.Side;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +24,29 @@ record GeoCells(Longs entries) {
   private static final int LOCATION_BITS = 31;
   private static final int EVEN_BITS = 0x5555_5555;
 
-  /** More squares follow a shape more closely, but each takes two binary searches. */
-  private static final int MAX_SQUARES_PER_AXIS = 12;
+  /** Splitting a square costs as much as testing half of this many locations. */
+  private static final int MAX_UNSPLIT_LOCATIONS = 96;
 
-  /** The entries {@code [from, to)}. */
-  record Range(int from, int to) {}
+  /** Degrees that cover the rounding of a location to its cell, and that of a shape's edge. */
+  private static final double MARGIN = 1e-9;
+
+  /** A square with a side of {@code 1 << shift} cells, and its entries {@code [from, to)}. */
+  record Square(int x, int y, int shift, int from, int to) {
+    int size() {
+      return to - from;
+    }
+  }
+
+  /** The squares whose locations are all in a shape, and those whose locations need a test. */
+  record Cover(List<Square> inside, List<Square> boundary) {
+    long size() {
+      return count(inside) + count(boundary);
+    }
+
+    static long count(List<Square> squares) {
+      return squares.stream().mapToLong(Square::size).sum();
+    }
+  }
 
   /** Writes one section for the locations of all parts, which are numbered in this order. */
   static void write(List<Longs> coordinates, IndexFileSectionWriter out) {
@@ -64,41 +84,90 @@ record GeoCells(Longs entries) {
     }
   }
 
-  /** Returns ranges that hold all locations within the bounds, and some others. */
-  List<Range> cover(GeoBounds bounds) {
-    // A margin of one cell covers the rounding of longitudes that have wrapped around.
-    int west = column(bounds.west()) - 1;
-    int east = column(bounds.east()) + 1;
-    int south = line(bounds.south());
-    int north = line(bounds.north());
-    int shift = 0;
-    while (Math.max(east - west, north - south) >> shift >= MAX_SQUARES_PER_AXIS) {
-      shift++;
-    }
-    int columns = Math.min((east >> shift) - (west >> shift) + 1, AXIS_CELLS >> shift);
-    long lastOffset = (1L << (LOCATION_BITS + 2 * shift)) - 1;
-    var ranges = new ArrayList<Range>();
-    for (int y = south >> shift; y <= north >> shift; y++) {
-      for (int x = 0; x < columns; x++) {
-        long first = firstEntry(((west >> shift) + x) << shift, y << shift);
-        // No location has the largest number, so no entry equals the last one of a square.
-        int from = entries.lowerBound(first);
-        ranges.add(new Range(from, entries.lowerBound(first + lastOffset, from, entries.size())));
+  /**
+   * Returns squares that hold all locations in the shape. It splits those on the boundary until
+   * they hold few locations, or there are more than {@code maxSquares} of one size.
+   */
+  Cover cover(GeoShape shape, int maxSquares) {
+    var cover = new Cover(new ArrayList<>(), new ArrayList<>());
+    var level = List.of(new Square(0, 0, AXIS_BITS, 0, entries.size()));
+    while (!level.isEmpty()) {
+      var next = new ArrayList<Square>();
+      for (var square : level) {
+        switch (side(shape, square)) {
+          case INSIDE -> cover.inside.add(square);
+          case BOUNDARY -> {
+            if (square.size() <= MAX_UNSPLIT_LOCATIONS
+                || square.shift == 0
+                || level.size() > maxSquares) {
+              cover.boundary.add(square);
+            } else {
+              split(square, next);
+            }
+          }
+          case OUTSIDE -> {}
+        }
       }
+      level = next;
     }
-    return ranges;
+    return cover;
   }
 
-  /** Returns the number of the location at an index of the entries. */
-  int location(int index) {
-    return (int) entries.get(index) & Integer.MAX_VALUE;
+  private static Side side(GeoShape shape, Square square) {
+    double height = 180.0 / AXIS_CELLS;
+    double south = square.y * height - 90 - MARGIN;
+    double north = (square.y + (1 << square.shift)) * height - 90 + MARGIN;
+    double west = square.x * 2 * height - 180 - MARGIN;
+    double east = (square.x + (1 << square.shift)) * 2 * height - 180 + MARGIN;
+    var side = shape.side(new GeoBounds(south, north, west, east));
+    // The first column also holds the longitude 180.
+    return square.x > 0
+            || side == shape.side(new GeoBounds(south, north, 180 - MARGIN, 180 + MARGIN))
+        ? side
+        : Side.BOUNDARY;
+  }
+
+  /** Adds the quarters of a square that hold locations. */
+  private void split(Square square, List<Square> quarters) {
+    int shift = square.shift - 1;
+    int to = square.to;
+    for (int quarter = 3; quarter >= 0; quarter--) {
+      int x = square.x + ((quarter & 1) << shift);
+      int y = square.y + ((quarter >> 1) << shift);
+      int from = quarter == 0 ? square.from : entries.lowerBound(firstEntry(x, y), square.from, to);
+      if (from < to) {
+        quarters.add(new Square(x, y, shift, from, to));
+      }
+      to = from;
+    }
+  }
+
+  /** Adds the numbers of the squares' locations to a set. */
+  void addTo(RowSet set, List<Square> squares) {
+    var block = new long[RowSet.BLOCK];
+    var locations = new int[RowSet.BLOCK];
+    for (var square : squares) {
+      for (int at = square.from; at < square.to; at += block.length) {
+        int count = Math.min(block.length, square.to - at);
+        entries.copy(at, block, count);
+        for (int i = 0; i < count; i++) {
+          locations[i] = location(block[i]);
+        }
+        set.add(locations, 0, count);
+      }
+    }
+  }
+
+  private static int location(long entry) {
+    return (int) entry & Integer.MAX_VALUE;
   }
 
   void validate(int locations) {
     require(
         entries.size() == locations
             && entries.isSorted()
-            && IntStream.range(0, locations).allMatch(index -> location(index) < locations),
+            && IntStream.range(0, locations)
+                .allMatch(index -> location(entries.get(index)) < locations),
         "the cells of a geo index are invalid");
   }
 

@@ -10,13 +10,12 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.payload.GeoBounds;
 import io.sampo.storage.payload.GeoPredicates;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The geo index: columns of rows and coordinates. A shape that holds few locations is looked up in
- * the cells, and others are scanned for.
+ * The geo index: columns of rows and coordinates. A shape is looked up in the cells, where only the
+ * locations near its boundary are tested. Without cells, all locations are scanned.
  *
  * @param rows the row of each location, ascending
  * @param coordinates the longitude and latitude of each location, as the bits of doubles
@@ -27,10 +26,16 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
   /** Looking up one row costs as much as scanning this many locations. */
   private static final int MIN_LOCATIONS_PER_PROBE = 4;
 
-  /** Reading one location of a cell costs as much as scanning this many. */
-  private static final int LOCATIONS_PER_CELL_ENTRY = 6;
+  /** Testing one location of a cell costs as much as scanning this many. */
+  private static final int LOCATIONS_PER_CELL_ENTRY = 3;
 
-  private record Shape(GeoPredicates.GeoPredicate predicate, GeoBounds bounds) {}
+  /** Squares of one size that follow a shape closely enough to estimate its locations. */
+  private static final int ESTIMATE_SQUARES = 16;
+
+  /** Time for the boundary of a shape, which grows with the square root of its locations. */
+  private static final long BOUNDARY_NANOS = 1_000;
+
+  private record Shape(GeoPredicates.GeoShape predicate, GeoBounds bounds) {}
 
   static GeoIndex open(IndexFileSectionReader in) {
     return new GeoIndex(in.nextInts(), in.nextLongs(), RowBitmap.open(in), null);
@@ -69,19 +74,38 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
     if (shape == null) {
       return null;
     }
-    var ranges = cover(shape);
-    if (scope != null && scope.getLongCardinality() <= cost(ranges) / MIN_LOCATIONS_PER_PROBE) {
+    if (scope != null
+        && scope.getLongCardinality() * MIN_LOCATIONS_PER_PROBE * ENTRY_NANOS
+            <= lookupNanos(shape)) {
       return probe(shape.predicate(), scope);
     }
-    return ranges == null
-        ? scan(shape.predicate(), shape.bounds(), bound)
-        : lookUp(shape.predicate(), ranges, bound);
+    if (cells != null) {
+      var cover = cells.cover(shape.predicate(), Integer.MAX_VALUE);
+      if (LOCATIONS_PER_CELL_ENTRY * GeoCells.Cover.count(cover.boundary()) < rows.size()) {
+        return rowsOf(lookUp(shape.predicate(), cells, cover), bound);
+      }
+    }
+    return scan(shape.predicate(), shape.bounds(), bound);
   }
 
   @Override
   public long lookupNanos(Condition.Field condition, int bound) {
-    var shape = shape(condition);
-    return cost(shape == null ? null : cover(shape)) * ENTRY_NANOS;
+    return lookupNanos(shape(condition));
+  }
+
+  private long lookupNanos(@Nullable Shape shape) {
+    long scanNanos = rows.size() * ENTRY_NANOS;
+    if (shape == null || cells == null) {
+      return scanNanos;
+    }
+    var cover = cells.cover(shape.predicate(), ESTIMATE_SQUARES);
+    // A single cell cannot be split, however many locations it holds.
+    var whole = cover.boundary().stream().filter(square -> square.shift() == 0).toList();
+    return Math.min(
+        scanNanos,
+        cover.size() * ROW_NANOS
+            + (long) (Math.sqrt((double) cover.size()) * BOUNDARY_NANOS)
+            + GeoCells.Cover.count(whole) * LOCATIONS_PER_CELL_ENTRY * ENTRY_NANOS);
   }
 
   /** Returns the condition's shape, or {@code null} if this index cannot evaluate it. */
@@ -107,46 +131,39 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
         : new Shape(GeoPredicates.polygon(polygon), GeoBounds.of(GeoPredicates.bounds(polygon)));
   }
 
-  /** Returns the entries of the cells around a shape, or {@code null} if a scan is cheaper. */
-  private @Nullable List<GeoCells.Range> cover(Shape shape) {
-    var ranges = cells == null ? null : cells.cover(shape.bounds());
-    return cost(ranges) < rows.size() ? ranges : null;
-  }
-
-  /** Returns the cost of reading these entries, or else of a scan, in scanned locations. */
-  private long cost(@Nullable List<GeoCells.Range> ranges) {
-    return ranges == null
-        ? rows.size()
-        : LOCATIONS_PER_CELL_ENTRY
-            * ranges.stream().mapToLong(range -> range.to() - range.from()).sum();
-  }
-
+  /** Returns the numbers of the locations in a shape. */
   private RoaringBitmap lookUp(
-      GeoPredicates.GeoPredicate test, List<GeoCells.Range> ranges, int bound) {
-    var sorted = Objects.requireNonNull(cells);
+      GeoPredicates.GeoPredicate test, GeoCells sorted, GeoCells.Cover cover) {
+    var found = new RowSet(rows.size());
+    sorted.addTo(found, cover.inside());
+    // In the order of the cells, the coordinates would be read at random.
     var near = new RowSet(rows.size());
-    for (var range : ranges) {
-      for (int index = range.from(); index < range.to(); index++) {
-        near.add(sorted.location(index));
-      }
-    }
-    // In the order of the cells, each location would wait for memory twice.
-    var set = new RowSet(bound);
+    sorted.addTo(near, cover.boundary());
     var locations = new int[RowSet.BLOCK];
     var lons = new double[RowSet.BLOCK];
     var lats = new double[RowSet.BLOCK];
-    for (int count, from = 0; (count = near.read(from, locations)) > 0; ) {
-      from = locations[count - 1] + 1;
+    for (var batches = near.toBitmap().getBatchIterator(); batches.hasNext(); ) {
+      int count = batches.nextBatch(locations);
       for (int i = 0; i < count; i++) {
         lons[i] = Double.longBitsToDouble(coordinates.get(2 * locations[i]));
         lats[i] = Double.longBitsToDouble(coordinates.get(2 * locations[i] + 1));
       }
       for (int i = 0; i < count; i++) {
         if (test.test(lons[i], lats[i])) {
-          set.add(rows.get(locations[i]));
+          found.add(locations[i]);
         }
       }
     }
+    return found.toBitmap();
+  }
+
+  private RoaringBitmap rowsOf(RoaringBitmap locations, int bound) {
+    int last = rows.size() - 1;
+    if (rows.get(last) == last && indexed.copy().getCardinality() == rows.size()) {
+      return locations; // every row has one location
+    }
+    var set = new RowSet(bound);
+    locations.forEach((int location) -> set.add(rows.get(location)));
     return set.toBitmap();
   }
 

@@ -2,6 +2,8 @@ package io.sampo.storage.index.field;
 
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
+import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
@@ -86,9 +88,15 @@ record NumberIndex(
     return of(schema, SortedKeyToRowIndex.open(in), RowBitmap.open(in));
   }
 
-  static void write(List<Part<NumberIndex>> parts, IndexFileSectionWriter out) {
-    SortedKeyToRowIndex.write(Part.map(parts, NumberIndex::pairs), out);
+  NumberIndex withBuckets(Longs words) {
+    return new NumberIndex(kind, lookup, range, pairs.withBuckets(new RowBuckets(words)), indexed);
+  }
+
+  /** Writes the index, and returns its rows in key order. */
+  static Ints write(List<Part<NumberIndex>> parts, IndexFileSectionWriter out) {
+    var rows = SortedKeyToRowIndex.write(Part.map(parts, NumberIndex::pairs), out);
     RowBitmap.write(Part.map(parts, NumberIndex::indexed), out);
+    return rows;
   }
 
   @Override
@@ -114,7 +122,7 @@ record NumberIndex(
     int step = Math.ceilDiv(ranges.size(), SAMPLED_VALUES);
     long rows = 0;
     for (int i = 0; i < ranges.size(); i += step) {
-      rows += step * pairs.count(ranges.lows()[i], ranges.highs()[i]);
+      rows += step * pairs.cost(ranges.lows()[i], ranges.highs()[i]);
     }
     // Most rows of an exclusion may be in one range, which a sample would miss.
     return ranges.size() * SEEK_NANOS

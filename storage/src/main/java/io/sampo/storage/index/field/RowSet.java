@@ -1,41 +1,98 @@
 package io.sampo.storage.index.field;
 
 import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.column.Longs;
+import java.util.Arrays;
+import java.util.Objects;
 import org.roaringbitmap.BitSetUtil;
 import org.roaringbitmap.RoaringBitmap;
 
-/** A fixed-size bit set for cheaply collecting row numbers in any order. */
+/**
+ * Collects row numbers in any order. It lists a few rows, and changes to a bit set for many, so
+ * that its cost follows the rows added.
+ */
 final class RowSet {
   /** Number of values that a scan copies from a column at a time, chosen to fit in the L1 cache. */
   static final int BLOCK = 512;
 
+  /** Sorting one listed row costs as much as clearing and reading this many bits. */
+  private static final int BITS_PER_LISTED_ROW = 512;
+
   private final int bound;
-  private final long[] words;
+
+  /** Empty while the rows are listed. */
+  private long[] words = {};
+
+  private final int[] listed;
+  private int count;
 
   RowSet(int bound) {
     this.bound = bound;
-    words = new long[(bound + Long.SIZE - 1) / Long.SIZE];
+    listed = new int[bound / BITS_PER_LISTED_ROW];
   }
 
   /** Adds a row. Row numbers beyond the set's fixed size are ignored. */
   void add(int row) {
-    if (row < bound) {
-      words[row >> 6] |= 1L << row;
+    if (row >= bound) {
+      return;
+    }
+    if (count < listed.length) {
+      listed[count++] = Objects.checkIndex(row, bound);
+    } else {
+      words()[row >> 6] |= 1L << row;
     }
   }
 
+  /** Returns the bit set, into which it first moves the listed rows. */
+  private long[] words() {
+    if (words.length == 0) {
+      words = new long[Math.ceilDiv(bound, Long.SIZE)];
+      for (int i = 0; i < count; i++) {
+        words[listed[i] >> 6] |= 1L << listed[i];
+      }
+      count = listed.length;
+    }
+    return words;
+  }
+
   void add(int[] rows, int from, int to) {
+    if (to - from <= listed.length - count) {
+      for (int i = from; i < to; i++) {
+        add(rows[i]);
+      }
+      return;
+    }
+    var bits = words();
     for (int i = from; i < to; i++) {
-      add(rows[i]);
+      if (rows[i] < bound) {
+        bits[rows[i] >> 6] |= 1L << rows[i];
+      }
     }
   }
 
   void add(Ints rows, int from, int to) {
     var block = new int[Math.min(BLOCK, to - from)];
     for (int at = from; at < to; at += BLOCK) {
-      int count = Math.min(BLOCK, to - at);
-      rows.copy(at, block, count);
-      add(block, 0, count);
+      int size = Math.min(BLOCK, to - at);
+      rows.copy(at, block, size);
+      add(block, 0, size);
+    }
+  }
+
+  /** Adds the rows of the plain bitmap that has {@code length} words from index {@code from}. */
+  void addWords(Longs bitmaps, int from, int length) {
+    var bits = words();
+    int end = Math.min(length, bits.length);
+    var block = new long[BLOCK];
+    for (int at = 0; at < end; at += BLOCK) {
+      int size = Math.min(BLOCK, end - at);
+      bitmaps.copy(from + at, block, size);
+      for (int i = 0; i < size; i++) {
+        bits[at + i] |= block[i];
+      }
+    }
+    if (bits.length > 0) {
+      bits[bits.length - 1] &= -1L >>> -bound;
     }
   }
 
@@ -43,21 +100,13 @@ final class RowSet {
     rows.forEach((int row) -> add(row));
   }
 
-  /**
-   * Fills the array with the lowest rows that are at least {@code from}, and returns their count.
-   */
-  int read(int from, int[] into) {
-    int count = 0;
-    long mask = -1L << from;
-    for (int at = from >> 6; at < words.length && count < into.length; at++, mask = -1) {
-      for (long word = words[at] & mask; word != 0 && count < into.length; word &= word - 1) {
-        into[count++] = at * Long.SIZE + Long.numberOfTrailingZeros(word);
-      }
-    }
-    return count;
-  }
-
   RoaringBitmap toBitmap() {
+    if (words.length == 0) {
+      Arrays.sort(listed, 0, count);
+      var rows = new RoaringBitmap();
+      rows.addN(listed, 0, count);
+      return rows;
+    }
     return BitSetUtil.bitmapOf(words);
   }
 }

@@ -12,8 +12,12 @@ import java.util.PriorityQueue;
 /** Immutable (key, row) pairs in sorted runs. A growing index has several runs, a file has one. */
 record SortedKeyToRowIndex(List<Run> runs) {
   /** Pairs that are sorted by key and then by row. */
-  record Run(Longs keys, Ints rows) {
+  record Run(Longs keys, Ints rows, RowBuckets buckets) {
     private static final int NEAR_PAIRS = 32;
+
+    Run(Longs keys, Ints rows) {
+      this(keys, rows, RowBuckets.NONE);
+    }
 
     int size() {
       return keys.size();
@@ -44,8 +48,14 @@ record SortedKeyToRowIndex(List<Run> runs) {
     return new SortedKeyToRowIndex(List.of(new Run(in.nextLongs(), in.nextInts())));
   }
 
-  /** Merges the sorted runs of all partial indexes, and writes them as one run. */
-  static void write(List<Part<SortedKeyToRowIndex>> parts, IndexFileSectionWriter out) {
+  /** Returns the pairs of a file with their buckets. */
+  SortedKeyToRowIndex withBuckets(RowBuckets buckets) {
+    var run = runs.getFirst();
+    return new SortedKeyToRowIndex(List.of(new Run(run.keys, run.rows, buckets)));
+  }
+
+  /** Merges the sorted runs of all partial indexes, writes them as one, and returns its rows. */
+  static Ints write(List<Part<SortedKeyToRowIndex>> parts, IndexFileSectionWriter out) {
     var queue = new PriorityQueue<Cursor>(Cursor::compare);
     long size = 0;
     for (var part : parts) {
@@ -68,6 +78,7 @@ record SortedKeyToRowIndex(List<Run> runs) {
     }
     out.endSection();
     out.putSection(rows);
+    return Ints.of(rows);
   }
 
   /** Adds to {@code set} the rows with a key in {@code low..high}, both inclusive. */
@@ -77,7 +88,7 @@ record SortedKeyToRowIndex(List<Run> runs) {
     }
     for (var run : runs) {
       int from = run.lower(low);
-      set.add(run.rows, from, run.upper(high, from));
+      run.buckets.addTo(set, run.rows, from, run.upper(high, from));
     }
   }
 
@@ -90,8 +101,15 @@ record SortedKeyToRowIndex(List<Run> runs) {
     return count;
   }
 
+  /** Returns the work of {@link #addTo}, in rows that are added one by one. */
+  long cost(long low, long high) {
+    long count = count(low, high);
+    return runs.isEmpty() ? 0 : runs.getFirst().buckets.cost(runs.getFirst().rows, count);
+  }
+
   void validate(int bound) {
     for (var run : runs) {
+      run.buckets.validate(bound);
       require(run.keys.isSorted(), "the keys of a range index are out of order");
       require(
           run.rows.size() == run.size() && run.rows.isWithin(0, bound),

@@ -8,6 +8,7 @@ import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.GeoBoundingBox;
+import io.sampo.storage.model.Condition.GeoPolygon;
 import io.sampo.storage.model.Condition.GeoRadius;
 import io.sampo.storage.model.GeoPoint;
 import io.sampo.storage.model.JsonPath;
@@ -16,12 +17,13 @@ import io.sampo.storage.payload.GeoPredicates;
 import java.lang.foreign.Arena;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.roaringbitmap.RoaringBitmap;
 
 class GeoCellsTest {
@@ -50,30 +52,48 @@ class GeoCellsTest {
   }
 
   @Test
-  void readsFewLocationsOutsideASmallShape() {
-    var grid =
-        IntStream.range(0, 40_000)
-            .mapToObj(i -> new GeoPoint(10 + i % 200 * 0.05, 50 + (i - i % 200) * 0.00025))
-            .toList();
-    var circle = new GeoRadius(new GeoPoint(15, 55), 50_000);
-    var inside = GeoPredicates.radius(circle);
-    long matches = grid.stream().filter(point -> inside.test(point.lon(), point.lat())).count();
-
-    assertThat(covered(write(grid), GeoBounds.of(circle)))
-        .hasSizeBetween((int) matches, 2 * (int) matches);
+  void coversEveryLocationOfAPolygonWithHoles() {
+    for (int i = 0; i < 400; i++) {
+      var polygon = new GeoPolygon(ring(), Stream.generate(this::ring).limit(i % 3).toList());
+      assertCovers(GeoPredicates.polygon(polygon), GeoBounds.of(GeoPredicates.bounds(polygon)));
+    }
   }
 
   @Test
-  void lookupFindsTheSameRowsAsAScan() {
+  void testsFewLocationsOfALargeShape() {
+    var grid =
+        write(
+            IntStream.range(0, 250_000)
+                .mapToObj(i -> new GeoPoint(10 + i % 500 * 0.02, 50 + (i - i % 500) * 0.00004))
+                .toList());
+    var northWest = new GeoPoint(11, 59);
+    var southEast = new GeoPoint(19, 51);
+    var triangle = List.of(northWest, southEast, new GeoPoint(19.5, 59.5), northWest);
+
+    for (var shape :
+        List.of(
+            GeoPredicates.radius(new GeoRadius(new GeoPoint(15, 55), 300_000)),
+            GeoPredicates.box(new GeoBoundingBox(northWest, southEast)),
+            GeoPredicates.polygon(new GeoPolygon(triangle, List.of())))) {
+      var cover = grid.cover(shape, Integer.MAX_VALUE);
+      assertThat(GeoCells.Cover.count(cover.boundary())).isBetween(1L, cover.size() / 5);
+    }
+  }
+
+  /** With 2 locations a row, the last row still has the number of the last location. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void lookupFindsTheSameRowsAsAScan(int locationsPerRow) {
     var all = Stream.generate(this::point).limit(40_000).toList();
     var coordinates =
         all.stream()
             .flatMapToDouble(point -> DoubleStream.of(point.lon(), point.lat()))
             .mapToLong(Double::doubleToRawLongBits)
             .toArray();
-    var rows = Ints.of(IntStream.range(0, all.size()).toArray(), all.size());
+    var numbers = IntStream.range(0, all.size()).map(i -> i | (locationsPerRow - 1)).toArray();
+    var rows = Ints.of(numbers, all.size());
     var values = Longs.of(coordinates, coordinates.length);
-    var indexed = RowBitmap.of(RoaringBitmap.bitmapOfRange(0, all.size()));
+    var indexed = RowBitmap.of(RoaringBitmap.bitmapOf(numbers));
     var scanned = new GeoIndex(rows, values, indexed, null);
     var lookedUp = new GeoIndex(rows, values, indexed, write(all));
 
@@ -88,22 +108,33 @@ class GeoCellsTest {
     }
   }
 
-  private void assertCovers(GeoPredicates.GeoPredicate shape, GeoBounds bounds) {
-    var covered = covered(cells, bounds);
-    var distinct = Set.copyOf(covered);
-    var missed =
-        IntStream.range(0, points.size())
-            .filter(i -> shape.test(points.get(i).lon(), points.get(i).lat()))
-            .filter(i -> !distinct.contains(i) || bounds.excludesLatitude(points.get(i).lat()) == 1)
-            .mapToObj(points::get);
-    assertThat(missed).as("%s", bounds).isEmpty();
-    assertThat(distinct).hasSameSizeAs(covered);
+  private void assertCovers(GeoPredicates.GeoShape shape, GeoBounds bounds) {
+    var matches = new RoaringBitmap();
+    for (int i = 0; i < points.size(); i++) {
+      if (shape.test(points.get(i).lon(), points.get(i).lat())) {
+        matches.add(i);
+      }
+    }
+    assertThat(matches.stream()).allMatch(i -> bounds.excludesLatitude(points.get(i).lat()) == 0);
+    for (int maxSquares : new int[] {4, Integer.MAX_VALUE}) {
+      var cover = cells.cover(shape, maxSquares);
+      var inside = locations(cover.inside());
+      var covered = RoaringBitmap.or(inside, locations(cover.boundary()));
+      assertThat(RoaringBitmap.andNot(inside, matches)).as("%s", bounds).isEmpty();
+      assertThat(RoaringBitmap.andNot(matches, covered)).as("%s", bounds).isEmpty();
+      assertThat(covered.getLongCardinality()).isEqualTo(cover.size());
+    }
   }
 
-  private static List<Integer> covered(GeoCells cells, GeoBounds bounds) {
-    return cells.cover(bounds).stream()
-        .flatMap(range -> IntStream.range(range.from(), range.to()).mapToObj(cells::location))
-        .toList();
+  private RoaringBitmap locations(List<GeoCells.Square> squares) {
+    var set = new RowSet(points.size());
+    cells.addTo(set, squares);
+    return set.toBitmap();
+  }
+
+  private List<GeoPoint> ring() {
+    var first = point();
+    return List.of(first, point(), point(), point(), first);
   }
 
   /** Returns a point at any distance from a pole, the antimeridian or another place. */
