@@ -90,7 +90,8 @@ record SegmentValidator(ReadOnlyDisk disk, Path shard, Manifest manifest, Segmen
             folder(),
             EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
             new ShardIoUsageMeter(),
-            Reservation.UNLIMITED);
+            Reservation.UNLIMITED,
+            _ -> false);
     var sealed =
         new SegmentEntry(entry.number(), true, entry.sorted(), entry.vectors(), entry.files());
     var layout =

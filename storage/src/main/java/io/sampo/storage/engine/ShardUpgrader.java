@@ -110,7 +110,8 @@ final class ShardUpgrader implements AutoCloseable {
                 SegmentFiles.folder(folder, number),
                 EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
                 new ShardIoUsageMeter(),
-                Reservation.UNLIMITED);
+                Reservation.UNLIMITED,
+                _ -> false);
         var copy = new SparseRewriter(source.segment(), damaged, target).run(entry);
         repaired = repaired.replacing(entry.number(), uncounted(number, entry, copy));
       } else if (!isCountedRight(source)) {

@@ -154,7 +154,8 @@ final class ShardWriter {
         SegmentFiles.folder(folder, number),
         settings.vectorChunkBytes(),
         usage,
-        memory);
+        memory,
+        settings.memory()::hasRoomForCache);
   }
 
   /** Returns a number above those of all segments so far. */

@@ -137,6 +137,11 @@ public final class MemoryBudget {
     }
   }
 
+  /** Returns true if indexes and caches, with these bytes more, take at most an eighth. */
+  public boolean hasRoomForCache(long bytes) {
+    return usedBytes(Use.INDEX) + bytes <= limitBytes / 8;
+  }
+
   /** Returns the number of requests, writes and builds that are waiting for memory. */
   public int waiting() {
     synchronized (ledger) {

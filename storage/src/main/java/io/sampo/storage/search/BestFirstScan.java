@@ -86,7 +86,7 @@ final class BestFirstScan implements SegmentSearchStrategy {
       this.hits = hits;
       var matching = new FilterMatchingRows(target.view(), target.plan(), tally);
       scorer = new CandidateScorer(target, matching, hits, tally);
-      open = matching.candidateMasks(0, target.view().bound());
+      open = FilterMatchingRows.masks(matching.candidates(), 0, target.view().bound());
       highest = new float[open.length];
     }
 

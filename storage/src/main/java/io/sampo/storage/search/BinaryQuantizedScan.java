@@ -1,6 +1,7 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
+import io.sampo.storage.quantization.PackedCodes;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -33,8 +34,16 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   private final CodedSegment target;
 
+  /** Set if the target's table holds the codes of the filter's candidates only. */
+  private final @Nullable PackedCodes packed;
+
   BinaryQuantizedScan(CodedSegment target) {
+    this(target, null);
+  }
+
+  BinaryQuantizedScan(CodedSegment target, @Nullable PackedCodes packed) {
     this.target = target;
+    this.packed = packed;
   }
 
   /**
@@ -57,7 +66,11 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public int size() {
-    return target.view().bound();
+    return packed == null ? target.view().bound() : packed.size();
+  }
+
+  private int row(int code) {
+    return packed == null ? code : packed.row(code);
   }
 
   @Override
@@ -74,30 +87,34 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     var matching = new FilterMatchingRows(target.view(), target.plan(), tally);
+    if (packed == null && matching.nextCandidate(from) >= to) {
+      return;
+    }
     var scorer = new CandidateScorer(target, matching, hits, tally);
     int limit = target.query().search().limit();
-    // Finding promising rows takes many tests, which earlier hits make unnecessary.
-    boolean skipsFirstPass = matching.isCostly() && hits.size() >= limit;
+    // Finding promising rows takes many tests and exact scores, which earlier hits make
+    // unnecessary.
+    boolean skipsFirstPass = (matching.isCostly() || scorer.isPruned()) && hits.size() >= limit;
     var promising =
         new TopRowsByEstimatedScore(skipsFirstPass ? 0 : Math.max(FIRST_PASS_ROWS, limit));
     int first = from - from % BinaryQuantizedBlockEncoder.BLOCK;
     // The rows of each block that have been neither scored nor found unwanted.
-    var open = matching.candidateMasks(from, to);
+    var open = FilterMatchingRows.masks(packed == null ? matching.candidates() : null, from, to);
     var highest = new float[open.length];
     var bounds = bounds(open.length * BinaryQuantizedBlockEncoder.BLOCK);
     estimate(first, open, scorer, bounds, highest, promising);
     // Score the best estimates first, so that the threshold prunes most other rows.
-    for (int row : promising.rows()) {
-      if (bounds[row - first] > hits.floor()) {
-        scorer.offer(row);
+    for (int code : promising.rows()) {
+      if (bounds[code - first] > hits.floor()) {
+        scorer.offer(row(code));
       }
-      open[(row - first) / BinaryQuantizedBlockEncoder.BLOCK] &= ~(1 << row);
+      open[(code - first) / BinaryQuantizedBlockEncoder.BLOCK] &= ~(1 << code);
     }
     for (int block = 0; block < open.length; block++) {
       for (int left = open[block]; left != 0 && highest[block] > hits.floor(); left &= left - 1) {
         int i = block * BinaryQuantizedBlockEncoder.BLOCK + Integer.numberOfTrailingZeros(left);
         if (bounds[i] > hits.floor()) {
-          scorer.add(first + i);
+          scorer.add(row(first + i));
         }
       }
     }
@@ -133,7 +150,7 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
       for (above &= open[block]; above != 0; above &= above - 1) {
         int place = Integer.numberOfTrailingZeros(above);
         if (estimator.estimateAt(place) > promising.floor()) {
-          if (scorer.isWanted(start + place)) {
+          if (scorer.isWanted(row(start + place))) {
             promising.offer(estimator.estimateAt(place), start + place);
           } else {
             open[block] &= ~(1 << place);
@@ -145,6 +162,6 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public void describe(SegmentReport report) {
-    report.add("binary_scan", target.segment(), target.plan());
+    report.add(packed == null ? "binary_scan" : "packed_scan", target.segment(), target.plan());
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.index.graph.QuantizedScanPrefilter;
+import io.sampo.storage.index.graph.QuantizedQueryScorer;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.vector.DistanceKernels;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class CandidateScorer {
   /** Rows whose 4-bit codes are fetched together, so that their cache misses overlap. */
-  private static final int PENDING_ROWS = 16;
+  private static final int PENDING_ROWS = 32;
+
+  /**
+   * Standard errors by which a 4-bit estimate must miss the hits. One in three million is wrong.
+   */
+  private static final float ERROR_MARGIN = 5;
 
   private final CodedSegment target;
   private final FilterMatchingRows matching;
@@ -20,8 +25,9 @@ final class CandidateScorer {
   private final UsageCounter tally;
   private final boolean isComplete;
   private final DistanceKernels kernels;
-  private final QuantizedScanPrefilter.@Nullable Pruner pruner;
+  private final @Nullable QuantizedQueryScorer fourBits;
   private final int[] pending = new int[PENDING_ROWS];
+  private final float[] estimates = new float[PENDING_ROWS];
   private int count;
 
   CandidateScorer(
@@ -35,7 +41,12 @@ final class CandidateScorer {
     kernels = target.store().encoding().kernels();
     var graph = vectors.graph();
     var prefilter = graph == null ? null : graph.scanPrefilter();
-    pruner = prefilter == null ? null : prefilter.test(target.query().dense());
+    fourBits = prefilter == null ? null : prefilter.newScorer(target.query().dense());
+  }
+
+  /** Returns true if 4-bit codes rule out most rows that are added in vain. */
+  boolean isPruned() {
+    return fourBits != null;
   }
 
   /** Returns true if a candidate of the filter has a vector, is live and matches. */
@@ -72,15 +83,21 @@ final class CandidateScorer {
       }
     } else if (matching.isCostly() ? hasVector(row) : isWanted(row)) {
       pending[count++] = row;
-      if (count == pending.length || pruner == null) {
+      if (count == pending.length || fourBits == null) {
         flush();
       }
     }
   }
 
   void flush() {
-    int kept = pruner == null || count == 0 ? count : pruner.keep(pending, count, hits.floor());
-    for (int i = 0; i < kept; i++) {
+    if (fourBits != null) {
+      fourBits.scores(pending, count, estimates);
+    }
+    for (int i = 0; i < count; i++) {
+      if (fourBits != null
+          && estimates[i] + ERROR_MARGIN * fourBits.standardError(pending[i]) < hits.floor()) {
+        continue;
+      }
       float score = score(pending[i]);
       if (!(score < hits.floor()) && matching.candidateMatches(pending[i])) {
         hits.offer(score, target.segment(), pending[i]);

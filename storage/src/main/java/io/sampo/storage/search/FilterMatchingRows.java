@@ -18,8 +18,8 @@ final class FilterMatchingRows {
   /** Rows between deadline checks: about 10 ms if every payload is decoded. */
   private static final int CHECK_EVERY = 1 << 12;
 
-  /** Candidates that are copied from their bitmap at a time. */
-  private static final int MASK_BATCH = 256;
+  /** The rows of one container of a Roaring bitmap. */
+  private static final int CONTAINER_ROWS = 1 << Character.SIZE;
 
   private final SegmentView view;
   private final @Nullable RoaringBitmap candidates;
@@ -81,21 +81,19 @@ final class FilterMatchingRows {
   /**
    * Returns the candidates among the rows {@code [from, to)} as one mask per 32 rows. The first
    * mask is that of the block that holds {@code from}.
+   *
+   * @param candidates {@code null} for all rows
    */
-  int[] candidateMasks(int from, int to) {
+  static int[] masks(@Nullable RoaringBitmap candidates, int from, int to) {
     int first = from & -Integer.SIZE;
     var masks = new int[Math.ceilDiv(to - first, Integer.SIZE)];
     if (candidates == null) {
       Arrays.fill(masks, -1);
     } else {
-      var batches = candidates.getBatchIterator();
-      batches.advanceIfNeeded(from);
-      var rows = new int[MASK_BATCH];
-      for (int last = from; last < to && batches.hasNext(); ) {
-        int count = batches.nextBatch(rows);
-        for (int i = 0; i < count && (last = rows[i]) < to; i++) {
-          masks[(last - first) / Integer.SIZE] |= 1 << last;
-        }
+      int base = from & -CONTAINER_ROWS;
+      var words = words(candidates, base, to);
+      for (int i = 0, row = first; i < masks.length; i++, row += Integer.SIZE) {
+        masks[i] = (int) (words[(row - base) / Long.SIZE] >>> row);
       }
     }
     if (masks.length > 0) {
@@ -103,6 +101,18 @@ final class FilterMatchingRows {
       masks[masks.length - 1] &= -1 >>> -to;
     }
     return masks;
+  }
+
+  /** Returns a plain bitmap of the rows from the start of a container to at least {@code to}. */
+  private static long[] words(RoaringBitmap rows, int base, int to) {
+    var words = new long[Math.ceilDiv(to - base, CONTAINER_ROWS) * (CONTAINER_ROWS / Long.SIZE)];
+    for (var next = rows.getContainerPointer(); next.getContainer() != null; next.advance()) {
+      int start = next.key() * CONTAINER_ROWS;
+      if (start >= base && start < to) {
+        next.getContainer().copyBitmapTo(words, (start - base) / Long.SIZE);
+      }
+    }
+    return words;
   }
 
   boolean matches(int row) {

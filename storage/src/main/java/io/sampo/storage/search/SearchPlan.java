@@ -6,6 +6,7 @@ import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.QuantizedQueryScorer;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
+import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.segment.DenseFieldStorage;
@@ -46,6 +47,9 @@ public final class SearchPlan {
 
   /** A filter is selective if it accepts less than this fraction of the rows. */
   private static final double SELECTIVE = 0.25;
+
+  /** Codes are packed only if a scan of them costs less than this share of another search. */
+  private static final double MAX_PACKED_COST = 0.6;
 
   /** Default of ACORN's {@code max_selectivity}. */
   private static final double DEFAULT_ACORN_SELECTIVITY = 0.4;
@@ -248,7 +252,8 @@ public final class SearchPlan {
     var compact = graph == null || QuantizationPolicy.areIgnored(params) ? null : graph.compact();
     int limit = query.search().limit();
     if (compact == null) {
-      return cheapest(dense, limit, new GraphScoringMode.Vectors(), scan(rows, dense));
+      var chosen = cheapest(dense, limit, new GraphScoringMode.Vectors(), scan(rows, dense));
+      return preferPackedCodes(dense, chosen);
     }
     boolean isRescored = QuantizationPolicy.areRescored(compact.bits(), params);
     int wanted =
@@ -358,6 +363,40 @@ public final class SearchPlan {
             dense.averageBytes(),
             () -> dense.blockScorer(query.dense()));
     return new QuantizedScanWithFallback(estimating, exact, codes, widened(own), segment);
+  }
+
+  /** Returns a scan of packed codes if the filter's rows recur, and otherwise {@code chosen}. */
+  private SegmentSearchStrategy preferPackedCodes(
+      DenseFieldStorage dense, SegmentSearchStrategy chosen) {
+    var graph = dense.graph();
+    var rows = filter.candidates();
+    if (graph == null
+        || rows == null
+        || !filter.exact()
+        || rows.getCardinality() < MIN_ROWS_FOR_CODES
+        || rows.last() >= view.bound()
+        || !BinaryQuantizedBlockEncoder.supports(query.distance())) {
+      return chosen;
+    }
+    long blocks = Math.ceilDiv(rows.getCardinality(), BinaryQuantizedBlockEncoder.BLOCK);
+    long nanos =
+        SearchCostModel.codes(blocks, dense.rows().scoringCostBytes(), query.search().limit());
+    var packed =
+        nanos < MAX_PACKED_COST * chosen.costNanos()
+            ? view.segment().packedCodes().find(graph.table(), rows, chosen.costNanos())
+            : null;
+    return packed == null
+        ? chosen
+        : new BinaryQuantizedScan(coded(dense, packed.table(), blocks), packed);
+  }
+
+  private CodedSegment coded(
+      DenseFieldStorage dense, BinaryQuantizedVectorTable table, long blocks) {
+    var graph = dense.graph();
+    float errors =
+        graph == null || graph.settings().group() != 0 ? STRICT_ERROR_MARGIN : ERROR_MARGIN;
+    return new CodedSegment(
+        query, view, segment, slot, dense.rows(), filter, table, blocks, errors);
   }
 
   /** Returns a graph search, or {@code scan} if that is cheaper. */
@@ -481,10 +520,7 @@ public final class SearchPlan {
       return rows;
     }
     var table = graph == null ? dense.codes().upTo(view.bound()) : graph.table();
-    float errors =
-        graph == null || graph.settings().group() != 0 ? STRICT_ERROR_MARGIN : ERROR_MARGIN;
-    var target =
-        new CodedSegment(query, view, segment, slot, dense.rows(), filter, table, blocks, errors);
+    var target = coded(dense, table, blocks);
     var bestFirst = new BestFirstScan(target);
     return bestFirst.isApplicable() ? bestFirst : new BinaryQuantizedScan(target);
   }

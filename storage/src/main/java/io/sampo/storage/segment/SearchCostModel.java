@@ -55,6 +55,16 @@ public final class SearchCostModel {
         + (long) (further * (FURTHER_HIT_NANOS + 4 * strideBytes * RANDOM_BYTE_NANOS));
   }
 
+  /** Estimates the nanoseconds to copy one 1-bit code of this many dimensions between blocks. */
+  static long packedRow(int size) {
+    return 50L + size;
+  }
+
+  /** Estimates the nanoseconds to allocate memory and touch it for the first time. */
+  static long allocation(long bytes) {
+    return 20_000 + bytes / 2;
+  }
+
   /**
    * Estimates the nanoseconds of an exact scan that uses quantized vectors to skip distant rows.
    */

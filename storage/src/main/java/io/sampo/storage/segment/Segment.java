@@ -51,6 +51,7 @@ public final class Segment {
   private final Object rebuildingIds = new Object();
   private final RowsSortedByPointId order;
   private final ReshardingRowFilterCache ranges;
+  private final PackedCodesCache packedCodes;
   private volatile SegmentPayloadIndexes indexes;
   private final SegmentIndexFiles indexFiles = new SegmentIndexFiles(this);
   private volatile boolean isDirectorySynced;
@@ -90,6 +91,7 @@ public final class Segment {
     ids = new PointIdToRowTable(rows, 0);
     order = new RowsSortedByPointId(rows, sorted);
     ranges = new ReshardingRowFilterCache(rows::id);
+    packedCodes = new PackedCodesCache(place);
   }
 
   public static Segment create(int number, SegmentIo place, Layout layout) {
@@ -283,6 +285,10 @@ public final class Segment {
 
   public RowMetadataFile rows() {
     return rows;
+  }
+
+  public PackedCodesCache packedCodes() {
+    return packedCodes;
   }
 
   public DeletedRows deleted() {
@@ -531,6 +537,7 @@ public final class Segment {
     memory.shrink(footprintBytes.getAndSet(0) + idTableBytes.getAndSet(0));
     indexes.release();
     updates.indexes().release();
+    packedCodes.close();
     sparseVectors().forEach(SparseFieldStorage::releaseMemory);
   }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -199,9 +200,18 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
             place.vectorChunkBytes());
   }
 
-  /** The resources of a segment: its disk, directory, mapping size, usage meter and heap. */
+  /**
+   * The resources of a segment: its disk, directory, mapping size, usage meter and heap.
+   *
+   * @param mayCache tests whether a cache may reserve this many more bytes
+   */
   public record SegmentIo(
-      Disk disk, Path folder, long vectorChunkBytes, ShardIoUsageMeter usage, Reservation memory) {
+      Disk disk,
+      Path folder,
+      long vectorChunkBytes,
+      ShardIoUsageMeter usage,
+      Reservation memory,
+      LongPredicate mayCache) {
     Path file(String name) {
       return folder.resolve(name);
     }

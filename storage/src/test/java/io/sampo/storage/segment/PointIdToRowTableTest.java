@@ -56,7 +56,12 @@ class PointIdToRowTableTest {
   private PointIdFile store(RowMetadataFile rows, String name) {
     var place =
         new SegmentIo(
-            LocalDisk.INSTANCE, folder, 1, new ShardIoUsageMeter(), Reservation.UNLIMITED);
+            LocalDisk.INSTANCE,
+            folder,
+            1,
+            new ShardIoUsageMeter(),
+            Reservation.UNLIMITED,
+            _ -> false);
     var order = new RowsSortedByPointId(rows, false).upTo(rows.rows());
     var file =
         new IndexFileWriter(place, () -> false)

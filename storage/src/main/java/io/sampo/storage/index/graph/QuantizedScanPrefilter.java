@@ -1,6 +1,7 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
+import io.sampo.storage.quantization.QuantizedQuery;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.quantization.SimilarityUpperBoundCalculator;
 import io.sampo.storage.vector.VectorRows;
@@ -52,6 +53,11 @@ public final class QuantizedScanPrefilter {
     var rotated = new BinaryQuantizedQuery(rows.space());
     rotated.set(query);
     return new Pruner(rows, rotated);
+  }
+
+  /** Creates a scorer whose errors are far smaller than a pruner's bounds, but not guaranteed. */
+  public QuantizedQueryScorer newScorer(float[] query) {
+    return new QuantizedQueryScorer(rows, new QuantizedQuery(rows, query));
   }
 
   /** Filters out rows that cannot reach a minimum score. */

@@ -1,0 +1,137 @@
+package io.sampo.storage.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.storage.engine.EngineHarness;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.ExpiryCutoff;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.SearchParams;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that searches of packed codes see every write. */
+class RecurringFilterTest {
+  private static final int DIMENSION = 192;
+  private static final int POINTS = 8_000;
+  private static final int KINDS = 10;
+  private static final Filter FILTER =
+      Filter.must(Condition.Field.match("kind", new Condition.Match.Int(0)));
+  private static final ExpiryCutoff CUTOFF = new ExpiryCutoff(JsonPath.of("until"), 1L << 50);
+
+  @TempDir Path folder;
+
+  private final Random random = new Random(1);
+  private final VectorValue.Dense query = vector();
+
+  @Test
+  void findsWhatAnExactSearchFindsAfterEachWrite() {
+    try (var rig =
+        new EngineHarness(folder, config(), LocalDisk.INSTANCE, EngineHarness.LARGE_SEGMENTS)) {
+      rig.apply(
+          new UpdateOperation.CreateFieldIndex(
+              JsonPath.of("kind"), FieldSchema.of(FieldSchema.FieldType.INTEGER)));
+      rig.apply(
+          new UpdateOperation.Upsert(
+              IntStream.range(0, POINTS)
+                  .mapToObj(id -> point(PointId.num(id), id % KINDS, vector()))
+                  .toList()));
+      rig.runBackground();
+
+      for (int step = 0; step < 15; step++) {
+        var before = rig.engine().view().withoutExpired(CUTOFF);
+        assertThat(IntStream.range(0, 200).anyMatch(_ -> isPacked(before))).isTrue();
+        var hits = search(before, FILTER, false);
+        assertThat(hits).isEqualTo(search(before, FILTER, true));
+
+        var other =
+            search(before, Filter.mustNot(FILTER.conditions().findAny().orElseThrow()), true);
+        var write = write(step, hits.getFirst(), other.getFirst());
+        assertThat(rig.apply(write)).isEmpty();
+
+        var after = rig.engine().view().withoutExpired(CUTOFF);
+        assertThat(search(after, FILTER, false))
+            .as("after step %d, %s", step, write)
+            .isEqualTo(search(after, FILTER, true))
+            .isNotEqualTo(hits);
+        assertThat(search(before, FILTER, false)).isEqualTo(hits);
+      }
+    }
+  }
+
+  private UpdateOperation write(int step, PointId hit, PointId other) {
+    return switch (step % 5) {
+      case 0 -> new UpdateOperation.DeletePoints(List.of(hit));
+      case 1 -> set(hit, "kind", 1L);
+      case 2 -> set(other, "kind", 0L);
+      case 3 -> set(hit, "until", "1990-01-01T00:00:00Z");
+      default -> new UpdateOperation.Upsert(List.of(point(hit, 0, opposite())));
+    };
+  }
+
+  private static UpdateOperation set(PointId id, String key, Object value) {
+    return new UpdateOperation.SetPayload(List.of(id), Payloads.encode(Map.of(key, value)), null);
+  }
+
+  private boolean isPacked(ShardSearcher view) {
+    var nearest =
+        NearestQuery.of(view.schema().require(""), request(FILTER, false), EngineHarness.LATE);
+    return SearchPlan.of(view.seen(), nearest).getFirst() instanceof BinaryQuantizedScan scan
+        && scan.size() < POINTS / 2;
+  }
+
+  private List<PointId> search(ShardSearcher view, Filter filter, boolean isExact) {
+    var hits = view.search(request(filter, isExact), EngineHarness.LATE);
+    return hits.toCompletableFuture().join().stream().map(ScoredPoint::id).toList();
+  }
+
+  private ShardVectorSearchRequest request(Filter filter, boolean isExact) {
+    var params = new SearchParams(null, isExact, false, null, null, null);
+    return new ShardVectorSearchRequest("", query, filter, params, null, 10);
+  }
+
+  private Point point(PointId id, long kind, VectorValue vector) {
+    return new Point(id, Map.of("", vector), Payloads.encode(Map.of("kind", kind)));
+  }
+
+  private VectorValue opposite() {
+    var values = query.values().clone();
+    IntStream.range(0, DIMENSION).forEach(i -> values[i] = -values[i]);
+    return new VectorValue.Dense(values);
+  }
+
+  private VectorValue.Dense vector() {
+    return new VectorValue.Dense(VectorDistribution.ORDINARY.point(random, DIMENSION));
+  }
+
+  private static CollectionConfig config() {
+    var optimizers = new OptimizersConfig(null, null, 1L, null, null, 1_000L, null, null, null);
+    var plain =
+        EngineHarness.config(
+            VectorsConfig.unnamed(VectorParams.of(DIMENSION, Distance.COSINE)), optimizers);
+    var hnsw = new HnswConfig(4L, 8L, null, null, null, null, null, null).over(plain.hnsw());
+    return new CollectionConfig(
+        plain.params(), hnsw, optimizers, plain.wal(), null, null, null, null);
+  }
+}
