@@ -166,6 +166,9 @@ storage:
     # How far usage must fall below a limit before writes resume. If unset, 5.
     release_margin_percent: null
 
+  # The page cache that the shards' files may take. If they exceed it, searches keep only codes and
+  # graphs in memory. If unset, what other processes and the container's limit leave.
+  page_cache_mb: null
   # Rate at which the checksums of sealed files are verified in the background, starting a minute
   # after startup and then weekly. 0 turns the scrub off.
   scrub_mb_per_sec: 16

@@ -87,6 +87,7 @@ final class ModuleSettingsFactory {
     var peerId = settings.get(ClusterKeys.PEER_ID);
     int maxOpen = settings.get(StorageKeys.MAX_OPEN_REPLICAS);
     var connector = new OutboundConnector(settings.outbound(), System::nanoTime);
+    var meter = new MemoryAndDiskUsageMeter(settings.storagePath());
     return new LocalNode.Settings(
         settings.config(),
         new SnapshotSettings(
@@ -97,7 +98,8 @@ final class ModuleSettingsFactory {
         new ResidencySettings(
             settings.get(StorageKeys.REPLICA_IDLE_TIME),
             maxOpen > 0 ? maxOpen : OpenReplicaLimit.ofThisProcess()),
-        new MemoryAndDiskUsageMeter(settings.storagePath()),
+        meter,
+        meter::pageCacheBytes,
         InstantSource.system(),
         UUID::randomUUID,
         () -> peerId.orElseGet(() -> new SecureRandom().nextLong(1, PEER_ID_BOUND)),

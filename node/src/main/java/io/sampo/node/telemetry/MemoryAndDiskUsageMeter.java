@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
@@ -17,6 +18,12 @@ import java.util.stream.LongStream;
  */
 public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
   private static final long BYTES_PER_KIB = 1024;
+
+  /** The page cache that the server's own code takes. */
+  private static final long CODE_BYTES = 48L << 20;
+
+  /** One part in this many of the page cache is left to WALs, merges and single reads. */
+  private static final int RESERVED_PART = 16;
 
   private static final String V2_ROOT = "sys/fs/cgroup";
   private static final String V2_LIMIT = "/memory.max";
@@ -52,11 +59,30 @@ public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
         : new Capacity(own.getAsLong() * BYTES_PER_KIB, totalMemoryBytes());
   }
 
+  /**
+   * Returns how much of the page cache the shards' files may take: what other processes and the
+   * container's limit leave, less a reserve. Without these figures there is no limit.
+   */
+  public long pageCacheBytes() {
+    long unreclaimable = kibibytes("proc/self/status", "RssAnon", "VmLck", "VmPTE").sum();
+    long bytes =
+        LongStream.concat(
+                kibibytes("proc/meminfo", "MemAvailable"),
+                cgroupLimits().map(limit -> limit - unreclaimable))
+            .min()
+            .orElse(Long.MAX_VALUE / 2);
+    return Math.max(0, bytes - bytes / RESERVED_PART - CODE_BYTES);
+  }
+
+  private LongStream kibibytes(String file, String... keys) {
+    return Arrays.stream(keys)
+        .flatMapToLong(key -> files.number(file, key, ":").stream())
+        .map(kib -> kib * BYTES_PER_KIB);
+  }
+
   /** Returns the machine's memory or the container's limit, whichever is smaller; 0 if unknown. */
   private long totalMemoryBytes() {
-    var machine =
-        files.number("proc/meminfo", "MemTotal", ":").stream().map(kib -> kib * BYTES_PER_KIB);
-    return LongStream.concat(machine, cgroupLimits()).min().orElse(0);
+    return LongStream.concat(kibibytes("proc/meminfo", "MemTotal"), cgroupLimits()).min().orElse(0);
   }
 
   /**

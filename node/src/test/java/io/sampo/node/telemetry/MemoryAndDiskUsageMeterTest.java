@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,5 +41,27 @@ class MemoryAndDiskUsageMeterTest {
     write("sys/fs/cgroup/" + limit, Integer.toString(200 << 10));
 
     assertThat(new MemoryAndDiskUsageMeter(root, root).get().memory()).hasValue(percent);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1600, max, 1452", // other processes have taken the rest
+    "16000, 2097152000, 1452", // the container's limit, less the heap and the pinned files
+    "16000, 419430400, 0"
+  })
+  void thePageCacheGetsWhatOthersAndTheLimitLeave(long availableMb, String limit, long expectedMb)
+      throws IOException {
+    write("proc/meminfo", "MemTotal: 32000000 kB\nMemAvailable: " + (availableMb << 10) + " kB");
+    write("proc/self/status", "RssAnon: 307200 kB\nVmLck: 102400 kB");
+    write("proc/self/cgroup", "0::/");
+    write("sys/fs/cgroup/memory.max", limit);
+
+    assertThat(new MemoryAndDiskUsageMeter(root, root).pageCacheBytes() >> 20)
+        .isEqualTo(expectedMb);
+  }
+
+  @Test
+  void thePageCacheHasNoLimitWithoutLinux() {
+    assertThat(new MemoryAndDiskUsageMeter(root, root).pageCacheBytes()).isGreaterThan(1L << 50);
   }
 }

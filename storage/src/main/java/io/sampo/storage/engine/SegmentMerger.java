@@ -188,6 +188,7 @@ final class SegmentMerger {
 
   private void add(SegmentAppender appender, PointInTimePayloadReader payloads, int row) {
     var from = payloads.segment();
+    from.readPayloadsAhead(row);
     var stored = payloads.of(row);
     var rows = from.rows();
     appender.copyVectors(from, row, Set.of());

@@ -1,52 +1,59 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.memory.MappedFilePrefetcher;
+import io.sampo.storage.memory.CacheLevel;
+import io.sampo.storage.memory.MappedPart;
+import io.sampo.storage.memory.MappedPart.Mode;
+import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.segment.GraphIndexedFieldStorage;
 import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SparseFieldStorage;
 import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.VectorFieldStorage;
 import io.sampo.storage.segment.VectorIndexPolicy;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the {@code memory} and {@code on_disk} settings to the mapped files of sealed segments:
- * cold, cached or pinned.
+ * Divides the mapped files of a sealed segment into the parts that the {@link PageCache} places,
+ * according to the {@code memory} and {@code on_disk} settings.
  */
 final class SegmentPageCachePolicy {
   private SegmentPageCachePolicy() {}
 
-  /** Returns a file's memory mode. {@code memory} takes precedence over {@code on_disk}. */
-  private static Memory wanted(@Nullable Memory memory, @Nullable Boolean onDisk) {
-    if (memory != null) {
-      return memory;
-    }
-    return Boolean.TRUE.equals(onDisk) ? Memory.COLD : Memory.CACHED;
+  /** Returns a mode. {@code memory} comes first, and {@code on_disk: false} is the default. */
+  static Mode mode(@Nullable Memory memory, @Nullable Boolean onDisk) {
+    return switch (memory) {
+      case COLD -> Mode.COLD;
+      case CACHED -> Mode.CACHED;
+      case PINNED -> Mode.PINNED;
+      case null -> Boolean.TRUE.equals(onDisk) ? Mode.COLD : Mode.AUTO;
+    };
   }
 
-  static Memory ofVectors(VectorIndexPolicy indexing, VectorField field) {
+  static Mode ofVectors(VectorIndexPolicy indexing, VectorField field) {
     var params = indexing.config().params().vectors().byName().get(field.name());
-    return params == null ? Memory.CACHED : wanted(params.memory(), params.onDisk());
+    return params == null ? Mode.AUTO : mode(params.memory(), params.onDisk());
   }
 
-  /** Returns the memory mode (cold, cached, pinned) of a field's graph or sparse index. */
-  static Memory ofIndex(VectorIndexPolicy indexing, VectorField field) {
+  /** Returns the mode of a field's graph or sparse index. */
+  static Mode ofIndex(VectorIndexPolicy indexing, VectorField field) {
     var sparse = indexing.config().params().sparseVectors().get(field.name());
     if (sparse != null) {
       var index = sparse.index();
-      return index == null ? Memory.CACHED : wanted(index.memory(), index.onDisk());
+      return index == null ? Mode.AUTO : mode(index.memory(), index.onDisk());
     }
     var hnsw = indexing.hnsw(field);
-    return wanted(hnsw.memory(), hnsw.onDisk());
+    return mode(hnsw.memory(), hnsw.onDisk());
   }
 
-  /** Returns the memory mode of quantized vectors, which defaults to that of the originals. */
-  static Memory ofCompact(VectorIndexPolicy indexing, VectorField field) {
+  /** Returns the mode of quantized vectors, which defaults to that of the originals. */
+  static Mode ofCompact(VectorIndexPolicy indexing, VectorField field) {
     return switch (indexing.quantization(field)) {
       case QuantizationConfig.Scalar(_, var ram, var memory) ->
           ofCompact(indexing, field, ram, memory);
@@ -56,113 +63,143 @@ final class SegmentPageCachePolicy {
           ofCompact(indexing, field, ram, memory);
       case QuantizationConfig.Turbo(_, var ram, var memory) ->
           ofCompact(indexing, field, ram, memory);
-      case null -> Memory.CACHED;
+      case null -> Mode.AUTO;
     };
   }
 
-  private static Memory ofCompact(
+  private static Mode ofCompact(
       VectorIndexPolicy indexing,
       VectorField field,
       @Nullable Boolean alwaysRam,
       @Nullable Memory memory) {
     if (memory != null) {
-      return memory;
+      return mode(memory, null);
     }
-    return Boolean.TRUE.equals(alwaysRam) ? Memory.PINNED : ofVectors(indexing, field);
+    return Boolean.TRUE.equals(alwaysRam) ? Mode.PINNED : ofVectors(indexing, field);
   }
 
-  /**
-   * Returns whether payloads are cold, cached or pinned in RAM; {@code null} leaves it to the OS.
-   */
-  private static @Nullable Memory ofPayloads(VectorIndexPolicy indexing) {
+  static Mode ofPayloads(VectorIndexPolicy indexing) {
     var params = indexing.config().params();
-    if (params.payloadMemory() != null) {
-      return params.payloadMemory();
-    }
-    return params.onDiskPayload() ? null : Memory.CACHED;
+    return params.payloadMemory() == null && params.onDiskPayload()
+        ? Mode.READ_AHEAD
+        : mode(params.payloadMemory(), null);
   }
 
-  /**
-   * Lists the cold, cached or pinned setting of the payloads, the ids and each vector field, for
-   * detecting configuration changes.
-   */
-  static List<@Nullable Memory> of(VectorIndexPolicy indexing, List<VectorField> fields) {
-    var all = new ArrayList<@Nullable Memory>();
-    all.add(ofPayloads(indexing));
-    all.add(indexing.config().params().idTracker());
-    for (var field : fields) {
-      all.add(ofVectors(indexing, field));
-      all.add(ofIndex(indexing, field));
-      all.add(ofCompact(indexing, field));
-    }
-    return all;
+  /** Returns true if the payloads, the ids or a part of a vector field are locked in memory. */
+  static boolean pins(VectorIndexPolicy indexing, List<VectorField> fields) {
+    return ofPayloads(indexing) == Mode.PINNED
+        || indexing.config().params().idTracker() == Memory.PINNED
+        || fields.stream()
+            .flatMap(
+                field ->
+                    Stream.of(
+                        ofVectors(indexing, field),
+                        ofIndex(indexing, field),
+                        ofCompact(indexing, field)))
+            .anyMatch(Mode.PINNED::equals);
   }
 
-  /**
-   * Applies only the cold mode to the files of a segment that has just been opened. Reads nothing.
-   */
-  static void disableReadAhead(Segment segment, VectorIndexPolicy indexing) {
-    place(segment, indexing, true, () -> true);
-  }
-
-  /**
-   * Evicts, preloads or pins a segment's files as configured. May read whole files, so run it in
-   * the background.
-   *
-   * @param isNew true if no earlier memory mode has to be undone
-   */
-  static void place(
-      Segment segment, VectorIndexPolicy indexing, boolean isNew, BooleanSupplier cancelled) {
-    if (segment.isSealed()) {
-      place(segment.payloads().file().whole(), ofPayloads(indexing), isNew, cancelled);
-      place(segment.rows().file().whole(), null, isNew, cancelled);
-    }
-    for (int slot = 0; slot < segment.layout().slots().size() && segment.isSealed(); slot++) {
-      var field = segment.layout().slots().get(slot);
+  /** Returns all parts of a sealed segment that are not empty. */
+  static List<MappedPart> parts(Segment segment, VectorIndexPolicy indexing) {
+    var parts = new ArrayList<MappedPart>();
+    var rows = Mode.READ_AHEAD;
+    for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
       var vectors = segment.vectors(slot);
-      for (var file : vectors.rowFiles().values()) {
-        place(file.whole(), ofVectors(indexing, field), isNew, cancelled);
+      parts.addAll(vectorParts(vectors, indexing));
+      parts.addAll(indexParts(vectors, indexing));
+      for (var graph : vectors.graphs()) {
+        parts.add(new MappedPart(graph.inlineCopy().memory(), CacheLevel.INLINE, Mode.AUTO));
       }
-      for (var file : vectors.indexFiles().values()) {
-        place(file.whole(), ofIndex(indexing, field), isNew, cancelled);
-      }
-      var graph = vectors.graph();
-      if (graph != null && indexing.scansWhileCold(field, graph.settings())) {
-        placeForColdScans(segment, graph, indexing, cancelled);
-      }
-      var quantized = vectors.quantized();
-      if (quantized != null) {
-        place(quantized.memory(), ofCompact(indexing, field), isNew, cancelled);
+      if (loadsOnDemand(vectors, indexing)) {
+        rows = indexing.config().params().idTracker() == Memory.COLD ? Mode.COLD : Mode.ON_DEMAND;
       }
     }
+    parts.add(new MappedPart(segment.rows().file().whole(), CacheLevel.ROWS, rows));
+    parts.add(
+        new MappedPart(segment.payloads().file().whole(), CacheLevel.ALL, ofPayloads(indexing)));
+    for (var file : segment.indexFiles().cached(indexing.config().params().idTracker())) {
+      parts.add(new MappedPart(file.whole(), CacheLevel.INDEXES, Mode.COUNTED));
+    }
+    parts.removeIf(part -> part.memory().byteSize() == 0);
+    return parts;
   }
 
-  /**
-   * Preloads the binary-quantized vectors and point ids of a segment whose graph is on disk.
-   * Searches scan them while the graph is not in the page cache.
-   */
-  private static void placeForColdScans(
-      Segment segment, GraphIndex graph, VectorIndexPolicy indexing, BooleanSupplier cancelled) {
-    var codes = MappedFilePrefetcher.aligned(graph.file().whole(), graph.table().memory());
-    place(codes, Memory.CACHED, false, cancelled);
-    var rows = segment.rows().file().whole();
-    if (indexing.config().params().idTracker() != Memory.COLD) {
-      place(rows, Memory.CACHED, false, cancelled);
-    }
-    // Disable read-ahead. Search hits are scattered, so it would mostly load unneeded ids.
-    PageCacheControl.cool(rows);
+  static List<MappedPart> vectorParts(VectorFieldStorage vectors, VectorIndexPolicy indexing) {
+    boolean areScanned = vectors instanceof GraphIndexedFieldStorage && vectors.graph() == null;
+    var level = areScanned ? CacheLevel.RANKING : CacheLevel.VECTORS;
+    var mode = ofVectors(indexing, vectors.field());
+    return vectors.rowFiles().values().stream()
+        .map(file -> new MappedPart(file.whole(), level, mode))
+        .toList();
   }
 
-  private static void place(
-      MemorySegment file, @Nullable Memory memory, boolean isNew, BooleanSupplier cancelled) {
-    if (!isNew && memory != Memory.COLD) {
-      PageCacheControl.reset(file);
+  /** Returns the parts of a field's graphs, quantized vectors and sparse index. */
+  static List<MappedPart> indexParts(VectorFieldStorage vectors, VectorIndexPolicy indexing) {
+    boolean isOnDemand = loadsOnDemand(vectors, indexing);
+    var mode = isOnDemand ? Mode.ON_DEMAND : ofIndex(indexing, vectors.field());
+    var compact = ofCompact(indexing, vectors.field());
+    var sections = new ArrayList<MappedPart>();
+    for (var graph : vectors.graphs()) {
+      var file = graph.file().whole();
+      boolean isMain = graph == vectors.graph();
+      sections.add(
+          new MappedPart(
+              file,
+              graph.table().memory(),
+              isMain ? CacheLevel.CODES : CacheLevel.RANKING,
+              isMain && isOnDemand ? Mode.AUTO : mode));
+      var codes = graph.fourBitCodes();
+      if (codes != null) {
+        sections.add(new MappedPart(file, codes.memory(), CacheLevel.RANKING, mode));
+      }
     }
-    switch (memory) {
-      case COLD -> PageCacheControl.cool(file);
-      case CACHED -> PageCacheControl.warm(file, cancelled);
-      case PINNED -> PageCacheControl.pin(file, cancelled);
-      case null -> {}
+    var quantized = vectors.quantized();
+    var rest = vectors instanceof SparseFieldStorage ? CacheLevel.INDEXES : CacheLevel.LINKS;
+    var parts = new ArrayList<MappedPart>();
+    for (var file : vectors.indexFiles().values()) {
+      var whole = file.whole();
+      if (quantized != null && whole.asOverlappingSlice(quantized.memory()).isPresent()) {
+        var own = isOnDemand && compact == Mode.COLD ? Mode.ON_DEMAND : compact;
+        sections.add(new MappedPart(whole, quantized.memory(), CacheLevel.RANKING, own));
+      }
+      parts.addAll(divide(new MappedPart(whole, rest, mode), sections));
+    }
+    return parts;
+  }
+
+  /** Returns true for a cold graph that searches can do without, and that is faster if cached. */
+  private static boolean loadsOnDemand(VectorFieldStorage vectors, VectorIndexPolicy indexing) {
+    var graph = vectors.graph();
+    return graph != null
+        && VectorIndexPolicy.hasColdSearch(vectors.field(), graph.settings())
+        && ofIndex(indexing, vectors.field()) == Mode.COLD;
+  }
+
+  /** Returns the sections that belong to a file, and the gaps between them like the file. */
+  private static List<MappedPart> divide(MappedPart whole, List<MappedPart> sections) {
+    var file = whole.file();
+    var parts = new ArrayList<MappedPart>();
+    long end = 0;
+    for (var section :
+        sections.stream()
+            .filter(one -> one.file().equals(file))
+            .sorted(Comparator.comparingLong(one -> one.memory().address()))
+            .toList()) {
+      long start = section.memory().address() - file.address();
+      parts.add(new MappedPart(file, file.asSlice(end, start - end), whole.level(), whole.mode()));
+      parts.add(section);
+      end = start + section.memory().byteSize();
+    }
+    parts.add(new MappedPart(file, file.asSlice(end), whole.level(), whole.mode()));
+    return parts;
+  }
+
+  /** Disables read-ahead for the cold parts of a segment that has just been opened. */
+  static void disableReadAhead(Segment segment, VectorIndexPolicy indexing) {
+    for (var part : parts(segment, indexing)) {
+      if (part.mode() == Mode.COLD || part.mode() == Mode.ON_DEMAND) {
+        PageCacheControl.cool(part.pages());
+      }
     }
   }
 
@@ -174,8 +211,7 @@ final class SegmentPageCachePolicy {
     for (var segment : segments) {
       for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
         var field = segment.layout().slots().get(slot);
-        if (ofIndex(indexing, field) == Memory.PINNED
-            || ofCompact(indexing, field) == Memory.PINNED) {
+        if (ofIndex(indexing, field) == Mode.PINNED || ofCompact(indexing, field) == Mode.PINNED) {
           for (var file : segment.vectors(slot).indexFiles().values()) {
             PageCacheControl.reset(file.whole());
           }

@@ -13,7 +13,6 @@ import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.operation.SchemaOperations;
 import io.sampo.storage.optimizer.MergeThresholds;
 import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.schema.Memory;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
@@ -38,7 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -67,8 +65,7 @@ public final class SegmentedShard implements ShardEngine {
   private final EngineSettings settings;
   private final AtomicBoolean retrying = new AtomicBoolean();
 
-  /** The background tasks that are preloading mapped files. */
-  private final AtomicInteger placing = new AtomicInteger();
+  private final ShardCacheClient cache;
 
   private final Consumer<StorageException> readFailures = this::reportIfDamaged;
 
@@ -96,6 +93,7 @@ public final class SegmentedShard implements ShardEngine {
     schema = writer.shardSchema();
     optimizer =
         new ShardOptimizer(writing, writer, settings, thresholds(config), new OptimizerOwner());
+    cache = new ShardCacheClient(settings, () -> current, this::retryIndexes);
     spiller = new ShardSpiller(writing, settings, new SpillOwner());
   }
 
@@ -127,7 +125,7 @@ public final class SegmentedShard implements ShardEngine {
     @Override
     public void segmentsChanged() {
       current = writer.snapshot(current.operation(), readFailures);
-
+      cache.update();
       var durable = flush.durable();
       if (!writer.retired().isEmpty() && current.operation() == durable.operation()) {
         // Flush now to delete the replaced segments' files, as no pending write will trigger it.
@@ -199,7 +197,7 @@ public final class SegmentedShard implements ShardEngine {
         new SegmentedShard(
             files.writer(), files.flush(), files.flush().durable().operation(), config, settings);
     if (!files.isNew()) {
-      shard.placeFiles(true);
+      shard.prepareFiles();
       shard.retryIndexes();
       shard.configure(config);
     }
@@ -503,6 +501,7 @@ public final class SegmentedShard implements ShardEngine {
     try {
       if (isServing()) {
         writer.indexes().retry(writer.points().segments());
+        cache.update(); // a segment may have been sealed, or have new index files
         if (optimizer.isRetryDue()) {
           optimizer.resume();
         }
@@ -561,55 +560,25 @@ public final class SegmentedShard implements ShardEngine {
   public void configure(CollectionConfig config) {
     writing.lock();
     try {
-      var fields = writer.schema().fields();
-      var memory = SegmentPageCachePolicy.of(writer.indexing(), fields);
       writer.indexing(new VectorIndexPolicy(config));
       current = writer.snapshot(current.operation(), readFailures);
       optimizer.configure(thresholds(config));
-      if (!memory.equals(SegmentPageCachePolicy.of(writer.indexing(), fields))) {
-        placeFiles(false);
-      }
+      cache.update();
     } finally {
       writing.unlock();
     }
   }
 
-  /**
-   * Starts a background task that applies the page cache settings to sealed segments and indexes
-   * their payload updates.
-   *
-   * @param isNew true at startup
-   */
-  private void placeFiles(boolean isNew) {
-    var sealed = current.segments().stream().filter(view -> view.segment().isSealed()).toList();
+  /** Has the sealed segments of a shard that has just been opened loaded in the background. */
+  private void prepareFiles() {
+    var sealed = cache.sealed();
     if (sealed.isEmpty()) {
       return;
     }
-    if (isNew) {
-      // The task may wait for another shard's merge, and searches must not read ahead meanwhile.
-      sealed.forEach(
-          view -> SegmentPageCachePolicy.disableReadAhead(view.segment(), view.indexing()));
-    }
-    try {
-      settings.background().execute(() -> placeNow(sealed, isNew));
-    } catch (RejectedExecutionException _) {
-      // The node is shutting down.
-    }
-  }
-
-  private void placeNow(List<SegmentView> sealed, boolean isNew) {
-    placing.incrementAndGet();
-    try {
-      if (!optimizer.isClosed()) {
-        sealed.forEach(
-            view ->
-                SegmentPageCachePolicy.place(
-                    view.segment(), view.indexing(), isNew, optimizer::isClosed));
-        sealed.forEach(view -> view.segment().updates().index());
-      }
-    } finally {
-      placing.decrementAndGet();
-    }
+    sealed.forEach(
+        view -> SegmentPageCachePolicy.disableReadAhead(view.segment(), view.indexing()));
+    cache.update();
+    cache.runInBackground(() -> sealed.forEach(view -> view.segment().updates().index()));
   }
 
   @Override
@@ -676,7 +645,7 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   private boolean hasBackgroundTask() {
-    return retrying.get() || placing.get() > 0 || spiller.isBusy();
+    return retrying.get() || cache.isBusy() || spiller.isBusy();
   }
 
   @Override
@@ -686,8 +655,7 @@ public final class SegmentedShard implements ShardEngine {
         .anyMatch(
             one ->
                 one.segment().isSealed()
-                    && SegmentPageCachePolicy.of(one.indexing(), view.schema().fields())
-                        .contains(Memory.PINNED));
+                    && SegmentPageCachePolicy.pins(one.indexing(), view.schema().fields()));
   }
 
   @Override
@@ -716,6 +684,7 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public void close() {
+    cache.close();
     spiller.close();
     writing.lock();
     try {

@@ -1,8 +1,10 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.memory.CacheLevel;
+import io.sampo.storage.memory.MappedPart;
+import io.sampo.storage.memory.MappedPart.Mode;
 import io.sampo.storage.memory.PageCacheResidency;
-import io.sampo.storage.schema.Memory;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.SparseFieldStorage;
@@ -16,9 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Collects a shard's disk and memory usage per component for the memory report. Every file is
@@ -62,7 +62,7 @@ public final class ShardMemoryUsageCollector {
     var others = new HashSet<>(segment.files().values());
     for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
       var vectors = segment.vectors(slot);
-      vectors(vectors, view.indexing());
+      vectors(vectors, view.indexing(), segment.cache().level());
       others.removeAll(vectors.rowFiles().values());
       others.removeAll(vectors.indexFiles().values());
     }
@@ -70,61 +70,75 @@ public final class ShardMemoryUsageCollector {
     payloads.add(segment.payloads().file());
     others.removeAll(payloads);
     var params = view.indexing().config().params();
-    add(Kind.PAYLOAD, "", measure(payloads), mode(params.payloadMemory(), params.onDiskPayload()));
+    var level = segment.cache().level();
+    var payloadMode = SegmentPageCachePolicy.mode(params.payloadMemory(), params.onDiskPayload());
+    add(Kind.PAYLOAD, "", measure(payloads), payloadMode, level.includes(CacheLevel.ALL));
+    boolean indexesFit = level.includes(CacheLevel.INDEXES);
     view.indexes()
         .schemas()
         .forEach(
             (field, schema) -> {
               var files = Optional.ofNullable(segment.indexFiles().file(field)).stream().toList();
               others.removeAll(files);
-              add(
-                  Kind.PAYLOAD_INDEX,
-                  field.toString(),
-                  measure(files),
-                  mode(schema.params().memory(), schema.params().onDisk()));
+              var mode =
+                  SegmentPageCachePolicy.mode(schema.params().memory(), schema.params().onDisk());
+              add(Kind.PAYLOAD_INDEX, field.toString(), measure(files), mode, indexesFit);
               addRam(Kind.PAYLOAD_INDEX, field.toString(), view.indexes().heapBytes(field));
             });
-    add(
-        Kind.ID_TRACKER,
-        "",
-        measure(others),
-        Objects.requireNonNullElse(params.idTracker(), Memory.CACHED));
+    var ids = measure(others);
+    long rowBytes = level.includes(CacheLevel.ROWS) ? 0 : segment.rows().file().lengthBytes();
+    var idMode = SegmentPageCachePolicy.mode(params.idTracker(), null);
+    add(Kind.ID_TRACKER, "", ids, idMode, indexesFit ? rowBytes : ids.bytes());
     addRam(Kind.ID_TRACKER, "", segment.ids().anonymousBytes());
   }
 
-  private static Memory mode(@Nullable Memory memory, @Nullable Boolean onDisk) {
-    return Objects.requireNonNullElse(
-        memory, Boolean.TRUE.equals(onDisk) ? Memory.COLD : Memory.CACHED);
-  }
-
-  private void vectors(VectorFieldStorage vectors, VectorIndexPolicy policy) {
+  private void vectors(VectorFieldStorage vectors, VectorIndexPolicy policy, CacheLevel level) {
     var field = vectors.field();
     boolean sparse = vectors instanceof SparseFieldStorage;
     add(
         sparse ? Kind.SPARSE_VECTORS : Kind.VECTORS,
         field.name(),
         measure(vectors.rowFiles().values()),
-        SegmentPageCachePolicy.ofVectors(policy, field));
+        SegmentPageCachePolicy.ofVectors(policy, field),
+        droppedBytes(SegmentPageCachePolicy.vectorParts(vectors, policy), level));
     var index = measure(vectors.indexFiles().values());
+    var parts = new ArrayList<>(SegmentPageCachePolicy.indexParts(vectors, policy));
     var rows = vectors.quantized();
     if (rows != null) {
       var quantized = Size.of(rows.memory());
+      var mode = SegmentPageCachePolicy.ofCompact(policy, field);
       add(
           Kind.QUANTIZED_VECTORS,
           field.name(),
           quantized,
-          SegmentPageCachePolicy.ofCompact(policy, field));
+          mode,
+          level.includes(CacheLevel.RANKING));
       index = index.minus(quantized);
+      parts.removeIf(part -> part.memory().equals(rows.memory()));
     }
     add(
         sparse ? Kind.SPARSE_INDEX : Kind.VECTOR_INDEX,
         field.name(),
         index,
-        SegmentPageCachePolicy.ofIndex(policy, field));
+        SegmentPageCachePolicy.ofIndex(policy, field),
+        droppedBytes(parts, level));
   }
 
-  private void add(Kind kind, String name, Size size, Memory mode) {
-    long expected = mode == Memory.COLD ? 0 : size.bytes();
+  private static long droppedBytes(List<MappedPart> parts, CacheLevel level) {
+    return parts.stream()
+        .filter(part -> part.isDroppedAt(level))
+        .mapToLong(part -> part.memory().byteSize())
+        .sum();
+  }
+
+  private void add(Kind kind, String name, Size size, Mode mode, boolean fits) {
+    add(kind, name, size, mode, fits ? 0 : size.bytes());
+  }
+
+  /** Adds a component, of which the page cache has no room for {@code droppedBytes}. */
+  private void add(Kind kind, String name, Size size, Mode mode, long droppedBytes) {
+    long expected =
+        mode == Mode.COLD ? 0 : Math.max(0, size.bytes() - (mode == Mode.AUTO ? droppedBytes : 0));
     components.add(
         new ShardComponentMemoryUsage(
             kind, name, new Usage(size.bytes(), 0, size.cachedBytes(), expected)));

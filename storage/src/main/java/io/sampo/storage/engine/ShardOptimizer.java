@@ -452,11 +452,11 @@ final class ShardOptimizer {
               awaitUnpaused();
               return isOver(now);
             }));
+    SegmentPageCachePolicy.disableReadAhead(merge.merged(), writer.indexing());
     if (!replace(now)) {
       return false;
     }
     SegmentPageCachePolicy.release(merge.sources(), writer.indexing());
-    SegmentPageCachePolicy.place(merge.merged(), writer.indexing(), true, () -> closed);
     merge.merged().indexFiles().applyMemoryModes(writer.indexing().config().params().idTracker());
     return true;
   }

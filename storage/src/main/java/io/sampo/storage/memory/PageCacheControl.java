@@ -17,6 +17,9 @@ public final class PageCacheControl {
   /** The {@code madvise} code of Linux that ends the use of huge pages. */
   private static final int NO_HUGE_PAGES = 15;
 
+  /** The {@code madvise} code of Linux that marks pages as unused. */
+  private static final int COLD = 20;
+
   private static final AtomicBoolean WARNED = new AtomicBoolean();
 
   private PageCacheControl() {}
@@ -29,6 +32,13 @@ public final class PageCacheControl {
       if (LibcFunction.IS_LINUX) { // with huge pages, each page fault would read 2 MiB
         MemorySyscalls.advise(mapped, NO_HUGE_PAGES);
       }
+    }
+  }
+
+  /** Makes the pages the first that the kernel evicts when it needs memory. */
+  static void evictFirst(MemorySegment mapped) {
+    if (LibcFunction.IS_LINUX) {
+      MemorySyscalls.advise(mapped, COLD);
     }
   }
 

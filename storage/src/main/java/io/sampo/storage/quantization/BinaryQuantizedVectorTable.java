@@ -31,6 +31,13 @@ public record BinaryQuantizedVectorTable(
     return row / BinaryQuantizedBlockEncoder.BLOCK * blockBytes(space.size());
   }
 
+  /** Returns the standard error of a row's estimate for a query at distance 1 from the centroid. */
+  public float standardError(int row) {
+    long errors = offset(row) + BinaryQuantizedBlockEncoder.bytes(space.size());
+    return memory.get(
+        QuantizedVectorEncoder.FLOAT, errors + row % BinaryQuantizedBlockEncoder.BLOCK * 4L);
+  }
+
   /** Encodes vectors into the table. Not thread-safe. */
   public static final class Writer {
     private final BinaryQuantizedBlockEncoder codes;

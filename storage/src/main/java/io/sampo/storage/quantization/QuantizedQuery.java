@@ -179,10 +179,15 @@ public final class QuantizedQuery {
     return !(high - low < MIN_SPREAD * Math.sqrt(ofQuery * ofQuery + ofLevels * ofLevels));
   }
 
-  /** Returns the standard error of a row's score, or infinity if rows have no error bounds. */
+  /** Returns the standard error of a row's score, which is rough if rows have no error bounds. */
   public float standardError(int row) {
     if (!rows.areLimited()) {
-      return Float.POSITIVE_INFINITY;
+      float times =
+          rows.memory()
+              .get(QuantizedVectorEncoder.FLOAT, rows.offset(row) + QuantizedVectorEncoder.TIMES);
+      float length = (float) Math.sqrt(numbers.length) / QuantizedVectorEncoder.half(rows.bits());
+      // In units of `times`, the rounding of a row is about as large at any number of bits.
+      return times * (ONE_BIT_ERROR * centroidDistance + ROUNDING_ERROR * step * length);
     }
     long at = rows.gaps(row);
     float residual = rows.memory().get(QuantizedVectorEncoder.FLOAT, at);

@@ -102,6 +102,7 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
       query.deadline().check();
       var inChunk = store.rowsPerChunk() - row % store.rowsPerChunk();
       var count = Math.min(Math.min(BLOCK, inChunk), to - row);
+      view.segment().readVectorsAhead(slot, row, count);
       var filterFirst = isFilterFirst(matching, hits);
       if (complete && !filterFirst) {
         kernels.scan(

@@ -2,9 +2,9 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterAccess;
 import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.index.graph.ColdGraph;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.QuantizedQueryScorer;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.QuantizedRows;
@@ -19,10 +19,10 @@ import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.SparseFieldStorage;
 import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.VectorIndexPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -39,9 +39,6 @@ public final class SearchPlan {
   /** Minimum number of rows for which binary quantization pays off. */
   private static final int MIN_ROWS_FOR_CODES = 500;
 
-  /** Minimum oversampling factor for rescoring in segments that are not in the page cache. */
-  private static final long MIN_COLD_OVERSAMPLING = 4;
-
   /** Minimum ratio of ef to the limit if some rows are deleted or filtered out. */
   private static final double FILTERED_EF_PER_HIT = 1.5;
 
@@ -57,11 +54,19 @@ public final class SearchPlan {
   /** With fewer matches, two hops do not connect them, and ACORN would lower recall. */
   private static final double MIN_ACORN_SELECTIVITY = 0.1;
 
+  /** For more hits, or if more rows are rejected, an inline copy is no faster than its graph. */
+  private static final int MAX_INLINE_LIMIT = 20;
+
+  private static final double MIN_INLINE_ACCEPTED = 0.9;
+
   private final NearestQuery query;
   private final SegmentView view;
   private final int segment;
   private final int slot;
   private final FilterPlan filter;
+
+  /** What the page cache holds, if an ordinary search would wait for the disk. */
+  private final ColdGraph.@Nullable Cached cached;
 
   /** The fraction of the shard's potentially matching points that are in this segment. */
   private double share = 1;
@@ -80,9 +85,9 @@ public final class SearchPlan {
     this.slot = slot;
     this.isApproximate = isApproximate;
     var search = query.search();
-    // Both cases need the exact set of matching rows.
-    boolean isIndexOnly =
-        search.params().indexedOnly() || (!search.filter().equals(Filter.ALL) && isCold());
+    cached = findColdGraph();
+    // The first case needs the exact set of matching rows, and the second must avoid payloads.
+    boolean isIndexOnly = search.params().indexedOnly() || cached != null;
     var plan =
         FilterPlan.of(
             search.filter(),
@@ -93,12 +98,22 @@ public final class SearchPlan {
         isApproximate && !search.params().exact() ? FilterMatchingRows.sample(view, plan) : plan;
   }
 
-  /** Returns true if the segment's graph would have to be read from disk. */
-  private boolean isCold() {
+  private ColdGraph.@Nullable Cached findColdGraph() {
     var graph = view.segment().vectors(slot).graph();
-    return graph != null
-        && view.indexing().scansWhileCold(query.field(), graph.settings())
-        && !graph.isCached();
+    var params = query.search().params();
+    if (graph == null
+        || params.exact()
+        || !VectorIndexPolicy.hasColdSearch(query.field(), graph.settings())
+        || !graph.isReliable()
+        || ColdSearch.usualReads(query, graph.settings().ef()) > HnswSearchBeamWidth.MAX_EF) {
+      return null;
+    }
+    var held = graph.cold().cached(view.segment().cache());
+    boolean readsNoVectors =
+        held.hasQuantized()
+            && !QuantizationPolicy.areIgnored(params)
+            && !QuantizationPolicy.areRescored(graph.settings().bits(), params);
+    return held.hasAll() || readsNoVectors ? null : held;
   }
 
   private static boolean hasGraph(SegmentView view, VectorField field) {
@@ -123,14 +138,15 @@ public final class SearchPlan {
     }
     double all = plans.stream().mapToDouble(SearchPlan::expected).sum();
     var searchers = new ArrayList<SegmentSearchStrategy>();
-    var cold = new ArrayList<ColdSegmentQuantizedScan.Target>();
+    var cold = new ArrayList<ColdSegment>();
     for (var plan : plans) {
       plan.share = plan.expected() / all;
-
-      var searcher = plan.choose();
-      if (searcher != null) {
-        plan.coldTarget(searcher, query.search().limit())
-            .ifPresentOrElse(cold::add, () -> searchers.add(searcher));
+      var segment = plan.planColdSearch();
+      var searcher = segment == null ? plan.choose() : null;
+      if (segment != null) {
+        cold.add(segment);
+      } else if (searcher != null) {
+        searchers.add(searcher);
       }
     }
     var rescoring =
@@ -138,10 +154,9 @@ public final class SearchPlan {
             ? RescoringStrategy.AUTO
             : views.getFirst().indexing().rescoring(query.field());
     if (rescoring == RescoringStrategy.BY_SEGMENT) {
-      cold.forEach(
-          one -> searchers.addFirst(new ColdSegmentQuantizedScan(query, views, List.of(one))));
+      cold.forEach(one -> searchers.addFirst(new ColdSearch(query, List.of(one))));
     } else if (!cold.isEmpty()) {
-      searchers.addFirst(new ColdSegmentQuantizedScan(query, views, cold));
+      searchers.addFirst(new ColdSearch(query, cold));
     }
     return rescoring == RescoringStrategy.BY_SHARD
         ? CrossSegmentRescoringSearch.pool(query, views, searchers)
@@ -266,32 +281,20 @@ public final class SearchPlan {
         : estimating;
   }
 
-  /**
-   * Plans a scan of the segment's in-memory 1-bit vectors, to avoid searching a graph that is not
-   * in the page cache. Returns empty if the scan does not apply. For example, a filter that reads
-   * payloads would be too slow, because the scan tests thousands of rows.
-   */
-  private Optional<ColdSegmentQuantizedScan.Target> coldTarget(
-      SegmentSearchStrategy fallback, int limit) {
-    var params = query.search().params();
-    if (params.exact()
-        || !(filter.matchesAll() || filter.exact())
-        || !(view.segment().vectors(slot) instanceof DenseFieldStorage dense)) {
-      return Optional.empty();
+  private @Nullable ColdSegment planColdSearch() {
+    var graph = view.segment().vectors(slot).graph();
+    if (cached == null || graph == null) {
+      return null;
     }
-    var graph = dense.graph();
-    if (graph == null || !isCold() || !graph.isReliable()) {
-      return Optional.empty();
-    }
-    long width =
-        Math.max(
-            params.hnswEf() == null ? graph.settings().ef() : params.hnswEf(),
-            Math.max(MIN_COLD_OVERSAMPLING * limit, QuantizationPolicy.oversampled(limit, params)));
-    return width > HnswSearchBeamWidth.MAX_EF
-        ? Optional.empty()
-        : Optional.of(
-            new ColdSegmentQuantizedScan.Target(
-                segment, slot, dense, graph.table(), filter, (int) width, fallback));
+    var given = query.search().params().hnswEf();
+    int limit = query.search().limit();
+    long ef =
+        given == null
+            ? HnswSearchBeamWidth.defaultEf(graph.settings().ef(), graph.linked(), limit)
+            : given;
+    int least = Math.max(limit, ColdRescorer.MIN_JUDGED_HITS);
+    var beam = HnswSearchBeamWidth.of(ef, least + least / 2, share).atMost(graph.linked());
+    return new ColdSegment(query, view, segment, filter, graph, cached, beam);
   }
 
   private boolean isLeftOut() {
@@ -453,7 +456,19 @@ public final class SearchPlan {
       return null;
     }
     var way = new GraphSearch.WalkParams(searchEf, accepted, wanted, scoringMode, skips, group);
-    return new GraphSearch(query, view, segment, filter, graph, way, scan);
+    return new GraphSearch(query, view, segment, filter, fastestForm(graph, way), way, scan);
+  }
+
+  /** Returns the graph's inline copy, if that finds as much in less time. */
+  private GraphIndex fastestForm(GraphIndex graph, GraphSearch.WalkParams way) {
+    var copy = graph.inlineCopy().index();
+    return copy != null
+            && way.wanted() <= MAX_INLINE_LIMIT
+            && way.ef() >= FILTERED_EF_PER_HIT * way.wanted()
+            && way.accepted() >= MIN_INLINE_ACCEPTED
+            && graph.cold().cached(view.segment().cache()).hasInlineCopy()
+        ? copy
+        : graph;
   }
 
   /**

@@ -10,6 +10,7 @@ import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.NoOpHardwareUsageCounter;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
@@ -109,6 +110,7 @@ public record ShardSearcher(
   private <A> A run(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
     var step = deadline.profile();
     step.dequeue();
+    settings.cache().poll();
     long startNanos = System.nanoTime();
     try {
       deadline.check();
@@ -468,6 +470,10 @@ public record ShardSearcher(
     try {
       var field = schema.require(using);
       var topK = query.apply(field);
+      if (topK.deadline().usage() != NoOpHardwareUsageCounter.INSTANCE) { // a client's search
+        seen.forEach(view -> view.segment().cache().countSearch());
+      }
+      settings.cache().poll();
       return new ParallelTopKSearch(() -> unexpired(seen, topK.deadline()), topK, usage)
           .run(settings.search(), settings.searchParallelism());
     } catch (RejectedException e) {

@@ -3,6 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.PageCache;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
  * @param clock wall clock, used only for statistics and to detect idle segments
  * @param mergesPaused returns true while merges should pause to free the CPU; polled often
  * @param memory the node's budget, from which indexes and merges reserve their heap
+ * @param cache decides which files stay in the page cache
  * @param ids draws random ids for files
  */
 public record EngineSettings(
@@ -40,6 +42,7 @@ public record EngineSettings(
     InstantSource clock,
     BooleanSupplier mergesPaused,
     MemoryBudget memory,
+    PageCache cache,
     Supplier<UUID> ids) {
   /**
    * Default size of one memory mapping of a vector file. It balances the number of mappings in
@@ -70,6 +73,7 @@ public record EngineSettings(
       InstantSource clock,
       BooleanSupplier mergesPaused,
       MemoryBudget memory,
+      PageCache cache,
       Supplier<UUID> ids) {
     return new EngineSettings(
         LocalDisk.INSTANCE,
@@ -84,6 +88,7 @@ public record EngineSettings(
         clock,
         mergesPaused,
         memory,
+        cache,
         ids);
   }
 }

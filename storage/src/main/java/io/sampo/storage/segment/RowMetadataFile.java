@@ -4,6 +4,7 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.memory.MappedFilePrefetcher;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
@@ -20,7 +21,7 @@ import java.nio.file.Path;
 /// | 0, 8 | high and low half of the id (the high half of a numeric id is 0) |
 /// | 16 | number of the operation that wrote the row |
 /// | 24, 32, 40 | the point's existence stamp: hybrid logical time, tick, peer |
-/// | 48, 56 | payload offset and length (0 if empty); top bit set if it has {@link FieldWriteTimestamps} |
+/// | 48, 56 | payload offset and length (0 if empty); top bit = {@link FieldWriteTimestamps} |
 /// | 60 | the stamp's clock |
 /// | 64.. | 64-bit flag words: bit 0 = the id is a UUID, bit 1 + s = the row has vector slot s |
 public final class RowMetadataFile {
@@ -78,6 +79,15 @@ public final class RowMetadataFile {
   /** Verifies the checksum of the block that holds a row. */
   public void verify(int row) {
     file.verify((long) row * strideBytes, strideBytes);
+  }
+
+  /** Starts reading a row's record from a sealed file, without waiting for it. */
+  public void prefetch(int row) {
+    MappedFilePrefetcher.prefetch(file.whole(), (long) row * strideBytes, strideBytes);
+  }
+
+  void readAhead(int row) {
+    MappedFilePrefetcher.readAhead(file.whole(), (long) row * strideBytes, strideBytes);
   }
 
   /** Returns the number of rows. Writer thread only. */

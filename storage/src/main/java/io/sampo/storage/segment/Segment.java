@@ -4,6 +4,8 @@ import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.memory.CachedFiles;
+import io.sampo.storage.memory.MappedFilePrefetcher;
 import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -57,6 +59,7 @@ public final class Segment {
   private volatile boolean isDirectorySynced;
   private final UnindexedRowVisibilityTracker seen = new UnindexedRowVisibilityTracker();
   private final DeletedBytesCounter deadBytes = new DeletedBytesCounter();
+  private final CachedFiles cache = new CachedFiles();
   private volatile boolean sealed;
   private final Reservation memory;
   private final AtomicLong footprintBytes = new AtomicLong();
@@ -307,6 +310,10 @@ public final class Segment {
     return indexFiles;
   }
 
+  public CachedFiles cache() {
+    return cache;
+  }
+
   public PointIdIndex ids() {
     var index = ids;
     if (index != null) {
@@ -490,6 +497,23 @@ public final class Segment {
         rows.payloadLength(row),
         rows.hasFieldTimestamps(row),
         rows.operation(row));
+  }
+
+  /** Prefetches what follows a row's metadata and payload, for a reader that goes through them. */
+  public void readPayloadsAhead(int row) {
+    if (cache.hasColdParts()) {
+      rows.readAhead(row);
+      long bytes = PayloadFile.storedBytes(rows.payloadLength(row));
+      MappedFilePrefetcher.readAhead(payloads.file().whole(), rows.payloadOffset(row), bytes);
+    }
+  }
+
+  /** Prefetches the vectors of some rows and what follows, for a reader that goes through them. */
+  public void readVectorsAhead(int slot, int row, int count) {
+    if (cache.hasColdParts() && vectors.get(slot) instanceof DenseFieldStorage dense) {
+      long stride = dense.rows().strideBytes();
+      MappedFilePrefetcher.readAhead(dense.rows().file().whole(), row * stride, count * stride);
+    }
   }
 
   /** Returns the id's newest row below {@code bound}, live or deleted, or -1. */

@@ -68,6 +68,7 @@ public final class SegmentAppender {
       var field = segment.layout().slots().get(slot);
       var fromSlot = from.layout().slot(field);
       if (fromSlot >= 0 && from.rows().hasVector(row, fromSlot) && !but.contains(field.name())) {
+        from.readVectorsAhead(fromSlot, row, 1);
         tally.vectorsRead(vectors[slot].copy(from.vectors(fromSlot), row));
         RowMetadataFile.setVector(flags, slot);
       }

@@ -7,6 +7,7 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.memory.CacheLevel;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
@@ -14,6 +15,7 @@ import io.sampo.storage.schema.Memory;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,6 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -356,9 +359,22 @@ public final class SegmentIndexFiles {
                 .forEach((name, mode) -> files.setMode(name, mode, lock::hasQueuedThreads)));
   }
 
+  /** Returns the files that are preloaded if the page cache has room. */
+  public List<AppendFile> cached(@Nullable Memory ofIds) {
+    return memoryModes(ofIds, Memory.CACHED).entrySet().stream()
+        .filter(file -> file.getValue() == Memory.CACHED)
+        .flatMap(file -> Stream.ofNullable(files.get(file.getKey())))
+        .toList();
+  }
+
   private Map<String, Memory> memoryModes(@Nullable Memory ofIds) {
+    boolean hasRoom = segment.cache().level().includes(CacheLevel.INDEXES);
+    return memoryModes(ofIds, hasRoom ? Memory.CACHED : Memory.COLD);
+  }
+
+  private Map<String, Memory> memoryModes(@Nullable Memory ofIds, Memory unset) {
     var modes = new LinkedHashMap<String, Memory>();
-    modes.put(SegmentFiles.IDS, Objects.requireNonNullElse(ofIds, Memory.CACHED));
+    modes.put(SegmentFiles.IDS, Objects.requireNonNullElse(ofIds, unset));
     segment
         .indexes()
         .schemas()
@@ -371,7 +387,7 @@ public final class SegmentIndexFiles {
                     name,
                     Objects.requireNonNullElse(
                         params.memory(),
-                        Boolean.TRUE.equals(params.onDisk()) ? Memory.COLD : Memory.CACHED));
+                        Boolean.TRUE.equals(params.onDisk()) ? Memory.COLD : unset));
               }
             });
     return modes;

@@ -66,6 +66,7 @@ public record SegmentView(
   }
 
   public Payload payload(int row, UsageCounter tally) {
+    segment.readPayloadsAhead(row);
     return payloads.of(row).read(tally).payload();
   }
 

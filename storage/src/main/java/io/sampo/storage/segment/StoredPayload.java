@@ -1,5 +1,6 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.memory.MappedFilePrefetcher;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
@@ -14,6 +15,14 @@ import java.util.Arrays;
  */
 public record StoredPayload(
     PayloadFile file, long offsetBytes, int length, boolean hasFieldTimestamps, long operation) {
+  /** Starts reading the payload from a sealed file, without waiting for it. */
+  public void prefetch() {
+    if (length > 0) {
+      MappedFilePrefetcher.prefetch(
+          file.file().whole(), offsetBytes, PayloadFile.storedBytes(length));
+    }
+  }
+
   /** Reads the payload and verifies its checksum. */
   public Segment.Content read(UsageCounter tally) {
     tally.payloadsRead(PayloadFile.storedBytes(length));

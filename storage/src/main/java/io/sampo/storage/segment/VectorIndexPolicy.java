@@ -6,7 +6,6 @@ import io.sampo.storage.index.sparse.WeightEncoding;
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.HnswConfig;
-import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.Modifier;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
@@ -145,12 +144,9 @@ public record VectorIndexPolicy(CollectionConfig config, SegmentPayloadIndexes p
         && (quantization(field) != null || field.size() >= HnswConfig.MIN_INLINE_DIMENSION);
   }
 
-  /** Returns true if searches may scan in-memory 1-bit vectors instead of this on-disk graph. */
-  public boolean scansWhileCold(VectorField field, GraphSettings graph) {
-    var hnsw = hnsw(field);
-    boolean isCold =
-        hnsw.memory() == null ? Boolean.TRUE.equals(hnsw.onDisk()) : hnsw.memory() == Memory.COLD;
-    return isCold && !graph.coded() && isScannable(field);
+  /** Returns true if searches can replace the uncached parts of this graph by its 1-bit codes. */
+  public static boolean hasColdSearch(VectorField field, GraphSettings graph) {
+    return !graph.coded() && isScannable(field);
   }
 
   private static boolean isScannable(VectorField field) {

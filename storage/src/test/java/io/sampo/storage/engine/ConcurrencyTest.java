@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -97,6 +98,7 @@ class ConcurrencyTest {
             InstantSource.system(),
             () -> false,
             MemoryBudget.unlimited(),
+            PageCache.unlimited(Runnable::run),
             UUID::randomUUID);
     var done = new AtomicBoolean();
     try (var engine = SegmentedShard.open(folder, config, settings)) {

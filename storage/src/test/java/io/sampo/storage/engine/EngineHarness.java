@@ -2,7 +2,10 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.CacheLevel;
+import io.sampo.storage.memory.MappedPart;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PeerId;
@@ -59,6 +62,8 @@ public final class EngineHarness implements AutoCloseable {
   private final Path folder;
   private final CollectionConfig config;
   private final Queue<Runnable> background = new ArrayDeque<>();
+  private final Queue<Runnable> reviews = new ArrayDeque<>();
+  private long pageCacheBytes = Long.MAX_VALUE / 2;
   private final EngineSettings settings;
   private Executor searches = HERE;
   private SegmentedShard engine;
@@ -97,6 +102,8 @@ public final class EngineHarness implements AutoCloseable {
             },
             () -> false,
             memory,
+            new PageCache(
+                () -> pageCacheBytes, reviews::add, () -> Duration.between(NOW, now).toNanos()),
             UUID::randomUUID);
     engine = SegmentedShard.open(folder, config, settings);
     operation = engine.flushedOperation();
@@ -201,9 +208,29 @@ public final class EngineHarness implements AutoCloseable {
 
   /** Runs queued background tasks, including those that they schedule. */
   public void runBackground() {
-    for (var task = background.poll(); task != null; task = background.poll()) {
-      task.run();
+    while (!background.isEmpty() || !reviews.isEmpty()) {
+      (background.isEmpty() ? reviews : background).remove().run();
     }
+  }
+
+  /** Leaves the page cache just the room for this level of all segments. */
+  public void limitPageCache(CacheLevel level) {
+    limitPageCache(Long.MAX_VALUE / 2);
+    limitPageCache(
+        engine.view().segments().stream()
+            .filter(view -> view.segment().isSealed())
+            .flatMap(view -> SegmentPageCachePolicy.parts(view.segment(), view.indexing()).stream())
+            .filter(part -> level.includes(part.level()) && part.mode() != MappedPart.Mode.COLD)
+            .mapToLong(part -> part.memory().byteSize())
+            .sum());
+  }
+
+  /** Sets the room of the page cache, and lets it notice that. */
+  public void limitPageCache(long bytes) {
+    pageCacheBytes = bytes;
+    now = now.plusSeconds(2);
+    settings.cache().poll();
+    runBackground();
   }
 
   public Queue<Runnable> background() {

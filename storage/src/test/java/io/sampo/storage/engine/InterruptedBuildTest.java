@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Point;
@@ -162,6 +163,7 @@ class InterruptedBuildTest {
         InstantSource.fixed(EngineHarness.NOW),
         holdsRewrites,
         MemoryBudget.unlimited(),
+        PageCache.unlimited(Runnable::run),
         UUID::randomUUID);
   }
 

@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.CacheLevel;
+import io.sampo.storage.memory.Eviction;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.Distance;
@@ -22,6 +26,7 @@ import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.shard.ShardComponentMemoryUsage.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -271,5 +276,111 @@ class SegmentPageCachePolicyTest {
 
   private static Mapping payloads(EngineHarness rig) throws IOException {
     return mapping(largest(rig).payloads().file());
+  }
+
+  private static long expectedBytes(EngineHarness rig, Kind kind) {
+    return rig.engine().memoryUsage().stream()
+        .filter(component -> component.kind() == kind)
+        .mapToLong(component -> component.usage().expectedCacheBytes())
+        .sum();
+  }
+
+  private static void search(EngineHarness rig, int times) {
+    for (int i = 0; i < times; i++) {
+      var query = new float[DIMENSIONS];
+      query[i % DIMENSIONS] = 1;
+      assertThat(rig.search("", new VectorValue.Dense(query), Filter.ALL, 1)).hasSize(1);
+    }
+  }
+
+  @Test
+  void filesWithoutRoomGoColdAndComeBack() throws IOException {
+    try (var rig = indexed(config(null, false, null))) {
+      long graphBytes = expectedBytes(rig, Kind.VECTOR_INDEX);
+
+      rig.limitPageCache(CacheLevel.RANKING);
+      assertThat(vectors(rig).flags()).contains(READ_AT_RANDOM);
+      assertThat(graph(rig).flags()).doesNotContain(READ_AT_RANDOM);
+      assertThat(expectedBytes(rig, Kind.VECTORS)).isZero();
+      assertThat(expectedBytes(rig, Kind.VECTOR_INDEX)).isEqualTo(graphBytes);
+
+      rig.limitPageCache(CacheLevel.CODES);
+      assertThat(graph(rig).flags()).contains(READ_AT_RANDOM);
+      assertThat(mapping(requireNonNull(largest(rig).files().get(SegmentFiles.IDS))).flags())
+          .contains(READ_AT_RANDOM);
+      assertThat(expectedBytes(rig, Kind.VECTOR_INDEX)).isBetween(1L, graphBytes / 4);
+
+      rig.limitPageCache(1L << 30);
+      assertThat(vectors(rig).flags()).doesNotContain(READ_AT_RANDOM);
+      assertThat(expectedBytes(rig, Kind.VECTORS)).isEqualTo(VECTORS_KB << 10);
+    }
+  }
+
+  @Test
+  void aRestartLoadsOnlyWhatFits() throws IOException {
+    try (var rig = indexed(config(null, null, null))) {
+      rig.limitPageCache(CacheLevel.RANKING);
+      rig.reopen();
+      rig.runBackground();
+
+      assertThat(vectors(rig).resident()).isZero();
+      assertThat(graph(rig).resident()).isPositive();
+    }
+  }
+
+  @Test
+  void explicitSettingsHoldWithoutRoom() throws IOException {
+    try (var rig = indexed(config(Memory.CACHED, null, Memory.PINNED))) {
+      rig.limitPageCache(0);
+
+      assertThat(vectors(rig).flags()).doesNotContain(READ_AT_RANDOM);
+      assertThat(graph(rig).flags()).contains(LOCKED);
+      assertThat(expectedBytes(rig, Kind.VECTORS)).isEqualTo(VECTORS_KB << 10);
+    }
+  }
+
+  @Test
+  void aColdGraphIsLoadedOnceItIsSearchedOftenAndFits() throws IOException {
+    try (var rig = indexed(config(null, true, Memory.COLD))) {
+      search(rig, 10);
+      rig.limitPageCache(1L << 30);
+      assertThat(graph(rig).flags()).contains(READ_AT_RANDOM);
+
+      search(rig, 200);
+      rig.limitPageCache(100_000);
+      assertThat(graph(rig).flags()).contains(READ_AT_RANDOM);
+
+      rig.limitPageCache(1L << 30);
+      assertThat(graph(rig).flags()).doesNotContain(READ_AT_RANDOM);
+      assertThat(vectors(rig).flags()).contains(READ_AT_RANDOM);
+    }
+  }
+
+  /** Evicts the vectors three times, and returns how many reviews it takes until they are back. */
+  private static List<Integer> countReviewsUntilReloaded(EngineHarness rig, long roomBytes)
+      throws IOException {
+    var file = ((DenseFieldStorage) largest(rig).vectors(0)).rows().file().whole();
+    var reviews = new ArrayList<Integer>();
+    for (int eviction = 0; eviction < 3; eviction++) {
+      largest(rig).cache().countSearch();
+      Eviction.evict(file);
+      int count = 0;
+      do {
+        rig.limitPageCache(roomBytes); // two seconds pass
+        count++;
+      } while (vectors(rig).resident() < VECTORS_KB && count < 100);
+      reviews.add(count);
+    }
+    return reviews;
+  }
+
+  @Test
+  void evictedFilesAreReloadedWithGrowingPausesUnlessMemoryIsPlentiful() throws IOException {
+    try (var rig = indexed(config(null, null, null))) {
+      long roomBytes = largest(rig).diskBytes() * 3 / 2;
+
+      assertThat(countReviewsUntilReloaded(rig, roomBytes)).containsExactly(1, 9, 16);
+      assertThat(countReviewsUntilReloaded(rig, 2 * roomBytes)).containsExactly(1, 1, 1);
+    }
   }
 }

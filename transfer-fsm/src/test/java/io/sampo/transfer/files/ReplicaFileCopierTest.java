@@ -10,6 +10,7 @@ import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
@@ -90,6 +91,7 @@ class ReplicaFileCopierTest {
           () -> Instant.EPOCH,
           () -> false,
           MemoryBudget.unlimited(),
+          PageCache.unlimited(Runnable::run),
           UUID::randomUUID);
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();

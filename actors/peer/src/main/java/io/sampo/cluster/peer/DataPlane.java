@@ -38,6 +38,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileSystemSpaceProbe;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.journal.JournalExtension;
+import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.segment.EngineSettings;
@@ -213,6 +214,7 @@ final class DataPlane {
             settings.clock(),
             moving::pausesMerges,
             settings.memory(),
+            PageCache.of(settings::pageCacheBytes),
             settings.uuids()),
         copies,
         scrubber,

@@ -108,6 +108,7 @@ public final class LocalNode {
    * @param optimizers overrides of every collection's optimizer settings
    * @param residency when replicas close
    * @param usage measures this machine's resource usage
+   * @param freeForFiles measures the bytes that the page cache may take
    * @param peerIds generates the peer id at the first startup
    * @param scheduler runs all delayed tasks, and is the monotonic clock
    * @param remotes the clients of other clusters, by name
@@ -124,6 +125,7 @@ public final class LocalNode {
       OptimizersConfig optimizers,
       ResidencySettings residency,
       Supplier<ResourceUsage> usage,
+      LongSupplier freeForFiles,
       InstantSource clock,
       Supplier<UUID> uuids,
       LongSupplier peerIds,
@@ -144,6 +146,10 @@ public final class LocalNode {
 
     Path storagePath() {
       return config.path(StorageKeys.STORAGE_PATH);
+    }
+
+    long pageCacheBytes() {
+      return get(StorageKeys.PAGE_CACHE_BYTES).orElseGet(freeForFiles::getAsLong);
     }
 
     long maxCollections() {

@@ -91,6 +91,7 @@ final class TestSettings {
         OptimizersConfig.UNSET,
         residency,
         () -> ResourceUsage.UNKNOWN,
+        () -> Long.MAX_VALUE / 2,
         clock,
         UUID::randomUUID,
         () -> peerId,

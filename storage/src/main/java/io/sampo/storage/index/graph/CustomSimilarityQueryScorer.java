@@ -1,6 +1,7 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
+import java.util.Arrays;
 
 /** Scores rows with a caller-supplied similarity, for a single query. */
 final class CustomSimilarityQueryScorer implements GraphQueryScorer {
@@ -28,10 +29,12 @@ final class CustomSimilarityQueryScorer implements GraphQueryScorer {
 
   @Override
   public void scores(int[] chosen, int count, float[] scores) {
-    for (int i = 0; i < count; i++) {
+    int allowed = similarity.prefetch(chosen, count);
+    Arrays.fill(scores, allowed, count, Float.NEGATIVE_INFINITY);
+    for (int i = 0; i < allowed; i++) {
       touched += touch(chosen[i]);
     }
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < allowed; i++) {
       scores[i] = score(chosen[i]);
     }
   }

@@ -136,6 +136,11 @@ record DuplicateVectorMap(MemorySegment memory) {
           any(
               original,
               row -> {
+                if (similarity != null
+                    && row != original
+                    && similarity.prefetch(new int[] {row}, 1) == 0) {
+                  return true;
+                }
                 if (scope.has(row) && offered.add(row)) {
                   best.offer(
                       BeamCandidateList.entry(

@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | header | 64 bytes; see the constants |
 /// | centroid | the centroid of the {@link PreQuantizationVectorTransform} |
-/// | entry points | {@link AdjacencyLists} records of 32 slots with codes, one per 32 entry points |
+/// | entry points | {@link AdjacencyLists} records with codes, one per 32 entry points |
 /// | links | {@link AdjacencyLists} of all rows |
 /// | 1-bit codes | {@link BinaryQuantizedVectorTable} of all rows, relative to the centroid |
 /// | quantized rows | {@link QuantizedRows} of all rows, if quantization is on |
-/// | 4-bit codes | {@link QuantizedRows} with error bounds, if they guide the search or prune exact scans |
+/// | 4-bit codes | {@link QuantizedRows} with error bounds, if searches or scans use them |
 /// | duplicates | {@link DuplicateVectorMap}, if there are any |
 final class GraphFile {
-  private static final long CHUNK = 64L << 20;
+  static final long CHUNK = 64L << 20;
   private static final int ALIGNMENT = 64;
 
   /** Alignment that is a multiple of the page size on every platform. */

@@ -3,8 +3,6 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
-import io.sampo.storage.memory.GradualPageCachePreload;
-import io.sampo.storage.memory.MappedFilePrefetcher;
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.vector.VectorRows;
@@ -12,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** The memory-mapped approximate nearest-neighbor index of a segment's vectors. Thread-safe. */
@@ -30,12 +27,6 @@ public final class GraphIndex {
 
   /** Fixed cost of a graph search: preparing the query and scanning the entry points. */
   private static final long START_NANOS = 5_000;
-
-  /**
-   * Number of searches between checks of whether the graph is in the page cache. Each check takes a
-   * few dozen system calls.
-   */
-  private static final int CACHE_CHECK_INTERVAL = 32;
 
   private final GraphFile.Content content;
 
@@ -56,13 +47,13 @@ public final class GraphIndex {
    */
   private volatile @Nullable Boolean isReliable;
 
-  private final AtomicInteger cacheChecks = new AtomicInteger();
-  private volatile boolean isCached;
-  private final GradualPageCachePreload preload;
+  private final ColdGraph cold;
+  private final InlineCopy inlineCopy;
 
-  private GraphIndex(GraphFile.Content content) {
+  GraphIndex(GraphFile.Content content) {
     this.content = content;
-    preload = new GradualPageCachePreload(content.file().whole());
+    inlineCopy = new InlineCopy(content);
+    cold = new ColdGraph(content, inlineCopy);
     var graph = content.graph();
     var compact = content.compact();
 
@@ -143,21 +134,18 @@ public final class GraphIndex {
     return known;
   }
 
-  /** Returns true if the links and vectors that a search reads were recently in the page cache. */
-  public boolean isCached() {
-    if (cacheChecks.getAndIncrement() % CACHE_CHECK_INTERVAL == 0) {
-      var codes = compact() == null ? graph().codes() : compact();
-      isCached =
-          MappedFilePrefetcher.areCached(graph().links().memory())
-              && MappedFilePrefetcher.areCached(
-                  codes == null ? graph().rows().memory() : codes.memory());
-    }
-    return isCached;
+  /** Returns the view of this graph for searches that must not wait for the disk. */
+  public ColdGraph cold() {
+    return cold;
   }
 
-  /** Returns the loader that brings this graph into the page cache if it is searched often. */
-  public GradualPageCachePreload preload() {
-    return preload;
+  public InlineCopy inlineCopy() {
+    return inlineCopy;
+  }
+
+  /** Returns the 4-bit codes with error bounds, or {@code null}. */
+  public @Nullable QuantizedRows fourBitCodes() {
+    return graph().codes();
   }
 
   /** Returns the number of rows in the graph. */

@@ -1,5 +1,6 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.index.graph.ColdGraph.Estimates;
 import io.sampo.storage.index.graph.GraphIndex.Hits;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -83,6 +84,20 @@ final class PooledGraphSearcher {
     return outcome;
   }
 
+  /**
+   * Passes on the rows that remain in the beam, however imprecise their scores are.
+   *
+   * @return false, without any rows, if the search is incomplete
+   */
+  boolean estimate(
+      float[] query, GraphSearchStopCriteria reach, GraphSearchFilter scope, Estimates estimates) {
+    var polled = idle.poll();
+    var search = polled == null ? new Search() : polled;
+    boolean isComplete = search.estimate(query, reach, scope, estimates);
+    idle.add(search);
+    return isComplete;
+  }
+
   /** The reusable state of one search. */
   private final class Search {
     private final GraphTraversal walk = newWalk.get();
@@ -98,28 +113,50 @@ final class PooledGraphSearcher {
         GraphSearchFilter scope,
         int most,
         Hits hits) {
-      var copies = graph.copies();
-      boolean hasCopies = copies.count() > 0;
       int count = Math.max(isRescored ? widened(most) : most, GraphSearchStopCriteria.MIN_RESULTS);
-      var outcome =
-          traverse(
-              query, reach, hasCopies ? copies.ofOriginals(scope, graph.links()) : scope, count);
+      var outcome = traverse(query, reach, ofOriginals(scope), count);
       if (outcome == SearchOutcome.COMPLETE && !walk.scorer().canRank(found, count)) {
         return SearchOutcome.TOO_COARSE;
       }
       if (isRescored) {
         rescore(query, most);
       }
-      if (hasCopies) {
-        withCopies.reset(most);
-        offered.reset(graph.rows().count());
-        copies.expand(found, scope, similarity, offered, withCopies);
-      }
-      var best = hasCopies ? withCopies : found;
+      var best = addCopies(scope, most);
       for (int i = 0; i < Math.min(most, best.size()); i++) {
         hits.take(BeamCandidateList.row(best.get(i)), BeamCandidateList.score(best.get(i)));
       }
       return outcome;
+    }
+
+    boolean estimate(
+        float[] query,
+        GraphSearchStopCriteria reach,
+        GraphSearchFilter scope,
+        Estimates estimates) {
+      if (traverse(query, reach, ofOriginals(scope), reach.rows()) != SearchOutcome.COMPLETE) {
+        return false;
+      }
+      var best = addCopies(scope, reach.rows());
+      for (int i = 0; i < best.size(); i++) {
+        int row = BeamCandidateList.row(best.get(i));
+        estimates.take(row, BeamCandidateList.score(best.get(i)), walk.scorer().standardError(row));
+      }
+      return true;
+    }
+
+    private GraphSearchFilter ofOriginals(GraphSearchFilter scope) {
+      return graph.copies().count() > 0 ? graph.copies().ofOriginals(scope, graph.links()) : scope;
+    }
+
+    /** Returns the rows found, together with those that have the same vectors. */
+    private BeamCandidateList addCopies(GraphSearchFilter scope, int most) {
+      if (graph.copies().count() == 0) {
+        return found;
+      }
+      withCopies.reset(most);
+      offered.reset(graph.rows().count());
+      graph.copies().expand(found, scope, similarity, offered, withCopies);
+      return withCopies;
     }
 
     /** Traverses the graph, and again with a wider beam while that is needed and affordable. */

@@ -9,4 +9,12 @@ public interface QuerySimilarityFunction {
 
   /** Returns the memory that scoring the row reads, for prefetching. */
   MemorySegment memory(int row);
+
+  /**
+   * Announces the rows {@code rows[0..count)}, and returns how many of them may be scored. The
+   * search ignores the others.
+   */
+  default int prefetch(int[] rows, int count) {
+    return count;
+  }
 }

@@ -41,8 +41,8 @@ final class ProfileAdvisor {
           new Rule(
               "cold_segment",
               (_, step) -> step.details().containsKey(ProfileDetail.COLD),
-              "A graph is not in the page cache, so its segment was scanned. If this persists, add"
-                  + " RAM or quantize the vectors."),
+              "A segment's vectors or graph are not in the page cache, so the search read from disk."
+                  + " If this persists and is too slow, add RAM or quantize the vectors."),
           new Rule(
               "closed_replica",
               (_, step) -> step.name().equals("open_replica"),

@@ -35,6 +35,9 @@ public final class StorageKeys {
       KEYS.declare("storage.wal.history_mb", megabytes(0, 1 << 20), 256);
   public static final ConfigKey<Boolean> WARM_UP = KEYS.declare("storage.warm_up", FLAG, true);
 
+  public static final ConfigKey<Optional<Long>> PAGE_CACHE_BYTES =
+      KEYS.optional("storage.page_cache_mb", megabytes(0, 1 << 30));
+
   /** The default verifies 1.4 TB a day. */
   public static final ConfigKey<Long> SCRUB_BYTES_PER_SECOND =
       KEYS.declare("storage.scrub_mb_per_sec", megabytes(0, 1 << 20), 16);

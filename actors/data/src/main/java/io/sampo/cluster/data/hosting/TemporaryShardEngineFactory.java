@@ -5,6 +5,7 @@ import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.ShardEngine;
@@ -34,7 +35,17 @@ public record TemporaryShardEngineFactory(
         folder,
         config,
         EngineSettings.of(
-            reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock, () -> false, memory, ids));
+            reads,
+            1,
+            Runnable::run,
+            _ -> {},
+            Runnable::run,
+            1,
+            clock,
+            () -> false,
+            memory,
+            PageCache.unlimited(_ -> {}),
+            ids));
   }
 
   @Override

@@ -1,0 +1,111 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
+import io.sampo.storage.index.graph.InlineCopy;
+import io.sampo.storage.io.FileSystemSpaceProbe;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.memory.CacheLevel;
+import io.sampo.storage.memory.MappedPart.Mode;
+import io.sampo.storage.segment.DenseFieldStorage;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides which graphs of a sealed segment deserve an {@link InlineCopy}, and writes them. */
+final class InlineCopier {
+  private static final Logger LOG = LoggerFactory.getLogger(InlineCopier.class);
+
+  /**
+   * A copy takes about as long to write as one search per row saves. It is written once the
+   * searches have reached this part of that number.
+   */
+  private static final int ROWS_PER_SEARCH = 16;
+
+  /** The copies may take one part in this many of the free disk space. */
+  private static final int FREE_SPACE_PARTS = 10;
+
+  private InlineCopier() {}
+
+  /** Returns the bytes of the copies that the segment should have, or 0 if it should have none. */
+  static long wantedBytes(SegmentView view) {
+    var segment = view.segment();
+    boolean isBusy = segment.cache().searches() >= view.bound() / ROWS_PER_SEARCH;
+    if (!isBusy && segment.cache().level() != CacheLevel.INLINE) {
+      return 0;
+    }
+    var copies = eligible(view);
+    long bytes = copies.stream().mapToLong(InlineCopy::bytes).sum();
+    long writtenBytes = copies.stream().mapToLong(copy -> copy.memory().byteSize()).sum();
+    // Room to spare is needed only to begin, so that a copy does not come and go.
+    long neededBytes = (writtenBytes > 0 ? FREE_SPACE_PARTS / 2 : FREE_SPACE_PARTS) * bytes;
+    return bytes > 0 && freeBytes(segment) >= neededBytes ? bytes : 0;
+  }
+
+  private static long freeBytes(Segment segment) {
+    try {
+      return FileSystemSpaceProbe.of(segment.place().folder()).usableBytes();
+    } catch (StorageException _) {
+      return 0; // a merge has just deleted the segment
+    }
+  }
+
+  private static List<InlineCopy> eligible(SegmentView view) {
+    var copies = new ArrayList<InlineCopy>();
+    var indexing = view.indexing();
+    for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
+      var vectors = view.segment().vectors(slot);
+      var graph = vectors.graph();
+      if (graph != null
+          && vectors instanceof DenseFieldStorage
+          && graph.inlineCopy().bytes() > 0
+          && indexing.hnsw(vectors.field()).inlineStorage() == null
+          && SegmentPageCachePolicy.ofIndex(indexing, vectors.field()) != Mode.COLD
+          && SegmentPageCachePolicy.ofVectors(indexing, vectors.field()) != Mode.COLD
+          && graph.isReliable()) {
+        copies.add(graph.inlineCopy());
+      }
+    }
+    return copies;
+  }
+
+  /** Drops the copies for which the page cache has no room, or that the settings rule out. */
+  static void dropUnwanted(SegmentView view) {
+    var segment = view.segment();
+    var wanted = segment.cache().level() == CacheLevel.INLINE ? eligible(view) : List.of();
+    for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
+      var graph = segment.vectors(slot).graph();
+      if (graph != null && !wanted.contains(graph.inlineCopy())) {
+        graph.inlineCopy().drop();
+      }
+    }
+  }
+
+  /** Writes the missing copies on this thread, while the page cache has room for them. */
+  static void write(SegmentView view, BooleanSupplier cancelled) {
+    var segment = view.segment();
+    BooleanSupplier isOver =
+        () -> segment.cache().level() != CacheLevel.INLINE || cancelled.getAsBoolean();
+    try {
+      for (var copy : eligible(view)) {
+        if (copy.index() == null && !isOver.getAsBoolean()) {
+          copy.build(segment.place().disk(), new GraphBuildParallelLoop(Runnable::run, 1, isOver));
+        }
+      }
+    } catch (CancellationException _) {
+      // Searches go on with the compact graph.
+    } catch (StorageException | IndexOutOfBoundsException e) {
+      // The second means damaged links, which searches and the scrub report.
+      if (!isOver.getAsBoolean()) {
+        LOG.warn(
+            "Cannot write the inline copy of a graph in {}: {}",
+            segment.place().folder(),
+            e.toString());
+      }
+    }
+  }
+}

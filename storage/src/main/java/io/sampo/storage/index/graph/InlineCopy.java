@@ -1,0 +1,89 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.schema.HnswConfig;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A temporary copy of a compact graph's links, with the codes of {@code inline_storage}. A search
+ * of it reads half as much memory. Its file has no name, so it is in no manifest, snapshot or
+ * transfer, and ends with its mapping. Thread-safe.
+ */
+public final class InlineCopy {
+  /** A smaller graph stays in the processor's caches, where the compact form is as fast. */
+  private static final int MIN_ROWS = 20_000;
+
+  private final GraphFile.Content content;
+  private final GraphSettings settings;
+  private volatile @Nullable GraphIndex index;
+
+  InlineCopy(GraphFile.Content content) {
+    this.content = content;
+    var compact = content.settings();
+    settings = new GraphSettings(compact.m(), compact.ef(), true, 0, 0, compact.pointByPoint());
+  }
+
+  /** Returns its size, whether it exists or not, or 0 if it would not make searches faster. */
+  public long bytes() {
+    var graph = content.graph();
+    var compact = content.settings();
+    boolean isUseful =
+        !compact.coded()
+            && compact.bits() == 0
+            && compact.group() == 0
+            && graph.codes() != null
+            && content.linked() >= MIN_ROWS
+            && graph.rows().dimension() >= HnswConfig.MIN_INLINE_DIMENSION;
+    int size = graph.space().size();
+    long stride =
+        AdjacencyLists.linkBytes(settings.places(), size)
+            + InlineQuantizedVectors.bytes(graph.rows(), size, true);
+    return isUseful ? stride * graph.rows().count() : 0;
+  }
+
+  /** Returns the graph that searches the copy, or {@code null} while there is none. */
+  public @Nullable GraphIndex index() {
+    return index;
+  }
+
+  /** Returns the mapping of the copy, which is empty while there is none. */
+  public MemorySegment memory() {
+    var built = index;
+    return built == null ? MemorySegment.NULL : built.file().whole();
+  }
+
+  /**
+   * Writes the copy beside the graph's file.
+   *
+   * @throws java.util.concurrent.CancellationException if the workers are cancelled
+   */
+  public void build(Disk disk, GraphBuildParallelLoop workers) {
+    var graph = content.graph();
+    Path source = content.file().path();
+    var path = source.resolveSibling(source.getFileName() + ".inline");
+    try (var file = AppendFile.create(disk, path, GraphFile.CHUNK);
+        var workspace = GraphBuildMemoryAllocator.beside(disk, path)) {
+      disk.delete(path);
+      var sections = new GraphFileSectionEncoder(graph, settings, workers, workspace);
+      sections.writeLinks(part -> file.append(part.asByteBuffer()));
+      file.seal();
+      var links =
+          new AdjacencyLists(
+              file.whole(), settings.places(), graph.space().size(), sections.ownBytes());
+      var coded =
+          new Graph(
+              graph.rows(), links, graph.entries(), graph.space(), graph.copies(), graph.codes());
+      index =
+          new GraphIndex(
+              new GraphFile.Content(
+                  file, settings, content.linked(), coded, content.table(), null, false));
+    }
+  }
+
+  public void drop() {
+    index = null;
+  }
+}

@@ -1,0 +1,306 @@
+package io.sampo.storage.search;
+
+import static io.sampo.storage.quantization.BinaryQuantizedBlockEncoder.BLOCK;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.index.graph.ColdGraph;
+import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.GraphSearchFilter;
+import io.sampo.storage.memory.MappedFilePrefetcher;
+import io.sampo.storage.model.ProfileDetail;
+import io.sampo.storage.search.ColdCandidates.Candidate;
+import io.sampo.storage.segment.DenseFieldStorage;
+import io.sampo.storage.segment.SearchCostModel;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the candidates of one segment of a {@link ColdSearch} by their codes: on the graph if its
+ * links are cached and that is cheaper, and otherwise by a scan. Its tasks may run in parallel.
+ */
+final class ColdSegment {
+  private static final int ROWS_PER_TASK = 2048 * BLOCK;
+
+  /** Widens the beam of a graph search by the error of its codes. */
+  private static final double FINE_EF_FACTOR = 4.0 / 3;
+
+  private static final double COARSE_EF_FACTOR = 2;
+
+  /** The rows that a graph search scores for each one in its beam. */
+  private static final int VISITS_PER_EF = 12;
+
+  /** A graph search from disk reads about this much for each row in its beam. */
+  private static final long DISK_BYTES_PER_EF = (VISITS_PER_EF + 1) * 4096L;
+
+  /** A scan tests the 4-bit code of a row whose 1-bit estimate is this many errors too low. */
+  private static final float PRUNING_ERRORS = 1.5f;
+
+  /** Testing more than this share of the payloads one by one costs as much as reading them all. */
+  private static final double MAX_TESTED_SHARE = 0.01;
+
+  private static final int MAX_TESTS = 1 << 15;
+
+  /** A sample in which all rows match does not show that all do. */
+  private static final double MAX_PASS_RATE = 0.9;
+
+  private final NearestQuery query;
+  private final SegmentView view;
+  private final int index;
+  private final int slot;
+  private final FilterPlan filter;
+  private final GraphIndex graph;
+  private final ColdGraph.Cached cached;
+  private final HnswSearchBeamWidth beam;
+  private final ColdGraph.@Nullable Guide guide;
+
+  /** The share of the candidates that is expected to pass the test of their payloads. */
+  private volatile double passRate = 1;
+
+  private volatile boolean isScanned;
+
+  /**
+   * Plans the search of a segment.
+   *
+   * @param index its position in the searched list, recorded in hits
+   * @param beam the beam of an ordinary search of its graph
+   */
+  ColdSegment(
+      NearestQuery query,
+      SegmentView view,
+      int index,
+      FilterPlan filter,
+      GraphIndex graph,
+      ColdGraph.Cached cached,
+      HnswSearchBeamWidth beam) {
+    this.query = query;
+    this.view = view;
+    this.index = index;
+    this.filter = filter;
+    this.graph = graph;
+    this.cached = cached;
+    this.beam = beam;
+    slot = view.slot(query.field());
+    if (!filter.exact()) {
+      double rate = (double) filter.estimate().expected() / Math.max(1, filter.estimate().max());
+      double tests = beam.ef() / rate;
+      passRate =
+          tests <= Math.min(MAX_TESTS, MAX_TESTED_SHARE * view.bound())
+              ? Math.min(rate, MAX_PASS_RATE)
+              : 1;
+    }
+    guide = chooseGuide();
+  }
+
+  private ColdGraph.@Nullable Guide chooseGuide() {
+    if (graph.settings().group() != 0 || (!filter.exact() && !defersTests())) {
+      return null;
+    }
+    var inMemory = cached.guide();
+    var chosen = inMemory == null ? graph.cold().diskGuide() : inMemory;
+    int width = width(chosen, beam);
+    if (width > HnswSearchBeamWidth.MAX_EF) {
+      return null;
+    }
+    if (inMemory != null) {
+      return walkNanos(chosen) < scanNanos() ? chosen : null;
+    }
+    var table = graph.table().memory();
+    long scanBytes = Math.min(table.byteSize(), filter.estimate().max() * 4096);
+    return view.segment().cache().drops(table) && width * DISK_BYTES_PER_EF < scanBytes
+        ? chosen
+        : null;
+  }
+
+  private int ef(ColdGraph.Guide codes, HnswSearchBeamWidth width) {
+    double factor = graph.cold().isCoarse(codes) ? COARSE_EF_FACTOR : FINE_EF_FACTOR;
+    return (int) Math.min(factor * width.ef() / passRate, graph.linked());
+  }
+
+  /**
+   * Returns the expected size of the beam, including the rows that an index or deletion rejects.
+   */
+  private int width(ColdGraph.Guide codes, HnswSearchBeamWidth width) {
+    return HnswSearchBeamWidth.among(ef(codes, width), accepted(), graph.linked());
+  }
+
+  private double accepted() {
+    return Math.min(1, matchShare() / passRate);
+  }
+
+  /** Returns the share of the rows that are expected to be live and to match. */
+  double matchShare() {
+    return FilterMatchingRows.estimate(view, filter) / view.bound();
+  }
+
+  private long walkNanos(ColdGraph.Guide codes) {
+    int width = width(codes, beam);
+    return codes == ColdGraph.Guide.ONE_BIT
+        ? 2 * SearchCostModel.codes((long) VISITS_PER_EF * width, scoringBytes())
+        : graph.costNanos(width);
+  }
+
+  private long scanNanos() {
+    long blocks = Math.min(view.bound() / BLOCK, filter.estimate().max());
+    return SearchCostModel.codes(blocks, scoringBytes());
+  }
+
+  private long scoringBytes() {
+    return vectors().rows().scoringCostBytes();
+  }
+
+  long costNanos() {
+    return guide == null ? scanNanos() : walkNanos(guide);
+  }
+
+  int tasks() {
+    return guide == null ? Math.ceilDiv(view.bound(), ROWS_PER_TASK) : 1;
+  }
+
+  void search(int task, ColdCandidates candidates, UsageCounter tally) {
+    if (guide == null) {
+      int from = task * ROWS_PER_TASK;
+      scan(from, (int) Math.min(view.bound(), (long) from + ROWS_PER_TASK), candidates, tally);
+    } else {
+      walk(guide, beam, candidates, tally);
+    }
+  }
+
+  /** Returns true if it has more than its share of the hits, and so needs the full beam. */
+  boolean isTooNarrow(TopHits best) {
+    return guide != null && !isScanned && beam.isTooNarrow(best.countOf(index), best.size());
+  }
+
+  void widen(ColdCandidates candidates, UsageCounter tally) {
+    walk(Objects.requireNonNull(guide), beam.widest(), candidates, tally);
+  }
+
+  /** Scans all rows, and tests their payloads in the order of the file. */
+  void scanAndTest(ColdCandidates candidates, UsageCounter tally) {
+    passRate = 1;
+    scan(0, view.bound(), candidates, tally);
+  }
+
+  private void walk(
+      ColdGraph.Guide codes,
+      HnswSearchBeamWidth width,
+      ColdCandidates candidates,
+      UsageCounter tally) {
+    query.deadline().check();
+    int ef = ef(codes, width);
+    boolean isWhole = view.live() == view.bound() && !hasIndexedCondition();
+    double scanCost = (double) scanNanos() / Math.max(1, walkNanos(codes)) / accepted();
+    var scope =
+        new GraphSearchFilter(
+            isWhole ? null : acceptance(new FilterMatchingRows(view, filter, tally)),
+            null,
+            false,
+            HnswSearchBeamWidth.maxWidening(ef, accepted(), scanCost));
+    int limit = defersTests() ? ef : Math.min(query.search().limit(), ef);
+    ColdGraph.Estimates estimates =
+        (row, estimate, error) -> candidates.offer(new Candidate(this, row, estimate, error));
+    if (graph.cold().search(codes, query.dense(), ef, scope, limit, estimates)) {
+      candidates.markPartial();
+    } else {
+      scan(0, view.bound(), candidates, tally);
+    }
+  }
+
+  private boolean hasIndexedCondition() {
+    return !filter.matchesAll() && filter.candidates() != null;
+  }
+
+  private IntPredicate acceptance(FilterMatchingRows matching) {
+    var indexed = matching.candidates();
+    return defersTests()
+        ? row -> (indexed == null || indexed.contains(row)) && view.isAlive(row)
+        : matching::matches;
+  }
+
+  private void scan(int from, int to, ColdCandidates candidates, UsageCounter tally) {
+    isScanned = true;
+    var table = graph.table();
+    var fourBits = cached.hasFourBits() ? graph.fourBitCodes() : null;
+    var finer = fourBits == null ? null : new LazyQuantizedQuery(fourBits, query.dense());
+    float errors = finer == null ? 1 : PRUNING_ERRORS;
+    var estimator =
+        new BlockEstimator(
+            new CodedSegment(query, view, index, slot, vectors().rows(), filter, table, 0, errors));
+    var matching = new FilterMatchingRows(view, filter, tally);
+    var accepted = acceptance(matching);
+    boolean allHaveVector = vectors().allHave(view.bound());
+    long blockBytes = table.offset(BLOCK);
+    var bounds = new float[BLOCK];
+    for (int next = matching.nextCandidate(from); next < to; ) {
+      int start = next - next % BLOCK;
+      if (!cached.hasTable()) {
+        long offset = table.memory().address() - graph.file().whole().address();
+        MappedFilePrefetcher.readAhead(
+            graph.file().whole(), offset + table.offset(start), blockBytes);
+      }
+      var _ = estimator.estimate(start, Float.POSITIVE_INFINITY);
+      int end = estimator.bound(bounds, 0) < candidates.floor() ? 0 : Math.min(BLOCK, to - start);
+      for (int place = 0; place < end; place++) {
+        int row = start + place;
+        if (!(bounds[place] < candidates.floor())
+            && accepted.test(row)
+            && (allHaveVector || view.segment().rows().hasVector(row, slot))) {
+          float estimate = estimator.estimateAt(place);
+          candidates.offer(
+              finer == null
+                  ? new Candidate(this, row, estimate, bounds[place] - estimate)
+                  : new Candidate(
+                      this, row, finer.get().score(row), finer.get().standardError(row)));
+        }
+      }
+      next = matching.nextCandidate(start + BLOCK);
+    }
+  }
+
+  /** Returns true if the candidates have yet to pass the test of their payloads. */
+  boolean defersTests() {
+    return passRate < 1;
+  }
+
+  double passRate() {
+    return passRate;
+  }
+
+  int index() {
+    return index;
+  }
+
+  SegmentView view() {
+    return view;
+  }
+
+  FilterPlan filter() {
+    return filter;
+  }
+
+  GraphIndex graph() {
+    return graph;
+  }
+
+  HnswSearchBeamWidth beam() {
+    return beam;
+  }
+
+  DenseFieldStorage vectors() {
+    return (DenseFieldStorage) view.segment().vectors(slot);
+  }
+
+  void describe(SegmentReport report, int reads) {
+    var method = guide == ColdGraph.Guide.ONE_BIT ? "binary_graph" : "graph";
+    var step = report.add(guide == null ? "binary_scan" : method, index, filter);
+    step.put(ProfileDetail.COLD, true).set(ProfileDetail.RESCORED_ROWS, reads);
+    if (guide != null) {
+      step.set(ProfileDetail.HNSW_EF, beam.ef());
+      if (isScanned) {
+        step.put(ProfileDetail.FALLBACK, true);
+      }
+    }
+  }
+}

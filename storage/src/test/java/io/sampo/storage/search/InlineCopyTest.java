@@ -1,0 +1,108 @@
+package io.sampo.storage.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.storage.index.graph.InlineCopy;
+import io.sampo.storage.memory.CacheLevel;
+import io.sampo.storage.model.SearchParams;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.VectorParams;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the copies that busy graphs get while memory is plentiful. */
+@Tag("long")
+class InlineCopyTest {
+  private static final int POINTS = 25_000;
+  private static final long PLENTY = 1L << 32;
+  private static final SearchParams PARAMS = new SearchParams(32L, false, false, null, null, null);
+
+  @TempDir(factory = TempDirFactory.Standard.class)
+  Path folder;
+
+  private RecallHarness indexed(
+      VectorDistribution data, Distance metric, @Nullable Boolean inlineStorage) {
+    var hnsw = new HnswConfig(null, null, null, null, null, null, inlineStorage, null);
+    var params = new VectorParams(128, metric, hnsw, null, null, null, null, false);
+    var rig = new RecallHarness(folder, data, params, POINTS);
+    rig.fill();
+    rig.index(null);
+    return rig;
+  }
+
+  private static InlineCopy copy(RecallHarness rig) {
+    return Objects.requireNonNull(rig.segment().segment().vectors(0).graph()).inlineCopy();
+  }
+
+  private static void searchOften(RecallHarness rig) {
+    for (int i = 0; i < 100; i++) {
+      var _ = rig.recall(PARAMS, 1);
+    }
+    rig.engine().limitPageCache(PLENTY);
+  }
+
+  private List<Path> files() throws IOException {
+    try (var files = Files.walk(folder)) {
+      return files.sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ORDINARY, COSINE",
+    "SHIFTED, EUCLID",
+    "CLUSTERED, EUCLID",
+    "SKEWED, EUCLID",
+    "DUPLICATES, COSINE",
+    "UNEQUAL_LENGTHS, DOT"
+  })
+  void aCopyFindsAsMuchAsItsGraph(VectorDistribution data, Distance metric) {
+    try (var rig = indexed(data, metric, null)) {
+      double compact = rig.recall(PARAMS, 1);
+
+      searchOften(rig);
+
+      assertThat(copy(rig).index()).isNotNull();
+      assertThat(rig.recall(PARAMS, 1)).isGreaterThan(compact - 0.02);
+    }
+  }
+
+  @Test
+  void onlyABusyGraphWithRoomHasACopyAndNoFileShowsIt() throws IOException {
+    try (var rig = indexed(VectorDistribution.ORDINARY, Distance.COSINE, null)) {
+      rig.engine().flush();
+      var files = files();
+      var _ = rig.recall(PARAMS, 1);
+      rig.engine().limitPageCache(PLENTY);
+      assertThat(copy(rig).index()).isNull();
+
+      searchOften(rig);
+      assertThat(copy(rig).memory().byteSize()).isPositive().isEqualTo(copy(rig).bytes());
+      assertThat(files()).isEqualTo(files);
+
+      rig.engine().limitPageCache(CacheLevel.ALL);
+      assertThat(copy(rig).index()).isNull();
+      assertThat(rig.recall(PARAMS, 1)).isGreaterThan(0.9);
+    }
+  }
+
+  @Test
+  void inlineStorageFalseRulesItOut() {
+    try (var rig = indexed(VectorDistribution.ORDINARY, Distance.COSINE, false)) {
+      searchOften(rig);
+
+      assertThat(copy(rig).index()).isNull();
+    }
+  }
+}
