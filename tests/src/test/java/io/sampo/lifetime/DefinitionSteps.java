@@ -38,7 +38,7 @@ final class DefinitionSteps {
 
   private static Model drawModel(Dice dice, Traits traits) {
     var model = new Model(traits);
-    var first = Shape.drawDense(dice);
+    var first = traits.drawDense(dice);
     model.vectors.put(
         dice.oneIn(6) ? "" : "text",
         traits.defers() ? new Shape(Shape.Kind.DENSE, 32, first.distance(), "float32") : first);
@@ -46,10 +46,10 @@ final class DefinitionSteps {
       model.vectors.put("words", Shape.SPARSE);
     }
     if (dice.oneIn(2)) {
-      model.vectors.put("image", Shape.drawDense(dice));
+      model.vectors.put("image", traits.drawDense(dice));
     }
     model.settings.put(Setting.REPLICAS, Json.of(dice.between(1, traits.peers())));
-    if (dice.oneIn(3) || traits.defers()) {
+    if (dice.oneIn(3) || traits.defers() || traits.cold()) {
       model.settings.put("optimizers_config/indexing_threshold", Json.of(1));
     }
     if (traits.defers()) {
@@ -140,7 +140,7 @@ final class DefinitionSteps {
   /** Adds a vector under a free name, which an earlier one of another shape may have had. */
   static void addVector(Life life, Dice dice) {
     var free = VECTOR_NAMES.stream().filter(name -> !life.model.vectors.containsKey(name)).toList();
-    var dense = Shape.drawDense(dice);
+    var dense = life.traits.drawDense(dice);
     var shape = dice.oneIn(3) ? Shape.SPARSE : dense;
     for (var name : dice.some(free, 1)) {
       life.define(dice, creation(life, name, shape), model -> model.vectors.put(name, shape));

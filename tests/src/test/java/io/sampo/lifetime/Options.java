@@ -18,6 +18,7 @@ import java.util.stream.LongStream;
  * @param parallel the number of seeds that run side by side
  * @param shrinkRounds the most rounds that shrinking may take for one failure
  * @param siteSteps what happens if there are two sites
+ * @param cold whether the peers have no page cache, and vectors are long enough for cold searches
  */
 record Options(
     int seeds,
@@ -30,10 +31,11 @@ record Options(
     boolean standalone,
     Set<Step> without,
     int sites,
-    List<SiteStep> siteSteps) {
+    List<SiteStep> siteSteps,
+    boolean cold) {
   static final String USAGE =
       "dev lifetime [--seeds N] [--from S] [--steps N] [--peers 1|3] [--sites 1|2]"
-          + " [--parallel N] [--shrink ROUNDS] [--without kills,cluster,STEP...]";
+          + " [--parallel N] [--shrink ROUNDS] [--without kills,cluster,cache,STEP...]";
 
   static Options parse(String... arguments) {
     var given = new HashMap<String, String>();
@@ -51,6 +53,7 @@ record Options(
     int sites = number(given, "--sites", 1, 1);
     var siteSteps = new ArrayList<>(List.of(SiteStep.values()));
     siteSteps.removeIf(step -> names.remove(step.name()));
+    boolean cold = names.remove("CACHE");
     var options =
         new Options(
             number(given, "--seeds", 100, 1),
@@ -63,10 +66,11 @@ record Options(
             names.remove("CLUSTER"),
             names.stream().map(Step::valueOf).collect(Collectors.toSet()),
             sites,
-            siteSteps);
-    if (sites > 2 || (sites == 2 && (peers > 1 || options.standalone()))) {
+            siteSteps,
+            cold);
+    if (sites > 2 || (sites == 2 && (peers > 1 || options.standalone() || cold))) {
       throw new IllegalArgumentException(
-          "there are one or two sites, and two start with one peer each");
+          "there are one or two sites, and two start with one ordinary peer each");
     }
     if (options.standalone() && peers > 1) {
       throw new IllegalArgumentException("several peers need a cluster");
@@ -99,6 +103,9 @@ record Options(
     }
     if (standalone) {
       omitted.add("cluster");
+    }
+    if (cold) {
+      omitted.add("cache");
     }
     return "./dev lifetime --from %d --seeds 1 --steps %d --peers %d".formatted(seed, steps, peers)
         + (omitted.isEmpty() ? "" : " --without " + String.join(",", omitted));

@@ -79,7 +79,7 @@ final class Probes {
         Scores.of(shape, query, value.stored()).ifPresent(score -> expected.put(place, score));
       }
     }
-    boolean exact = dice.oneIn(2) || !shape.isSparse();
+    boolean exact = dice.oneIn(2) || !(shape.isSparse() || life.traits.cold());
     var hits =
         Json.elements(
             read(

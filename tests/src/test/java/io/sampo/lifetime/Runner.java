@@ -19,6 +19,9 @@ final class Runner implements AutoCloseable {
 
   Runner(Path folder, Options options) {
     servers = new Servers(folder, options.peers(), options.standalone());
+    if (options.cold()) {
+      servers.set("storage.page_cache_mb", "0");
+    }
     parallel = options.parallel();
     outages = new Outages(servers, Math.max(1, parallel * 3 / 4), options.from());
   }

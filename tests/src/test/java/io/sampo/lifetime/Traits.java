@@ -7,11 +7,29 @@ package io.sampo.lifetime;
  * @param repeatsIds whether two shard keys have points with the same ids
  * @param defers whether it starts with {@code prevent_unoptimized}, and has enough points for that
  *     to hide some
+ * @param cold whether its searches are to take the path for data beyond memory
  */
-record Traits(int peers, boolean standalone, boolean keyed, boolean repeatsIds, boolean defers) {
+record Traits(
+    int peers,
+    boolean standalone,
+    boolean keyed,
+    boolean repeatsIds,
+    boolean defers,
+    boolean cold) {
+  /** The least dimension with which a search can do without its graph. */
+  private static final int COLD_DIMENSION = 64;
+
   static Traits draw(Dice dice, Options options) {
     boolean keyed = dice.below(5) < 2 && !options.standalone();
-    return new Traits(options.peers(), options.standalone(), keyed, dice.oneIn(2), dice.oneIn(5));
+    return new Traits(
+        options.peers(), options.standalone(), keyed, dice.oneIn(2), dice.oneIn(5), options.cold());
+  }
+
+  Shape drawDense(Dice dice) {
+    var shape = Shape.drawDense(dice);
+    return cold
+        ? new Shape(shape.kind(), COLD_DIMENSION, shape.distance(), shape.datatype())
+        : shape;
   }
 
   int idsPerKey() {
