@@ -25,7 +25,7 @@ final class ColdSegment {
   private static final int ROWS_PER_TASK = 2048 * BLOCK;
 
   /** Widens the beam of a graph search by the error of its codes. */
-  private static final double FINE_EF_FACTOR = 4.0 / 3;
+  private static final double FINE_EF_FACTOR = 1.5;
 
   private static final double COARSE_EF_FACTOR = 2;
 
@@ -39,7 +39,9 @@ final class ColdSegment {
   private static final float PRUNING_ERRORS = 1.5f;
 
   /** Testing more than this share of the payloads one by one costs as much as reading them all. */
-  private static final double MAX_TESTED_SHARE = 0.01;
+  private static final double MAX_TESTED_SHARE = 0.02;
+
+  private static final int MAX_SINGLE_ROWS = 2;
 
   private static final int MAX_TESTS = 1 << 15;
 
@@ -220,6 +222,7 @@ final class ColdSegment {
   }
 
   private void scan(int from, int to, ColdCandidates candidates, UsageCounter tally) {
+    query.deadline().check();
     isScanned = true;
     var table = graph.table();
     var fourBits = cached.hasFourBits() ? graph.fourBitCodes() : null;
@@ -230,33 +233,44 @@ final class ColdSegment {
             new CodedSegment(query, view, index, slot, vectors().rows(), filter, table, 0, errors));
     var matching = new FilterMatchingRows(view, filter, tally);
     var accepted = acceptance(matching);
-    boolean allHaveVector = vectors().allHave(view.bound());
-    long blockBytes = table.offset(BLOCK);
     var bounds = new float[BLOCK];
-    for (int next = matching.nextCandidate(from); next < to; ) {
-      int start = next - next % BLOCK;
-      if (!cached.hasTable()) {
-        long offset = table.memory().address() - graph.file().whole().address();
-        MappedFilePrefetcher.readAhead(
-            graph.file().whole(), offset + table.offset(start), blockBytes);
+    var masks = FilterMatchingRows.masks(matching.candidates(), from, to);
+    for (int block = 0; block < masks.length; block++) {
+      int start = from + block * BLOCK;
+      int open = masks[block];
+      // For a row or two, their 4-bit codes are less to read than the block.
+      boolean isEstimated =
+          open != 0 && (finer == null || Integer.bitCount(open) > MAX_SINGLE_ROWS);
+      if (isEstimated) {
+        readAhead(start);
+        var _ = estimator.estimate(start, Float.POSITIVE_INFINITY);
+        open = estimator.bound(bounds, 0) < candidates.floor() ? 0 : open;
       }
-      var _ = estimator.estimate(start, Float.POSITIVE_INFINITY);
-      int end = estimator.bound(bounds, 0) < candidates.floor() ? 0 : Math.min(BLOCK, to - start);
-      for (int place = 0; place < end; place++) {
-        int row = start + place;
-        if (!(bounds[place] < candidates.floor())
-            && accepted.test(row)
-            && (allHaveVector || view.segment().rows().hasVector(row, slot))) {
-          float estimate = estimator.estimateAt(place);
-          candidates.offer(
-              finer == null
-                  ? new Candidate(this, row, estimate, bounds[place] - estimate)
-                  : new Candidate(
-                      this, row, finer.get().score(row), finer.get().standardError(row)));
+      for (; open != 0; open &= open - 1) {
+        int place = Integer.numberOfTrailingZeros(open);
+        if (!isEstimated || !(bounds[place] < candidates.floor())) {
+          int row = start + place;
+          float estimate = finer == null ? estimator.estimateAt(place) : finer.get().score(row);
+          float error = finer == null ? bounds[place] - estimate : finer.get().standardError(row);
+          if (!(estimate + error < candidates.floor()) && accepted.test(row) && hasVector(row)) {
+            candidates.offer(new Candidate(this, row, estimate, error));
+          }
         }
       }
-      next = matching.nextCandidate(start + BLOCK);
     }
+  }
+
+  private void readAhead(int firstRow) {
+    if (!cached.hasTable()) {
+      var file = graph.file().whole();
+      var table = graph.table();
+      long offset = table.memory().address() - file.address() + table.offset(firstRow);
+      MappedFilePrefetcher.readAhead(file, offset, table.offset(BLOCK));
+    }
+  }
+
+  private boolean hasVector(int row) {
+    return vectors().allHave(view.bound()) || view.segment().rows().hasVector(row, slot);
   }
 
   /** Returns true if the candidates have yet to pass the test of their payloads. */

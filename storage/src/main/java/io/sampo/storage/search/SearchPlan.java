@@ -39,6 +39,9 @@ public final class SearchPlan {
   /** Minimum number of rows for which binary quantization pays off. */
   private static final int MIN_ROWS_FOR_CODES = 500;
 
+  /** The oversampling that the usual beam of a cold search stands for. */
+  private static final long OVERSAMPLING_PER_BEAM = 3;
+
   /** Minimum ratio of ef to the limit if some rows are deleted or filtered out. */
   private static final double FILTERED_EF_PER_HIT = 1.5;
 
@@ -293,7 +296,12 @@ public final class SearchPlan {
             ? HnswSearchBeamWidth.defaultEf(graph.settings().ef(), graph.linked(), limit)
             : given;
     int least = Math.max(limit, ColdRescorer.MIN_JUDGED_HITS);
-    var beam = HnswSearchBeamWidth.of(ef, least + least / 2, share).atMost(graph.linked());
+    // Oversampling asks for a higher recall, which a wider beam gives without any reads.
+    long oversampled = QuantizationPolicy.oversampled(least, query.search().params());
+    long wide =
+        Math.max(
+            ef, Math.min(ef, Integer.MAX_VALUE) * oversampled / (OVERSAMPLING_PER_BEAM * least));
+    var beam = HnswSearchBeamWidth.of(wide, least + least / 2, share).atMost(graph.linked());
     return new ColdSegment(query, view, segment, filter, graph, cached, beam);
   }
 
