@@ -89,6 +89,7 @@ def make_parser() -> argparse.ArgumentParser:
     add_rival = partial(add, action="append", dest="rivals")
     add_rival("--rival", type=rival, metavar="NAME=EXECUTABLE", help="a server to compare with")
     add_rival("--baseline", type=baseline, metavar="LAUNCHER", help="a rival named 'baseline'")
+    add("--launcher", type=executable, default=HOME / "bin/sampo", help="replaces this build")
     add("--name", default="this build", help="the name of this build in tables and plots")
     add("--json", type=Path, metavar="FILE", help="adds the results, for ./dev bench report")
     add("--only", type=kind_words, metavar="WORD,...", help="selects kinds of request by name")
@@ -107,7 +108,7 @@ def make_parser() -> argparse.ArgumentParser:
 def main() -> None:
     parser = make_parser()
     arguments = parser.parse_args()
-    executables = dict([(arguments.name, HOME / "bin/sampo"), *arguments.rivals])
+    executables = dict([(arguments.name, arguments.launcher), *arguments.rivals])
     if len(executables) <= len(arguments.rivals):
         parser.error("two servers have the same name")
     defaults = asdict(Options())
