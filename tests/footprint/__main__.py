@@ -6,21 +6,24 @@ import math
 import os
 import signal
 import sys
-from collections.abc import Callable
-from dataclasses import asdict
+import tempfile
+from dataclasses import asdict, replace
 from functools import partial
+from importlib.util import find_spec
 from pathlib import Path
 
 from node import HOME
 
 from . import results
-from .catalog import select
+from .catalog import KINDS, select
 from .data import Dataset
+from .filters import FILTERS
+from .libraries import LIBRARIES, library_curve
+from .limits import LIMITS
 from .rest import Json
-from .runner import measure
-from .scenario import PARTS, Options, Steps
+from .runner import Column, measure
+from .scenario import PARTS, Options, Scenario
 from .scenarios import SCENARIOS
-from .server import Server
 from .tables import markdown
 
 
@@ -41,11 +44,28 @@ def baseline(text: str) -> tuple[str, Path]:
     return "baseline", executable(text)
 
 
+def library(text: str) -> str:
+    if text not in LIBRARIES:
+        raise argparse.ArgumentTypeError(f"the libraries are {', '.join(LIBRARIES)}")
+    module, package, _ = LIBRARIES[text]
+    if not find_spec(module):
+        raise argparse.ArgumentTypeError(f"{text} needs `pip install {package}`")
+    return text
+
+
+def storage(text: str) -> str:
+    if not os.path.isdir(os.path.join(text, "collections")):
+        raise argparse.ArgumentTypeError(f"{text} is not a server's storage directory")
+    return text
+
+
 def kind_words(text: str) -> tuple[str, ...]:
     words = tuple(word.strip() for word in text.split(","))
     for word in words:
-        if not word or not select((word,)):
-            raise argparse.ArgumentTypeError(f"no kind of request has '{word}' in its name")
+        if not word or not select((word,), [*KINDS, *FILTERS]):
+            raise argparse.ArgumentTypeError(
+                f"no kind of request or filter has '{word}' in its name"
+            )
     return words
 
 
@@ -82,22 +102,29 @@ def tenant_count(text: str) -> int:
 
 def make_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="./dev bench footprint", description=__doc__)
-    parser.set_defaults(rivals=[], **asdict(Options()))
+    parser.set_defaults(rivals=[], libraries=[], **asdict(Options()))
     add = parser.add_argument
     add("scenarios", nargs="+", choices=SCENARIOS)
     add("--data", type=Path, required=True, metavar="DIR")
     add_rival = partial(add, action="append", dest="rivals")
     add_rival("--rival", type=rival, metavar="NAME=EXECUTABLE", help="a server to compare with")
     add_rival("--baseline", type=baseline, metavar="LAUNCHER", help="a rival named 'baseline'")
+    add_library = partial(add, action="append", dest="libraries", metavar="|".join(LIBRARIES))
+    add_library("--library", type=library, help="a library to compare with in `curve`")
     add("--launcher", type=executable, default=HOME / "bin/sampo", help="replaces this build")
     add("--name", default="this build", help="the name of this build in tables and plots")
     add("--json", type=Path, metavar="FILE", help="adds the results, for ./dev bench report")
-    add("--only", type=kind_words, metavar="WORD,...", help="selects kinds of request by name")
+    add("--only", type=kind_words, metavar="WORD,...", help="selects kinds or filters by name")
     add("--skip", type=parts, metavar="PART,...", help=f"any of {', '.join(PARTS)}")
     add("--settings", type=json_object, metavar="JSON", help="more settings of the collection")
     add("--tenants", type=tenant_count, metavar="N", help="the number of collections or keys")
     add("--points", type=positive_count, metavar="N", help="the number of random points")
     add("--peers", type=positive_count, metavar="N", help="for `fork` and each site of `standby`")
+    add_source = partial(parser.add_mutually_exclusive_group().add_argument, metavar="DIR")
+    add_source("--keep", help="keeps what each server has loaded, for later runs")
+    add_source("--storage", type=storage, help="a loaded storage directory for all servers")
+    add("--cache-share", type=positive, metavar="SHARE", help="of the files, for `scarce`")
+    add("--limit-by", choices=LIMITS, help="how `scarce` limits the page cache")
     add("--time-scale", type=positive, metavar="FACTOR", help="scales rests, phases and repeats")
     add(
         "--time-limit", type=positive, default=60, metavar="MINUTES", help="per server and scenario"
@@ -109,8 +136,15 @@ def main() -> None:
     parser = make_parser()
     arguments = parser.parse_args()
     executables = dict([(arguments.name, arguments.launcher), *arguments.rivals])
-    if len(executables) <= len(arguments.rivals):
+    if len(executables) <= len(arguments.rivals) or executables.keys() & arguments.libraries:
         parser.error("two servers have the same name")
+    if arguments.libraries and "curve" not in arguments.scenarios:
+        parser.error("--library needs the scenario `curve`")
+    for name, names in (("kinds", KINDS), ("growth", KINDS), ("filters", FILTERS)):
+        if name in arguments.scenarios and not select(arguments.only, names):
+            parser.error(f"--only selects nothing of `{name}`")
+    if arguments.storage and arguments.settings:
+        parser.error("--settings cannot change the collection of --storage")
     defaults = asdict(Options())
     chosen = {k: v for k, v in vars(arguments).items() if k in defaults and v != defaults[k]}
     runs: list[results.Run] = []
@@ -123,22 +157,32 @@ def main() -> None:
         data, options = Dataset.read(arguments.data), Options(**chosen)
         if arguments.json and arguments.json.exists():
             runs += results.read(arguments.json)
+        if options.keep:
+            os.makedirs(options.keep, exist_ok=True)
         save()
     except (OSError, ValueError) as error:
         parser.error(str(error))
 
-    def bind(name: str) -> Callable[[Server], Steps]:
-        return lambda server: SCENARIOS[name](server, data, options)
+    def columns(name: str, options: Options) -> dict[str, Column]:
+        def bind(scenario: Scenario, executable: Path) -> Column:
+            return Column(executable, lambda server: scenario(server, data, options))
+
+        found = {each: bind(SCENARIOS[name], path) for each, path in executables.items()}
+        for each in arguments.libraries if name == "curve" else ():
+            found[each] = bind(library_curve, Path(sys.executable))
+        return found
 
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # Stops the servers too.
     failed = False
-    for name in arguments.scenarios:
-        points, dimensions = data.vectors.shape
-        run = results.Run(name, f"{points:,} points of {dimensions:,} dimensions", chosen)
-        runs.append(run)
-        measure(run, bind(name), executables, 60 * arguments.time_limit, save)
-        print(markdown(run), flush=True)
-        failed |= any(server.errors for server in run.servers.values())
+    with tempfile.TemporaryDirectory(prefix="footprint") as loads:
+        options = replace(options, keep=options.keep or loads)
+        for name in arguments.scenarios:
+            points, dimensions = data.vectors.shape
+            run = results.Run(name, f"{points:,} points of {dimensions:,} dimensions", chosen)
+            runs.append(run)
+            measure(run, columns(name, options), 60 * arguments.time_limit, save)
+            print(markdown(run), flush=True)
+            failed |= any(server.errors for server in run.servers.values())
     sys.exit(failed)
 
 

@@ -1,7 +1,7 @@
 """The 40 kinds of REST request. Each has numbered variants, which are the same for all servers."""
 
 import random
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Any
 
@@ -78,7 +78,7 @@ RECENCY = {"sum": ["$score", {"exp_decay": {"x": "at", "target": 1_707_000_000, 
 SCROLL = "/points/scroll"
 COUNT = "/points/count"
 
-# The reads whose recall is measured.
+# The reads whose recall is measured: all that may be approximate and are not random.
 SEARCHES = {
     "top 10": Kind(lambda v: v.search()),
     "top 100": Kind(lambda v: v.search(limit=100)),
@@ -100,18 +100,18 @@ SEARCHES = {
     "discover": Kind(
         lambda v: v.search(query={"discover": {"target": v.vector, "context": v.pairs()}})
     ),
-}
-
-READS = SEARCHES | {
     "context": Kind(lambda v: v.search(query={"context": v.pairs()})),
-    "exact": Kind(lambda v: v.search(params={"exact": True})),
     "sparse": Kind(lambda v: v.search(query=sparse(v.text), using="words")),
     "hybrid": Kind(lambda v: v.search(prefetch=v.prefetches(), query={"fusion": "rrf"})),
     "mmr": Kind(lambda v: v.search(query={"nearest": v.vector, "mmr": {"candidates_limit": 100}})),
     "formula": Kind(lambda v: v.search(prefetch=v.prefetches()[:1], query={"formula": RECENCY})),
-    "random sample": Kind(lambda v: v.search(query={"sample": "random"})),
     "groups": Kind(lambda v: v.search(group_by="doc", group_size=3), "/points/query/groups"),
     "batch of 16": Kind(lambda v: {"searches": v.batch()}, "/points/query/batch", variants=125),
+}
+
+READS = SEARCHES | {
+    "exact": Kind(lambda v: v.search(params={"exact": True})),
+    "random sample": Kind(lambda v: v.search(query={"sample": "random"})),
     "matrix of 100": Kind(lambda _: {"sample": 100, "limit": 5}, "/points/search/matrix/offsets"),
     "retrieve 1": Kind(lambda v: {"ids": [v.row()]}, "/points"),
     "retrieve 100": Kind(lambda v: {"ids": [v.row(k) for k in range(100)]}, "/points"),
@@ -154,6 +154,6 @@ WRITES = {
 KINDS = READS | WRITES
 
 
-def select(only: tuple[str, ...]) -> list[str]:
-    """Returns the kinds whose name contains one of the words, or all if there are no words."""
-    return [name for name in KINDS if not only or any(word in name for word in only)]
+def select(only: tuple[str, ...], names: Iterable[str] = KINDS) -> list[str]:
+    """Returns the names that contain one of the words, or all if there are no words."""
+    return [name for name in names if not only or any(word in name for word in only)]

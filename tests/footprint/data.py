@@ -2,6 +2,7 @@
 
 import gzip
 import json
+from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -16,6 +17,8 @@ Matrix = NDArray[Any]
 Payload = dict[str, Any]
 
 HITS = 10
+MAX_HITS = 100
+TIE = 1e-5  # Closer scores count as equal.
 QUERIES = 1_000
 BLOCK_ROWS = 50_000
 COPY_NOISE = 0.03  # In 384 dimensions, a copy has a cosine of 0.86 with its original.
@@ -38,20 +41,24 @@ class Dataset:
     queries: Matrix
     payloads: list[Payload] | None = None
     query_texts: list[str] | None = None
+    sources: Matrix | None = None  # The number of the document that each row is from.
 
     @classmethod
     def read(cls, folder: Path) -> "Dataset":
-        payloads = texts = None
+        payloads = texts = sources = None
         if (file := folder / "payloads.jsonl.gz").exists():
             with gzip.open(file, "rt") as lines:
                 payloads = [json.loads(line) for line in lines]
         if (file := folder / "queries.jsonl").exists():
             texts = [json.loads(line)["text"] for line in file.read_text().splitlines()]
+        if (file := folder / "sources.npy").exists():
+            sources = np.load(file)
         return cls(
             np.load(folder / "vectors.f16.npy", mmap_mode="r"),
             normalized(np.load(folder / "queries.f16.npy")[:QUERIES]),
             payloads,
             texts,
+            sources,
         )
 
     @classmethod
@@ -97,19 +104,24 @@ class Dataset:
         points = (api.PointStruct(payload=payload_to_grpc(p)) for p in self.payloads or [])
         return [point.SerializeToString() for point in points]
 
+    def scan(self, queries: Matrix) -> Iterator[tuple[int, Matrix]]:
+        """Yields the first row of each block of vectors, and each query's scores in that block."""
+        for first in range(0, len(self.vectors), BLOCK_ROWS):
+            yield first, queries @ normalized(self.vectors[first : first + BLOCK_ROWS]).T
+
     @cached_property
     def thresholds(self) -> Matrix:
-        """The score of each query's tenth nearest vector, by brute force."""
-        best = np.empty((len(self.queries), 0), np.float32)
-        for start in range(0, len(self.vectors), BLOCK_ROWS):
-            scores = self.queries @ normalized(self.vectors[start : start + BLOCK_ROWS]).T
-            best = np.partition(np.hstack([best, scores]), -HITS)[:, -HITS:]
-        return np.asarray(best.min(axis=1))
+        """The scores of each query's nearest vectors, by brute force, in ascending order."""
+        best = np.full((len(self.queries), MAX_HITS), -np.inf, np.float32)
+        for _, scores in self.scan(self.queries):
+            best = np.partition(np.hstack([best, scores]), -MAX_HITS)[:, -MAX_HITS:]
+        return np.sort(best)
 
-    def recall(self, results: list[list[int]]) -> float:
-        """Recall@10 of results for the first queries. A tie with the tenth hit counts as found."""
-        found = sum(
-            int((normalized(self.vectors[ids]) @ query >= threshold - 1e-5).sum())
-            for ids, query, threshold in zip(results, self.queries, self.thresholds, strict=False)
-        )
-        return found / (HITS * len(results))
+    def count_found(self, ids: list[int] | Matrix, query: Matrix, threshold: float) -> int:
+        """Counts the points that reach the score of the last exact hit, so a tie is found."""
+        return int((normalized(self.vectors[ids]) @ query >= threshold - TIE).sum())
+
+    def recall(self, results: list[list[int]], limit: int = HITS) -> float:
+        """The recall of results for the first queries."""
+        found = sum(map(self.count_found, results, self.queries, self.thresholds[:, -limit]))
+        return found / (limit * len(results))

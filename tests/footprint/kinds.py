@@ -2,11 +2,12 @@
 
 import json
 import time
+from collections.abc import Iterable, Iterator
 from contextlib import closing
 from functools import cache
 from statistics import median
 
-from .catalog import KINDS, READS, SEARCHES, WRITES, Variant, select
+from .catalog import KINDS, READS, SEARCHES, VARIANTS, WRITES, Variant, select
 from .corpus import Corpus
 from .data import Dataset
 from .phases import SETTLE_SECONDS
@@ -20,7 +21,7 @@ WARM_UP_ROUND_SECONDS = 0.5
 ROUNDS = 5
 ROUND_SECONDS = 0.24
 MIN_REQUESTS_PER_ROUND = 3
-RECALL_QUERIES = 30
+MIN_RECALL_QUERIES = 30
 GROWTH_FACTOR = 10
 LARGE = ", large"
 
@@ -33,30 +34,49 @@ class Requests:
         path = f"/collections/{corpus.name}{kind.path}"
         bodies = (kind.body(Variant(corpus, number)) for number in range(kind.variants))
         self.variants = [Request.of(kind.method, path, body) for body in bodies]
-        self._exact: list[list[Json]] = []
+        self._exact: list[dict[int, float]] = []  # Scores by id.
 
-    def recall(self, server: Server) -> float:
+    def recall(self, server: Server, count: int) -> float:
         """Compares with the exact results of the first server. A tie with the last one counts."""
-        requests = self.variants[:RECALL_QUERIES]
-        self._exact = self._exact or [hits(server, exactly(request)) for request in requests]
-        found = 0
-        for request, exact in zip(requests, self._exact, strict=True):
-            ids = {hit["id"] for hit in exact}
-            found += sum(
-                hit["id"] in ids or abs(hit["score"] - exact[-1]["score"]) < 1e-6
-                for hit in hits(server, request)[: len(exact)]
-            )
+        with server.connection() as connection:
+
+            def results(requests: Iterable[Request]) -> Iterator[list[Json]]:
+                for request in requests:
+                    response = connection.send(request, REQUEST_TIMEOUT_SECONDS)
+                    yield from hit_lists(json.loads(response)["result"])
+
+            requests = self.variants[:count]
+            self._exact = self._exact or [
+                {hit["id"]: hit["score"] for hit in hits}
+                for hits in results(map(exactly, requests))
+            ]
+            found = 0
+            for hits, exact in zip(results(requests), self._exact, strict=True):
+                last = min(exact.values(), default=0)
+                found += sum(
+                    hit["id"] in exact or abs(hit["score"] - last) < 1e-6
+                    for hit in hits[: len(exact)]
+                )
         expected = sum(map(len, self._exact))
         return found / expected if expected else 1.0
 
 
 def exactly(request: Request) -> Request:
-    changes = {"params": {"exact": True}, "with_payload": False, "with_vector": False}
-    return Request.of(request.method, request.path, json.loads(request.body) | changes)
+    body = json.loads(request.body)
+    for search in body.get("searches", [body]):
+        search |= {"with_payload": False, "with_vector": False}
+        for stage in (search, *search.get("prefetch", ())):
+            stage["params"] = {"exact": True}
+    return Request.of(request.method, request.path, body)
 
 
-def hits(server: Server, request: Request) -> list[Json]:
-    return list(json.loads(server.send(request, REQUEST_TIMEOUT_SECONDS))["result"]["points"])
+def hit_lists(result: Json | list[Json]) -> list[list[Json]]:
+    """Returns the hits of each search of a response. Those of all groups form one list."""
+    if isinstance(result, list):
+        return [each["points"] for each in result]
+    if "groups" in result:
+        return [[hit for group in result["groups"] for hit in group["hits"]]]
+    return [result["points"]]
 
 
 # All servers share these.
@@ -125,7 +145,9 @@ def measure(server: Server, group: list[list[Series]], options: Options) -> Step
             yield f"{small.name}: large / small", large.cpu_ms() / small.cpu_ms()
 
 
-def compare(server: Server, corpora: dict[str, Corpus], options: Options) -> Steps:
+def compare(
+    server: Server, corpora: dict[str, Corpus], options: Options, recall_queries: int
+) -> Steps:
     """`corpora` has each corpus under the suffix of its figures."""
     selected = {
         name: [Series(name, suffix, make_requests(each, name)) for suffix, each in corpora.items()]
@@ -137,18 +159,19 @@ def compare(server: Server, corpora: dict[str, Corpus], options: Options) -> Ste
     yield Turn(options.scaled(SETTLE_SECONDS))
     yield from measure(server, [selected[name] for name in READS if name in selected], options)
     if options.includes("recall"):
+        count = max(MIN_RECALL_QUERIES, options.repeats(recall_queries))
         for series in (series for name in SEARCHES for series in selected.get(name, [])):
             if not series.failed:
-                yield f"{series.name}: recall{series.suffix}", series.requests.recall(server)
+                yield f"{series.name}: recall{series.suffix}", series.requests.recall(server, count)
     yield Turn()
     yield from measure(server, [selected[name] for name in WRITES if name in selected], options)
 
 
 def kinds(server: Server, data: Dataset, options: Options) -> Steps:
-    yield from compare(server, {"": make_corpus(data, 1)}, options)
+    yield from compare(server, {"": make_corpus(data, 1)}, options, VARIANTS)
 
 
 def growth(server: Server, data: Dataset, options: Options) -> Steps:
     """One process holds both sizes, so that their ratio does not depend on its JIT compiler."""
     corpora = {"": make_corpus(data, 1), LARGE: make_corpus(data, GROWTH_FACTOR)}
-    yield from compare(server, corpora, options)
+    yield from compare(server, corpora, options, VARIANTS // GROWTH_FACTOR)

@@ -93,9 +93,9 @@ def warm_searches(server: Server, data: Dataset) -> Steps:
     yield Turn()
 
 
-def throughput(server: Server, data: Dataset, options: Options) -> Steps:
+def throughput(server: Server, data: Dataset, options: Options, payloads: bool = True) -> Steps:
     bodies = (
-        {"query": rounded(q), "limit": HITS, "with_payload": True} for q in data.queries[:500]
+        {"query": rounded(q), "limit": HITS, "with_payload": payloads} for q in data.queries[:500]
     )
     clients = Wrk(server, f"{PATH}/points/query", bodies, clients=16)
     clients.run(options.scaled(15))

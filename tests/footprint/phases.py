@@ -13,6 +13,10 @@ from .workload import GREEN_SECONDS, NAME, await_index, create, upload
 
 REST_SECONDS = 70
 SETTLE_SECONDS = 45  # Between loading and measuring.
+QUIET_SECONDS = 3
+QUIET_CORES = 0.05
+QUIET_READ_MB = 1
+MAX_BUSY_SECONDS = 180
 
 
 def cpu_seconds(servers: list[Server]) -> float:
@@ -35,6 +39,17 @@ def load(server: Server, data: Dataset, options: Options, **settings: Any) -> St
     _ = data.encoded_payloads  # Not on the clock of the first server.
     create(server, data, **settings | options.settings)
     yield from cost(server, "load and index", lambda: upload(server, data))
+
+
+def await_quiet(server: Server, options: Options) -> None:
+    """Waits for the end of a warm-up or preload, but not for a server that never rests."""
+    end = time.monotonic() + options.scaled(MAX_BUSY_SECONDS)
+    while (left := end - time.monotonic()) > 0:
+        cpu, read = server.cpu_seconds(), server.read_mb()
+        time.sleep(min(left, QUIET_SECONDS))
+        cores = (server.cpu_seconds() - cpu) / QUIET_SECONDS
+        if cores < QUIET_CORES and server.read_mb() - read < QUIET_READ_MB:
+            return
 
 
 def memory(server: Server, label: str) -> Steps:

@@ -8,22 +8,25 @@ from collections import deque
 from collections.abc import Callable
 from contextlib import ExitStack, closing
 from pathlib import Path
+from typing import NamedTuple
 
 from .results import Outcome, Run
 from .scenario import Problem, Steps, Turn
 from .server import Server
 
 
+class Column(NamedTuple):
+    """What is measured under one name."""
+
+    executable: Path
+    scenario: Callable[[Server], Steps]
+
+
 class Entrant:
     """One server's way through a scenario. Its failure ends only that."""
 
     def __init__(
-        self,
-        name: str,
-        executable: Path,
-        scenario: Callable[[Server], Steps],
-        limit_seconds: float,
-        save: Callable[[], None],
+        self, name: str, column: Column, limit_seconds: float, save: Callable[[], None]
     ) -> None:
         self.outcome = Outcome()
         self._name = name
@@ -31,8 +34,8 @@ class Entrant:
         self._seconds_left = limit_seconds
         self._rested_at = 0.0
         self._folder = tempfile.TemporaryDirectory(prefix="footprint")
-        self._server = Server(executable, Path(self._folder.name))
-        self._steps = scenario(self._server)
+        self._server = Server(name, column.executable, Path(self._folder.name))
+        self._steps = column.scenario(self._server)
 
     def take_turn(self) -> bool:
         """Returns whether the server needs another turn."""
@@ -80,17 +83,13 @@ class Entrant:
 
 
 def measure(
-    run: Run,
-    scenario: Callable[[Server], Steps],
-    executables: dict[str, Path],
-    limit_seconds: float,
-    save: Callable[[], None],
+    run: Run, columns: dict[str, Column], limit_seconds: float, save: Callable[[], None]
 ) -> None:
     """Adds each server's outcome to the run, and calls `save` after every figure."""
     with ExitStack() as running:
         waiting: deque[Entrant] = deque()
-        for name, executable in executables.items():
-            entrant = Entrant(name, executable, scenario, limit_seconds, save)
+        for name, column in columns.items():
+            entrant = Entrant(name, column, limit_seconds, save)
             waiting.append(running.enter_context(closing(entrant)))
             run.servers[name] = entrant.outcome
         while waiting:

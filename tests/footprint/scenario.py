@@ -15,6 +15,7 @@ from .server import Server
 PARTS = (
     *("warm", "throughput", "curve", "rest", "restart", "recall", "idle"),
     *("lag", "switchovers", "cut"),
+    *("filtered", "on_disk"),
 )
 
 
@@ -27,6 +28,10 @@ class Options:
     points: int | None = None
     peers: int | None = None
     time_scale: float = 1
+    keep: str | None = None
+    storage: str | None = None
+    cache_share: float = 1 / 3
+    limit_by: str = "cgroup"
 
     def includes(self, part: str) -> bool:
         assert part in PARTS

@@ -10,15 +10,19 @@ from qdrant_client import grpc as api
 from .cluster import cluster, edits, election, failover, keys
 from .commands import import_command, load_command
 from .copies import archive, fork
+from .curve import curve
 from .data import Dataset
 from .expiry import expiry, expiry_disk
+from .filters import filters
 from .kinds import growth, kinds
 from .life import life, throughput, wide
 from .multivectors import multivectors
 from .narrow import narrow
 from .phases import REST_SECONDS, SETTLE_SECONDS, cost, idle, load, memory, rest
+from .preloaded import start_loaded
 from .recall import recall
 from .reshard import reshard
+from .scarce import scarce
 from .scenario import Options, Scenario, Steps, Turn
 from .server import Server
 from .standby import standby
@@ -34,6 +38,7 @@ from .workload import (
     nearest,
     search,
     send_queries,
+    trace_reads,
     upload,
 )
 
@@ -83,6 +88,13 @@ def inline(server: Server, data: Dataset, options: Options) -> Steps:
     yield "recall", data.recall(search(server, data.queries).results)
 
 
+def saturate(server: Server, data: Dataset, options: Options) -> Steps:
+    yield from start_loaded(server, data, options)
+    yield Turn()
+    yield from throughput(server, data, options, payloads=False)
+    yield "recall", data.recall(search(server, data.queries).results)
+
+
 def cold_searches(
     server: Server, data: Dataset, options: Options, params: Any, **settings: Any
 ) -> Steps:
@@ -96,18 +108,13 @@ def cold_searches(
     yield "cold cache: MB read until ready", server.read_mb()
     time.sleep(options.scaled(30))
     yield "cold cache: MB read 30 s later", server.read_mb()
-    kilobytes, results, latencies = [], [], []
-    for query in data.queries[:100]:
-        before = server.read_mb()
-        cold = search(server, np.array([query]), params=params)
-        results += cold.results
-        latencies += cold.latencies_ms
-        kilobytes.append(1000 * (server.read_mb() - before))
-    yield "cold search: p50 ms", float(np.median(latencies))
+    queries = [{"query": nearest(query), "params": params} for query in data.queries[:100]]
+    cold, kilobytes = trace_reads(server, queries)
+    yield "cold search: p50 ms", float(np.median(cold.latencies_ms))
     yield "cold search: KB read, mean", float(np.mean(kilobytes))
     yield "cold search: pages read, mean", float(np.mean(kilobytes)) / PAGE_KB
     yield "cold search: pages read, most", max(kilobytes) / PAGE_KB
-    yield "cold search: recall", Dataset(data.vectors, data.queries[:100]).recall(results)
+    yield "cold search: recall", Dataset(data.vectors, data.queries[:100]).recall(cold.results)
     search(server, data.queries, 2, params=params)
     yield "after 2,000: CPU ms", search(server, data.queries, params=params).cpu_ms_each
     yield from memory(server, "after searches")
@@ -166,30 +173,22 @@ def fields(server: Server, data: Dataset, options: Options) -> Steps:
     yield from rest(server, options)
 
 
-def filters(server: Server, data: Dataset, _options: Options) -> Steps:
-    """Warm searches with filters of several selectivities, and fused with BM25."""
+def bm25(server: Server, data: Dataset, _options: Options) -> Steps:
+    """Warm searches that are fused with BM25, for which the server embeds the texts."""
     documents = [
         api.Document(text=p["gloss"], model="qdrant/bm25") for p in data.wordnet_payloads()
     ]
     server.start()
     create(server, data, sparse_vectors={"bm25": {"modifier": "idf"}})
-    index_field(server, "percent", "integer")
-    index_field(server, "tenth", "keyword")
     with connect(server) as channel:
         for first in range(0, len(documents), 256):
             request = api.UpsertPoints(collection_name=NAME, wait=True)
             for row, document in enumerate(documents[first : first + 256], first):
                 point = request.points.add(id=api.PointId(num=row))
-                point.payload["percent"].integer_value = row % 100
-                point.payload["tenth"].string_value = str(row % 10)
                 point.vectors.vectors.vectors[""].dense.data.extend(data.vectors[row].tolist())
                 point.vectors.vectors.vectors["bm25"].document.CopyFrom(document)
             api.PointsStub(channel).Upsert(request, timeout=120)
     await_index(server)
-
-    def where(**condition: Any) -> list[dict[str, Any]]:
-        matching = api.Filter(must=[api.Condition(field=api.FieldCondition(**condition))])
-        return [{"query": nearest(query), "filter": matching} for query in data.queries]
 
     def hybrid(row: int) -> dict[str, Any]:
         words = api.Query(nearest=api.VectorInput(document=documents[row * 97 % len(documents)]))
@@ -197,18 +196,9 @@ def filters(server: Server, data: Dataset, _options: Options) -> Steps:
         sparse = api.PrefetchQuery(query=words, using="bm25", limit=20)
         return {"prefetch": [dense, sparse], "query": api.Query(fusion=api.Fusion.RRF)}
 
-    variants = {
-        "range, 50 % match": where(key="percent", range=api.Range(lt=50)),
-        "keyword, 10 % match": where(key="tenth", match=api.Match(keyword="3")),
-        "integer, 1 % match": where(key="percent", match=api.Match(integer=7)),
-        "hybrid": [hybrid(row) for row in range(len(data.queries))],
-    }
-    rounds = [
-        {name: send_queries(server, queries, 1).cpu_ms_each for name, queries in variants.items()}
-        for _ in range(12)
-    ]
-    for name in variants:
-        yield f"{name}: CPU ms", float(np.median([costs[name] for costs in rounds[-5:]]))
+    queries = [hybrid(row) for row in range(len(data.queries))]
+    rounds = [send_queries(server, queries, 1).cpu_ms_each for _ in range(12)]
+    yield "hybrid: CPU ms", float(np.median(rounds[-5:]))
 
 
 def churn(server: Server, data: Dataset, options: Options) -> Steps:
@@ -241,7 +231,8 @@ SCENARIOS: dict[str, Scenario] = {
     scenario.__name__: scenario
     for scenario in (
         *(life, kinds, growth, mixed, build, ingest, inline, wide, ondisk, small_heap),
-        *(many, fields, filters, narrow, churn, multivectors),
+        *(curve, saturate, filters, scarce),
+        *(many, fields, bm25, narrow, churn, multivectors),
         *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
         *(load_command, import_command),
         *(cluster, failover, election, edits, keys, reshard, standby),

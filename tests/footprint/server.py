@@ -34,18 +34,21 @@ def wait_until(
 class Server:
     """Any executable that takes Qdrant's flags and variables, and whose process is the server."""
 
-    def __init__(self, executable: Path, folder: Path) -> None:
+    def __init__(self, name: str, executable: Path, folder: Path) -> None:
+        self.name = name
         self.executable = executable
         self.folder = folder
+        self.storage = folder / "storage"
         self.rest_port: int = free_port()
         self.grpc_port: int = free_port()
         self.url = f"http://{HOST}:{self.rest_port}"
+        self.wrapper: list[str] = []  # A command that ends by executing its arguments.
         self.arguments: list[str] = []
         self.environment = {
             "QDRANT__SERVICE__HOST": HOST,  # The port for peers listens there too.
             "QDRANT__SERVICE__HTTP_PORT": str(self.rest_port),
             "QDRANT__SERVICE__GRPC_PORT": str(self.grpc_port),
-            "QDRANT__STORAGE__STORAGE_PATH": str(folder / "storage"),
+            "QDRANT__STORAGE__STORAGE_PATH": str(self.storage),
             "QDRANT__TELEMETRY_DISABLED": "true",
         }
         self.identity: Json = {}
@@ -55,7 +58,7 @@ class Server:
 
     def add_peer(self) -> "Server":
         """Returns another server of the same executable, which is aborted with this one."""
-        peer = Server(self.executable, self.folder / f"peer{len(self._peers) + 1}")
+        peer = Server(self.name, self.executable, self.folder / f"peer{len(self._peers) + 1}")
         self._peers.append(peer)
         return peer
 
@@ -68,7 +71,7 @@ class Server:
         self.folder.mkdir(exist_ok=True)
         with open(self.folder / "log", "a") as log:
             self._process = subprocess.Popen(
-                [self.executable, *self.arguments],
+                [*self.wrapper, self.executable, *self.arguments],
                 cwd=self.folder,
                 env=os.environ | self.environment,
                 stdin=subprocess.DEVNULL,
@@ -146,7 +149,7 @@ class Server:
         return int(histogram.split()[-1]) / MB
 
     def has_open_shards(self) -> bool:
-        return str(self.folder / "storage/collections") in self._proc("maps").read_text()
+        return str(self.storage / "collections") in self._proc("maps").read_text()
 
     def anonymous_mb(self) -> float:
         return self._field("status", "RssAnon") * 1024 / MB
@@ -177,7 +180,7 @@ class Server:
         return blocks * 512 / MB
 
     def _files(self) -> list[Path]:
-        folders = os.walk(self.folder / "storage")
+        folders = os.walk(self.storage)
         return [Path(folder, name) for folder, _, names in folders for name in names]
 
     def _field(self, file: str, name: str) -> int:

@@ -1,7 +1,8 @@
 """Collections, and uploads and searches over gRPC."""
 
+import math
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any
@@ -13,9 +14,10 @@ from .data import HITS, Dataset, Matrix, normalized
 from .rest import HOST, TIMEOUT_SECONDS, Json
 from .server import Server, wait_until
 
-NAME = "bench"
+NAME = "c"
 PATH = f"/collections/{NAME}"
 BATCH = 256
+SEARCHES_PER_BATCH = 50
 GREEN_SECONDS = 3
 REQUEST_TIMEOUT_SECONDS = 120
 
@@ -113,19 +115,74 @@ def search(server: Server, queries: Matrix, rounds: int = 1, **options: Any) -> 
     return send_queries(server, [{"query": nearest(query)} | options for query in queries], rounds)
 
 
-def send_queries(server: Server, queries: list[dict[str, Any]], rounds: int) -> Searches:
+def send_queries(server: Server, queries: list[Json], rounds: int) -> Searches:
     """Sends the queries one after the other over gRPC."""
-    messages = [api.QueryPoints(collection_name=NAME, limit=HITS, **query) for query in queries]
-    requests = [message.SerializeToString() for message in messages] * rounds
-    responses, latencies_ms = [], []
-    with connect(server) as channel:
-        send = channel.unary_unary("/qdrant.Points/Query")
-        cpu = server.cpu_seconds()
+    return send_singly(server, [message(query).SerializeToString() for query in queries] * rounds)
+
+
+def trace_reads(
+    server: Server, queries: list[Json], seconds: float = math.inf
+) -> tuple[Searches, list[float]]:
+    """Sends queries until the time is up, and also returns the KB read from disk during each."""
+    requests = [message(query).SerializeToString() for query in queries]
+    kilobytes: list[float] = []
+
+    def traced() -> Iterator[bytes]:
+        end = time.monotonic() + seconds
         for request in requests:
-            began = time.perf_counter()
-            responses.append(send(request, timeout=REQUEST_TIMEOUT_SECONDS))
-            latencies_ms.append(1000 * (time.perf_counter() - began))
-        cpu = server.cpu_seconds() - cpu
-    parsed = map(api.QueryResponse.FromString, responses)
-    results = [[hit.id.num for hit in response.result] for response in parsed]
+            before = server.read_mb()
+            yield request
+            kilobytes.append(1000 * (server.read_mb() - before))
+            if time.monotonic() > end:
+                return
+
+    return send_singly(server, traced()), kilobytes
+
+
+def send_singly(server: Server, requests: Iterable[bytes]) -> Searches:
+    with connect(server) as channel:
+        return exchange(
+            server, channel, "Query", requests, lambda body: [api.QueryResponse.FromString(body)]
+        )
+
+
+def send_batches(server: Server, channel: Any, queries: list[Json]) -> Searches:
+    """Batches on an open channel leave little of the CPU time to the transport."""
+    messages = list(map(message, queries))
+    batches = [
+        api.QueryBatchPoints(
+            collection_name=NAME, query_points=messages[first : first + SEARCHES_PER_BATCH]
+        ).SerializeToString()
+        for first in range(0, len(messages), SEARCHES_PER_BATCH)
+    ]
+    return exchange(
+        server,
+        channel,
+        "QueryBatch",
+        batches,
+        lambda body: api.QueryBatchResponse.FromString(body).result,
+    )
+
+
+def message(query: Json) -> Any:
+    return api.QueryPoints(**{"collection_name": NAME, "limit": HITS} | query)
+
+
+def exchange(
+    server: Server,
+    channel: Any,
+    method: str,
+    requests: Iterable[bytes],
+    parse: Callable[[bytes], Iterable[Any]],
+) -> Searches:
+    """`parse` returns a message for each search of a response."""
+    send = channel.unary_unary(f"/qdrant.Points/{method}")
+    responses, latencies_ms = [], []
+    cpu = server.cpu_seconds()
+    for request in requests:
+        began = time.perf_counter()
+        responses.append(send(request, timeout=REQUEST_TIMEOUT_SECONDS))
+        latencies_ms.append(1000 * (time.perf_counter() - began))
+    cpu = server.cpu_seconds() - cpu
+    results = [[hit.id.num for hit in each.result] for body in responses for each in parse(body)]
     return Searches(results, latencies_ms, 1000 * cpu / len(results))

@@ -45,7 +45,7 @@ class FootprintTest {
     // A row has the CPU time, nothing of the rival, and perhaps a recall, which a scan makes 1.
     var kinds = report.substring(report.indexOf("| CPU ms per request")).lines().toList();
     assertThat(kinds).filteredOn(row -> row.matches(".*\\d \\| - \\| - \\|.*")).hasSize(40);
-    assertThat(kinds).filteredOn(row -> row.endsWith("| 1.00 / - |")).hasSize(16);
+    assertThat(kinds).filteredOn(row -> row.endsWith("| 1.00 / - |")).hasSize(23);
   }
 
   @ParameterizedTest
@@ -62,17 +62,40 @@ class FootprintTest {
         "reshard"
       })
   void smallTrialReportsFigures(String scenario) throws Exception {
-    var run =
-        bench(
-            "footprint",
-            scenario,
-            "--data=tests/src/test/resources/wordnet",
-            "--points=1000",
-            "--tenants=10",
-            "--time-scale=0.005");
+    var run = trial(scenario, "--points=1000", "--tenants=10");
 
     assertThat(run.status()).as(run.output()).isZero();
     assertThat(run.output()).contains("| Figure | this build |");
+  }
+
+  @Test
+  void scenariosShareOneLoadAndLaterRunsStartFromIt() throws Exception {
+    var loads = folder.resolve("loads");
+
+    var first = trial("filters", "scarce", "--limit-by=none", "--keep=" + loads);
+    var later = trial("curve", "--storage=" + loads.resolve("this-build-1274x384"));
+
+    assertThat(first.status()).as(first.output()).isZero();
+    assertThat(first.output())
+        .containsOnlyOnce("| load and index: CPU s |")
+        .contains("| on disk, no filter: KB read, most |");
+    // So few points are scanned, so the server and the brute force must agree on every filter.
+    assertThat(first.output().lines())
+        .filteredOn(row -> row.matches("\\| (shared|new|far|defaults).*: recall \\| 1\\.00 \\|"))
+        .hasSize(30);
+    assertThat(later.status()).as(later.output()).isZero();
+    assertThat(later.output())
+        .contains("| top 100, recall 0.99: CPU ms |")
+        .doesNotContain("load and index");
+  }
+
+  @Test
+  void unitTestsOfTheHarnessPass() throws Exception {
+    var python = System.getenv().getOrDefault("PYTHON", "python3");
+
+    var run = run(List.of(python, "-B", "-m", "unittest", "footprint.test_units"));
+
+    assertThat(run.status()).as(run.output()).isZero();
   }
 
   @Test
@@ -94,10 +117,21 @@ class FootprintTest {
         .contains("| rival | 0.500 | 1 of 2 | 2.00 (facet) | 3.00 (delete 1) |");
   }
 
+  private Result trial(String... arguments) throws Exception {
+    var all = new ArrayList<>(List.of("footprint"));
+    all.addAll(List.of(arguments));
+    all.addAll(List.of("--data=tests/src/test/resources/wordnet", "--time-scale=0.005"));
+    return bench(all.toArray(String[]::new));
+  }
+
   private Result bench(String... arguments) throws Exception {
     var dev = SampoProcess.launcher().orElseThrow().resolveSibling("../dev").normalize();
     var command = new ArrayList<>(List.of(dev.toString(), "bench"));
     command.addAll(List.of(arguments));
+    return run(command);
+  }
+
+  private Result run(List<String> command) throws Exception {
     var output = folder.resolve("output");
     var builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());

@@ -1,0 +1,84 @@
+"""One collection for several scenarios. A server loads it once, and then starts from copies."""
+
+import json
+import re
+import shutil
+import subprocess
+import zlib
+from pathlib import Path
+
+from qdrant_client import grpc as api
+from qdrant_client.conversions.conversion import grpc_to_payload
+
+from .conditions import INDEXES, make_fields
+from .data import Dataset, normalized
+from .phases import await_quiet, cost
+from .scenario import Options, Steps
+from .server import Server
+from .workload import PATH, await_index, count, create, index_field, upload
+
+SEALED_SECONDS = 15  # A collection is also green before its last seal.
+MIN_COSINE = 0.98  # Between a vector and what a coarse datatype stores of it.
+
+
+def start_loaded(server: Server, data: Dataset, options: Options) -> Steps:
+    """Returns once the server is at rest. Only a real load yields figures."""
+    # The scrub's reads and CPU time would be counted as those of the searches.
+    server.environment["QDRANT__STORAGE__SCRUB_MB_PER_SEC"] = "0"
+    original = Path(options.storage) if options.storage else kept(server.name, data, options)
+    if original.exists():
+        copy(original, server.storage)
+    else:
+        yield from load(server, data, options)
+        server.stop()
+        copy(server.storage, original)
+    server.start()
+    if not holds(server, data):
+        raise ValueError(f"{original} holds other points than the data set")
+    await_sealed(server, options)
+    await_quiet(server, options)
+
+
+def kept(name: str, data: Dataset, options: Options) -> Path:
+    """Each server, size of data and choice of settings has a directory of its own."""
+    assert options.keep
+    parts = [re.sub(r"[^\w.]", "-", name), "x".join(map(str, data.vectors.shape))]
+    if options.settings:
+        parts.append(f"{zlib.crc32(json.dumps(options.settings, sort_keys=True).encode()):08x}")
+    return Path(options.keep, "-".join(parts))
+
+
+def load(server: Server, data: Dataset, options: Options) -> Steps:
+    fields, vectors = make_fields(data), Dataset(data.vectors, data.queries)
+    server.start()
+    create(server, data, **options.settings)
+    for field, schema in INDEXES.items():
+        index_field(server, field, schema)
+    yield from cost(server, "load and index", lambda: upload(server, vectors, fill=fields.fill))
+    await_sealed(server, options)
+
+
+def await_sealed(server: Server, options: Options) -> None:
+    await_index(server, green_seconds=options.scaled(SEALED_SECONDS))
+
+
+def copy(source: Path, target: Path) -> None:
+    """The target appears only when it is complete. Unlike `shutil`, `cp` keeps files sparse."""
+    partial = target.with_name(f"{target.name}.partial")
+    shutil.rmtree(partial, ignore_errors=True)
+    subprocess.run(["cp", "-aT", source.resolve(), partial.resolve()], check=True)
+    partial.rename(target)
+
+
+def holds(server: Server, data: Dataset) -> bool:
+    """Compares the number of points, and the last one."""
+    if count(server) != len(data.vectors):
+        return False
+    row, expected = len(data.vectors) - 1, api.PointStruct()
+    make_fields(data).fill(expected, row)
+    stored, vector = server.call("GET", f"{PATH}/points/{row}"), normalized(data.vectors[row])
+    return (
+        stored["payload"] == grpc_to_payload(expected.payload)
+        and len(stored["vector"]) == len(vector)
+        and normalized(stored["vector"]) @ vector > MIN_COSINE
+    )
