@@ -16,19 +16,15 @@ class DecisionsTest {
   private static final Pattern SECTION = Pattern.compile("(?m)(?<=\\n\\n)(\\*\\*.+?\\*\\*|#.*)");
 
   @Test
-  void indexListsEveryRecordWithItsTitleAndStatus() throws IOException {
+  void indexListsEveryRecordByItsTitle() throws IOException {
     var expected = new ArrayList<String>();
     for (var file : records()) {
-      var lines = Files.readAllLines(file);
-      var title = lines.getFirst().replaceFirst("# \\d+\\. ", "");
-      var status = lines.get(2).replaceFirst(",.*", "");
-      expected.add(
-          "| %d | [%s](%s) | %s |".formatted(number(file), title, file.getFileName(), status));
+      var title = Files.readAllLines(file).getFirst().replaceFirst("# ", "");
+      expected.add("- [%s](%s)".formatted(title, file.getFileName()));
     }
 
     assertThat(Files.readAllLines(INDEX))
-        .filteredOn(line -> line.matches("\\| \\d+ \\|.*"))
-        .map(row -> row.replaceFirst(" [^|]+ \\|$", ""))
+        .filteredOn(line -> line.startsWith("- "))
         .containsExactlyElementsOf(expected);
   }
 
