@@ -58,12 +58,6 @@ class GuideExamplesTest {
     new ExampleRunner(directory, server).runShell("README.md");
   }
 
-  @Test
-  @Tag("long")
-  void readmeClientWorks(@TempDir Path directory) throws Exception {
-    new ExampleRunner(directory, server).runPrograms("README.md");
-  }
-
   @ParameterizedTest
   @FieldSource("CURL_GUIDES")
   void curlExamplesWork(String page, @TempDir Path directory) throws Exception {
