@@ -4,10 +4,15 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +28,15 @@ import org.jspecify.annotations.Nullable;
  * {@link #releaseFollowUp}. Threads are never interrupted. Thread-safe.
  */
 public final class ChainedExecutor extends AbstractExecutorService {
+  /** Starts all threads, because they inherit its priority, and any thread may submit a task. */
+  private static final Executor STARTER =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("sampo-starter").factory());
+
   private final int parallelism;
   private final Thread.UncaughtExceptionHandler onFailure;
   private final ExecutorService threads;
+  private final BlockingQueue<Runnable> toIdleThread = new SynchronousQueue<>();
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private final CountDownLatch terminated = new CountDownLatch(1);
   private int running; // includes follow-ups that have not begun
@@ -52,7 +63,10 @@ public final class ChainedExecutor extends AbstractExecutorService {
     this.parallelism = parallelism;
     this.onFailure = onFailure;
     var ids = new AtomicInteger();
-    threads = Executors.newCachedThreadPool(w -> new Worker(w, name + "-" + ids.getAndIncrement()));
+    ThreadFactory workers = work -> new Worker(work, name + "-" + ids.getAndIncrement());
+    threads =
+        new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, toIdleThread, workers);
+    STARTER.execute(() -> {}); // its own thread must not be started by a background thread either
   }
 
   /** Starts the current task's follow-up on another thread, if there is one. */
@@ -88,11 +102,17 @@ public final class ChainedExecutor extends AbstractExecutorService {
   }
 
   private void start(Runnable task) {
+    Runnable chain = () -> runChain(task);
+    if (!toIdleThread.offer(chain)) {
+      STARTER.execute(() -> startThread(chain));
+    }
+  }
+
+  private void startThread(Runnable chain) {
     try {
-      threads.execute(() -> runChain(task));
+      threads.execute(chain);
     } catch (OutOfMemoryError noThread) {
       onFailure.uncaughtException(Thread.currentThread(), noThread);
-      throw noThread;
     }
   }
 

@@ -2,6 +2,7 @@ package io.sampo.storage.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.runtime.ChainedExecutor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,5 +31,18 @@ class ThreadPriorityTest {
       }
     }
     assertThat(nice()).isEqualTo(usual);
+  }
+
+  /** A merge that frees memory resumes a waiting write on its own thread. */
+  @Test
+  void aWriteThatABackgroundThreadSubmitsRunsAtTheUsualPriority() throws Exception {
+    try (var steps = new ChainedExecutor("steps", 1);
+        var background = Executors.newSingleThreadExecutor()) {
+      background.execute(ThreadPriority.BACKGROUND::adopt);
+
+      var step = background.submit(() -> steps.submit(ThreadPriorityTest::nice)).get();
+
+      assertThat(step.get()).isEqualTo(nice());
+    }
   }
 }
