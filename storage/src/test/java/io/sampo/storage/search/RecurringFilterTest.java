@@ -10,7 +10,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
@@ -36,6 +36,10 @@ class RecurringFilterTest {
   private static final int DIMENSION = 192;
   private static final int POINTS = 8_000;
   private static final int KINDS = 10;
+  private static final int WRITES = 8;
+  private static final UpdateOperation INDEX =
+      new UpdateOperation.CreateFieldIndex(
+          JsonPath.of("kind"), FieldSchema.of(FieldSchema.FieldType.INTEGER));
   private static final Filter FILTER =
       Filter.must(Condition.Field.match("kind", new Condition.Match.Int(0)));
   private static final ExpiryCutoff CUTOFF = new ExpiryCutoff(JsonPath.of("until"), 1L << 50);
@@ -47,19 +51,8 @@ class RecurringFilterTest {
 
   @Test
   void findsWhatAnExactSearchFindsAfterEachWrite() {
-    try (var rig =
-        new EngineHarness(folder, config(), LocalDisk.INSTANCE, EngineHarness.LARGE_SEGMENTS)) {
-      rig.apply(
-          new UpdateOperation.CreateFieldIndex(
-              JsonPath.of("kind"), FieldSchema.of(FieldSchema.FieldType.INTEGER)));
-      rig.apply(
-          new UpdateOperation.Upsert(
-              IntStream.range(0, POINTS)
-                  .mapToObj(id -> point(PointId.num(id), id % KINDS, vector()))
-                  .toList()));
-      rig.runBackground();
-
-      for (int step = 0; step < 15; step++) {
+    try (var rig = load()) {
+      for (int step = 0; step < 3 * WRITES; step++) {
         var before = rig.engine().view().withoutExpired(CUTOFF);
         assertThat(IntStream.range(0, 200).anyMatch(_ -> isPacked(before))).isTrue();
         var hits = search(before, FILTER, false);
@@ -67,7 +60,7 @@ class RecurringFilterTest {
 
         var other =
             search(before, Filter.mustNot(FILTER.conditions().findAny().orElseThrow()), true);
-        var write = write(step, hits.getFirst(), other.getFirst());
+        var write = write(step, hits.getFirst().id(), other.getFirst().id());
         assertThat(rig.apply(write)).isEmpty();
 
         var after = rig.engine().view().withoutExpired(CUTOFF);
@@ -80,13 +73,29 @@ class RecurringFilterTest {
     }
   }
 
+  private EngineHarness load() {
+    var rig = new EngineHarness(folder, config(), LocalDisk.INSTANCE, EngineHarness.LARGE_SEGMENTS);
+    rig.apply(INDEX);
+    rig.apply(
+        new UpdateOperation.Upsert(
+            IntStream.range(0, POINTS)
+                .mapToObj(id -> point(PointId.num(id), id % KINDS, vector()))
+                .toList()));
+    rig.runBackground();
+    return rig;
+  }
+
   private UpdateOperation write(int step, PointId hit, PointId other) {
-    return switch (step % 5) {
+    return switch (step % WRITES) {
       case 0 -> new UpdateOperation.DeletePoints(List.of(hit));
       case 1 -> set(hit, "kind", 1L);
       case 2 -> set(other, "kind", 0L);
       case 3 -> set(hit, "until", "1990-01-01T00:00:00Z");
-      default -> new UpdateOperation.Upsert(List.of(point(hit, 0, opposite())));
+      case 4 -> new UpdateOperation.Upsert(List.of(point(hit, 0, query)));
+      case 5 -> new UpdateOperation.Upsert(List.of(point(hit, 0, opposite())));
+      case 6 ->
+          new UpdateOperation.UpdateVectors(List.of(new PointVectors(hit, Map.of("", opposite()))));
+      default -> new UpdateOperation.DeleteVectors(List.of(hit), List.of(""));
     };
   }
 
@@ -101,9 +110,14 @@ class RecurringFilterTest {
         && scan.size() < POINTS / 2;
   }
 
-  private List<PointId> search(ShardSearcher view, Filter filter, boolean isExact) {
+  /** The score tells a point apart from its former self, which may have had the same rank. */
+  private record Hit(PointId id, int percent) {}
+
+  private List<Hit> search(ShardSearcher view, Filter filter, boolean isExact) {
     var hits = view.search(request(filter, isExact), EngineHarness.LATE);
-    return hits.toCompletableFuture().join().stream().map(ScoredPoint::id).toList();
+    return hits.toCompletableFuture().join().stream()
+        .map(hit -> new Hit(hit.id(), Math.round(100 * hit.score())))
+        .toList();
   }
 
   private ShardVectorSearchRequest request(Filter filter, boolean isExact) {
