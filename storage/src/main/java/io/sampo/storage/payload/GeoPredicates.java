@@ -27,10 +27,19 @@ public final class GeoPredicates {
     OUTSIDE
   }
 
+  /** A rectangle in degrees that includes its edges and does not cross the antimeridian. */
+  public record Area(double south, double north, double west, double east) {}
+
   /** A predicate that can also decide for a whole area. */
   public interface GeoShape extends GeoPredicate {
-    /** Locates an area that does not cross the antimeridian. In doubt it is on the boundary. */
-    Side side(GeoBounds area);
+    /** Locates an area. In doubt it is on the boundary. */
+    Side side(Area area);
+
+    /** Returns a latitude that no point of the shape is above. */
+    double top();
+
+    /** Returns a latitude that no point of the shape is below. */
+    double bottom();
   }
 
   /** A predicate on a geo point in degrees. */
@@ -62,8 +71,9 @@ public final class GeoPredicates {
   }
 
   public static GeoShape polygon(GeoPolygon polygon) {
-    return new Polygon(
-        new Ring(polygon.exterior()), polygon.interiors().stream().map(Ring::new).toList());
+    var lats = polygon.exterior().stream().mapToDouble(GeoPoint::lat).summaryStatistics();
+    var holes = polygon.interiors().stream().map(Ring::new).toList();
+    return new Polygon(new Ring(polygon.exterior()), holes, lats.getMax(), lats.getMin());
   }
 
   /** Returns the great-circle distance in metres (haversine). */
@@ -104,7 +114,7 @@ public final class GeoPredicates {
     }
 
     @Override
-    public Side side(GeoBounds area) {
+    public Side side(Area area) {
       if (area.north() < top && area.south() > bottom && isBetweenSides(area.west(), area.east())) {
         return Side.INSIDE;
       }
@@ -117,7 +127,8 @@ public final class GeoPredicates {
     }
   }
 
-  private record Polygon(Ring exterior, List<Ring> holes) implements GeoShape {
+  private record Polygon(Ring exterior, List<Ring> holes, double top, double bottom)
+      implements GeoShape {
     @Override
     public boolean test(double lon, double lat) {
       if (exterior.side(lon, lat) != Side.INSIDE) {
@@ -132,7 +143,7 @@ public final class GeoPredicates {
     }
 
     @Override
-    public Side side(GeoBounds area) {
+    public Side side(Area area) {
       if (exterior.touches(area) || holes.stream().anyMatch(hole -> hole.touches(area))) {
         return Side.BOUNDARY;
       }
@@ -176,6 +187,16 @@ public final class GeoPredicates {
       maxCosines = centerCosine * cosine(Math.max(0, lat - band));
     }
 
+    @Override
+    public double top() {
+      return center.lat() + band;
+    }
+
+    @Override
+    public double bottom() {
+      return center.lat() - band;
+    }
+
     private static double cosine(double degrees) {
       return Math.cos(Math.toRadians(degrees));
     }
@@ -198,7 +219,7 @@ public final class GeoPredicates {
 
     /** Bounds each term of the haversine formula over the area. */
     @Override
-    public Side side(GeoBounds area) {
+    public Side side(Area area) {
       double toSouth = area.south() - center.lat();
       double toNorth = center.lat() - area.north();
       double minLatGap = Math.max(0, Math.max(toSouth, toNorth));
@@ -243,7 +264,7 @@ public final class GeoPredicates {
     }
 
     /** Returns true if an edge passes through the area. */
-    boolean touches(GeoBounds area) {
+    boolean touches(Area area) {
       double halfWidth = (area.east() - area.west()) / 2;
       double halfHeight = (area.north() - area.south()) / 2;
       for (int i = 1; i < lons.length; i++) {

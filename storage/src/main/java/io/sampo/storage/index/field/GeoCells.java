@@ -4,7 +4,7 @@ import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Longs;
-import io.sampo.storage.payload.GeoBounds;
+import io.sampo.storage.payload.GeoPredicates.Area;
 import io.sampo.storage.payload.GeoPredicates.GeoShape;
 import io.sampo.storage.payload.GeoPredicates.Side;
 import java.lang.foreign.MemorySegment;
@@ -119,10 +119,9 @@ record GeoCells(Longs entries) {
     double north = (square.y + (1 << square.shift)) * height - 90 + MARGIN;
     double west = square.x * 2 * height - 180 - MARGIN;
     double east = (square.x + (1 << square.shift)) * 2 * height - 180 + MARGIN;
-    var side = shape.side(new GeoBounds(south, north, west, east));
+    var side = shape.side(new Area(south, north, west, east));
     // The first column also holds the longitude 180.
-    return square.x > 0
-            || side == shape.side(new GeoBounds(south, north, 180 - MARGIN, 180 + MARGIN))
+    return square.x > 0 || side == shape.side(new Area(south, north, 180 - MARGIN, 180 + MARGIN))
         ? side
         : Side.BOUNDARY;
   }

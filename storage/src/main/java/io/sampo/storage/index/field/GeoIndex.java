@@ -7,8 +7,8 @@ import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.model.Condition;
-import io.sampo.storage.payload.GeoBounds;
 import io.sampo.storage.payload.GeoPredicates;
+import io.sampo.storage.payload.GeoPredicates.GeoShape;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -34,8 +34,6 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
 
   /** Time for the boundary of a shape, which grows with the square root of its locations. */
   private static final long BOUNDARY_NANOS = 1_000;
-
-  private record Shape(GeoPredicates.GeoShape predicate, GeoBounds bounds) {}
 
   static GeoIndex open(IndexFileSectionReader in) {
     return new GeoIndex(in.nextInts(), in.nextLongs(), RowBitmap.open(in), null);
@@ -77,15 +75,15 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
     if (scope != null
         && scope.getLongCardinality() * MIN_LOCATIONS_PER_PROBE * ENTRY_NANOS
             <= lookupNanos(shape)) {
-      return probe(shape.predicate(), scope);
+      return probe(shape, scope);
     }
     if (cells != null) {
-      var cover = cells.cover(shape.predicate(), Integer.MAX_VALUE);
+      var cover = cells.cover(shape, Integer.MAX_VALUE);
       if (LOCATIONS_PER_CELL_ENTRY * GeoCells.Cover.count(cover.boundary()) < rows.size()) {
-        return rowsOf(lookUp(shape.predicate(), cells, cover), bound);
+        return rowsOf(lookUp(shape, cells, cover), bound);
       }
     }
-    return scan(shape.predicate(), shape.bounds(), bound);
+    return scan(shape, bound);
   }
 
   @Override
@@ -93,12 +91,12 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
     return lookupNanos(shape(condition));
   }
 
-  private long lookupNanos(@Nullable Shape shape) {
+  private long lookupNanos(@Nullable GeoShape shape) {
     long scanNanos = rows.size() * ENTRY_NANOS;
     if (shape == null || cells == null) {
       return scanNanos;
     }
-    var cover = cells.cover(shape.predicate(), ESTIMATE_SQUARES);
+    var cover = cells.cover(shape, ESTIMATE_SQUARES);
     // A single cell cannot be split, however many locations it holds.
     var whole = cover.boundary().stream().filter(square -> square.shift() == 0).toList();
     return Math.min(
@@ -109,7 +107,7 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
   }
 
   /** Returns the condition's shape, or {@code null} if this index cannot evaluate it. */
-  private static @Nullable Shape shape(Condition.Field condition) {
+  private static @Nullable GeoShape shape(Condition.Field condition) {
     if (condition.match() != null
         || condition.range() != null
         || condition.datetimeRange() != null) {
@@ -117,23 +115,22 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
     }
     var circle = condition.geoRadius();
     if (circle != null) {
-      return new Shape(GeoPredicates.radius(circle), GeoBounds.of(circle));
+      return GeoPredicates.radius(circle);
     }
     var box = condition.geoBoundingBox();
     if (box != null) {
-      return new Shape(GeoPredicates.box(box), GeoBounds.of(box));
+      return GeoPredicates.box(box);
     }
     // Only small polygons are tested here, because a lookup holds the index lock and cannot time
     // out. The caller tests large polygons row by row.
     var polygon = condition.geoPolygon();
     return polygon == null || GeoPredicates.isLarge(polygon)
         ? null
-        : new Shape(GeoPredicates.polygon(polygon), GeoBounds.of(GeoPredicates.bounds(polygon)));
+        : GeoPredicates.polygon(polygon);
   }
 
   /** Returns the numbers of the locations in a shape. */
-  private RoaringBitmap lookUp(
-      GeoPredicates.GeoPredicate test, GeoCells sorted, GeoCells.Cover cover) {
+  private RoaringBitmap lookUp(GeoShape shape, GeoCells sorted, GeoCells.Cover cover) {
     var found = new RowSet(rows.size());
     sorted.addTo(found, cover.inside());
     // In the order of the cells, the coordinates would be read at random.
@@ -149,7 +146,7 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
         lats[i] = Double.longBitsToDouble(coordinates.get(2 * locations[i] + 1));
       }
       for (int i = 0; i < count; i++) {
-        if (test.test(lons[i], lats[i])) {
+        if (shape.test(lons[i], lats[i])) {
           found.add(locations[i]);
         }
       }
@@ -167,18 +164,18 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
     return set.toBitmap();
   }
 
-  private boolean isInside(GeoPredicates.GeoPredicate test, int location) {
-    return test.test(
+  private boolean isInside(GeoShape shape, int location) {
+    return shape.test(
         Double.longBitsToDouble(coordinates.get(2 * location)),
         Double.longBitsToDouble(coordinates.get(2 * location + 1)));
   }
 
-  private RoaringBitmap probe(GeoPredicates.GeoPredicate test, RoaringBitmap scope) {
+  private RoaringBitmap probe(GeoShape shape, RoaringBitmap scope) {
     var found = new RoaringBitmap();
     scope.forEach(
         (int row) -> {
           for (int at = firstLocation(row); at < rows.size() && rows.get(at) == row; at++) {
-            if (isInside(test, at)) {
+            if (isInside(shape, at)) {
               found.add(row);
             }
           }
@@ -193,7 +190,9 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
     return isInPlace ? row : rows.lowerBound(row);
   }
 
-  private RoaringBitmap scan(GeoPredicates.GeoPredicate test, GeoBounds bounds, int bound) {
+  private RoaringBitmap scan(GeoShape shape, int bound) {
+    double top = shape.top();
+    double bottom = shape.bottom();
     var set = new RowSet(bound);
     var block = new long[2 * Math.min(RowSet.BLOCK, rows.size())];
     var near = new int[block.length / 2];
@@ -202,12 +201,17 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
       coordinates.copy(2 * from, block, 2 * count);
       int kept = 0;
       for (int i = 0; i < count; i++) {
+        // Has no branch. Adding zero turns a negative zero into a positive one.
+        double lat = Double.longBitsToDouble(block[2 * i + 1]);
+        long signs =
+            Double.doubleToRawLongBits(lat - bottom + 0.0)
+                | Double.doubleToRawLongBits(top - lat + 0.0);
         near[kept] = i;
-        kept += 1 - bounds.excludesLatitude(Double.longBitsToDouble(block[2 * i + 1]));
+        kept += (int) (~signs >>> (Long.SIZE - 1));
       }
       for (int k = 0; k < kept; k++) {
         int i = near[k];
-        if (test.test(
+        if (shape.test(
             Double.longBitsToDouble(block[2 * i]), Double.longBitsToDouble(block[2 * i + 1]))) {
           set.add(rows.get(from + i));
         }

@@ -12,7 +12,6 @@ import io.sampo.storage.model.Condition.GeoPolygon;
 import io.sampo.storage.model.Condition.GeoRadius;
 import io.sampo.storage.model.GeoPoint;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.payload.GeoBounds;
 import io.sampo.storage.payload.GeoPredicates;
 import java.lang.foreign.Arena;
 import java.util.Arrays;
@@ -39,7 +38,7 @@ class GeoCellsTest {
   void coversEveryLocationOfACircle() {
     for (int i = 0; i < 400; i++) {
       var circle = new GeoRadius(point(), Math.pow(10, random.nextDouble(0, 7.5)));
-      assertCovers(GeoPredicates.radius(circle), GeoBounds.of(circle));
+      assertCovers(GeoPredicates.radius(circle), circle);
     }
   }
 
@@ -47,7 +46,7 @@ class GeoCellsTest {
   void coversEveryLocationOfABox() {
     for (int i = 0; i < 400; i++) {
       var box = new GeoBoundingBox(point(), point());
-      assertCovers(GeoPredicates.box(box), GeoBounds.of(box));
+      assertCovers(GeoPredicates.box(box), box);
     }
   }
 
@@ -55,7 +54,7 @@ class GeoCellsTest {
   void coversEveryLocationOfAPolygonWithHoles() {
     for (int i = 0; i < 400; i++) {
       var polygon = new GeoPolygon(ring(), Stream.generate(this::ring).limit(i % 3).toList());
-      assertCovers(GeoPredicates.polygon(polygon), GeoBounds.of(GeoPredicates.bounds(polygon)));
+      assertCovers(GeoPredicates.polygon(polygon), polygon);
     }
   }
 
@@ -108,20 +107,21 @@ class GeoCellsTest {
     }
   }
 
-  private void assertCovers(GeoPredicates.GeoShape shape, GeoBounds bounds) {
+  private void assertCovers(GeoPredicates.GeoShape shape, Object given) {
     var matches = new RoaringBitmap();
     for (int i = 0; i < points.size(); i++) {
       if (shape.test(points.get(i).lon(), points.get(i).lat())) {
         matches.add(i);
       }
     }
-    assertThat(matches.stream()).allMatch(i -> bounds.excludesLatitude(points.get(i).lat()) == 0);
+    assertThat(matches.stream().mapToObj(i -> points.get(i).lat()))
+        .allMatch(lat -> lat >= shape.bottom() && lat <= shape.top());
     for (int maxSquares : new int[] {4, Integer.MAX_VALUE}) {
       var cover = cells.cover(shape, maxSquares);
       var inside = locations(cover.inside());
       var covered = RoaringBitmap.or(inside, locations(cover.boundary()));
-      assertThat(RoaringBitmap.andNot(inside, matches)).as("%s", bounds).isEmpty();
-      assertThat(RoaringBitmap.andNot(matches, covered)).as("%s", bounds).isEmpty();
+      assertThat(RoaringBitmap.andNot(inside, matches)).as("%s", given).isEmpty();
+      assertThat(RoaringBitmap.andNot(matches, covered)).as("%s", given).isEmpty();
       assertThat(covered.getLongCardinality()).isEqualTo(cover.size());
     }
   }
