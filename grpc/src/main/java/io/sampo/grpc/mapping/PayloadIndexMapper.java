@@ -4,9 +4,12 @@ import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.bool;
 import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.number;
 import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
 
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
+import io.sampo.proto.Collections.PayloadIndexParams.IndexParamsCase;
 import io.sampo.proto.Points;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
@@ -15,8 +18,8 @@ import io.sampo.storage.schema.FieldSchema.Stemmer;
 import io.sampo.storage.schema.FieldSchema.Stopwords;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
-import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.TextIndexLanguages;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -53,158 +56,58 @@ public final class PayloadIndexMapper {
   }
 
   private static Params params(FieldType type, Collections.PayloadIndexParams params) {
-    var schema =
-        switch (params.getIndexParamsCase()) {
-          case KEYWORD_INDEX_PARAMS ->
-              new FieldSchema(FieldType.KEYWORD, true, keyword(params.getKeywordIndexParams()));
-          case INTEGER_INDEX_PARAMS ->
-              new FieldSchema(FieldType.INTEGER, true, integer(params.getIntegerIndexParams()));
-          case FLOAT_INDEX_PARAMS -> {
-            var p = params.getFloatIndexParams();
-            yield new FieldSchema(
-                FieldType.FLOAT,
-                true,
-                principal(
-                    bool(p.hasOnDisk(), p.getOnDisk()),
-                    MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
-                    bool(p.hasEnableHnsw(), p.getEnableHnsw()),
-                    bool(p.hasIsPrincipal(), p.getIsPrincipal())));
-          }
-          case DATETIME_INDEX_PARAMS -> {
-            var p = params.getDatetimeIndexParams();
-            yield new FieldSchema(
-                FieldType.DATETIME,
-                true,
-                principal(
-                    bool(p.hasOnDisk(), p.getOnDisk()),
-                    MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
-                    bool(p.hasEnableHnsw(), p.getEnableHnsw()),
-                    bool(p.hasIsPrincipal(), p.getIsPrincipal())));
-          }
-          case GEO_INDEX_PARAMS -> {
-            var p = params.getGeoIndexParams();
-            yield new FieldSchema(
-                FieldType.GEO,
-                true,
-                principal(
-                    bool(p.hasOnDisk(), p.getOnDisk()),
-                    MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
-                    bool(p.hasEnableHnsw(), p.getEnableHnsw()),
-                    null));
-          }
-          case BOOL_INDEX_PARAMS -> {
-            var p = params.getBoolIndexParams();
-            yield new FieldSchema(
-                FieldType.BOOL,
-                true,
-                principal(
-                    bool(p.hasOnDisk(), p.getOnDisk()),
-                    MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
-                    bool(p.hasEnableHnsw(), p.getEnableHnsw()),
-                    null));
-          }
-          case UUID_INDEX_PARAMS -> {
-            var p = params.getUuidIndexParams();
-            yield new FieldSchema(
-                FieldType.UUID,
-                true,
-                new Params(
-                    bool(p.hasOnDisk(), p.getOnDisk()),
-                    MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
-                    bool(p.hasEnableHnsw(), p.getEnableHnsw()),
-                    bool(p.hasIsTenant(), p.getIsTenant()),
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null));
-          }
-          case TEXT_INDEX_PARAMS ->
-              new FieldSchema(FieldType.TEXT, true, text(params.getTextIndexParams()));
-          case INDEXPARAMS_NOT_SET ->
-              throw new InvalidArgumentException("Malformed payload schema");
-        };
-    if (schema.type() != type) {
+    if (params.getIndexParamsCase() == IndexParamsCase.INDEXPARAMS_NOT_SET) {
+      throw new InvalidArgumentException("Malformed payload schema");
+    }
+    if (!params.hasField(field(type))) {
       throw new InvalidArgumentException(
           "field_type and field_index_params are of different types");
     }
-    return schema.params().within(nested(params));
-  }
-
-  /** Returns the index's {@code nested} parameter, the path of an array of objects, or null. */
-  private static @Nullable String nested(Collections.PayloadIndexParams params) {
-    var typed = (Message) params.getAllFields().values().iterator().next();
-    var field = typed.getDescriptorForType().findFieldByName("nested");
-    return typed.hasField(field)
-        ? JsonPathMapper.path((String) typed.getField(field)).each().text()
-        : null;
-  }
-
-  private static Params keyword(Collections.KeywordIndexParams p) {
+    var given = new HashMap<String, Object>();
+    ((Message) params.getField(field(type)))
+        .getAllFields()
+        .forEach((field, value) -> given.put(field.getName(), value));
     return new Params(
-        bool(p.hasOnDisk(), p.getOnDisk()),
-        MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
-        bool(p.hasEnableHnsw(), p.getEnableHnsw()),
-        bool(p.hasIsTenant(), p.getIsTenant()),
-        p.hasPrefix() ? true : null,
-        null,
-        null,
-        null,
-        null,
-        null);
+        (Boolean) given.get("on_disk"),
+        given.get("memory") instanceof EnumValueDescriptor memory
+            ? MemoryResidencySettingMapper.memory(true, memory.getNumber())
+            : null,
+        (Boolean) given.get("enable_hnsw"),
+        (Boolean) given.get("is_tenant"),
+        given.containsKey("prefix") ? true : null,
+        (Boolean) given.get("lookup"),
+        (Boolean) given.get("range"),
+        (Boolean) given.get("is_principal"),
+        type == FieldType.TEXT ? text(params.getTextIndexParams()) : null,
+        given.get("nested") instanceof String array
+            ? JsonPathMapper.path(array).each().text()
+            : null);
   }
 
-  private static Params integer(Collections.IntegerIndexParams p) {
-    return new Params(
-        bool(p.hasOnDisk(), p.getOnDisk()),
-        MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
-        bool(p.hasEnableHnsw(), p.getEnableHnsw()),
-        null,
-        null,
-        bool(p.hasLookup(), p.getLookup()),
-        bool(p.hasRange(), p.getRange()),
-        bool(p.hasIsPrincipal(), p.getIsPrincipal()),
-        null,
-        null);
+  /** Each type has a message of its own, and those name their common parameters alike. */
+  private static FieldDescriptor field(FieldType type) {
+    return Collections.PayloadIndexParams.getDescriptor()
+        .findFieldByName(type.name().toLowerCase(Locale.ROOT) + "_index_params");
   }
 
-  private static Params principal(
-      @Nullable Boolean onDisk,
-      @Nullable Memory memory,
-      @Nullable Boolean enableHnsw,
-      @Nullable Boolean isPrincipal) {
-    return new Params(onDisk, memory, enableHnsw, null, null, null, null, isPrincipal, null, null);
-  }
-
-  private static Params text(Collections.TextIndexParams p) {
-    return new Params(
-        bool(p.hasOnDisk(), p.getOnDisk()),
-        MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
-        bool(p.hasEnableHnsw(), p.getEnableHnsw()),
-        null,
-        null,
-        null,
-        null,
-        null,
-        new TextParams(
-            tokenizer(p),
-            number(p.hasMinTokenLen(), p.getMinTokenLen()),
-            number(p.hasMaxTokenLen(), p.getMaxTokenLen()),
-            bool(p.hasLowercase(), p.getLowercase()),
-            bool(p.hasAsciiFolding(), p.getAsciiFolding()),
-            bool(p.hasPhraseMatching(), p.getPhraseMatching()),
-            p.hasStopwords()
-                ? new Stopwords(
-                    false,
-                    p.getStopwords().getLanguagesList().stream()
-                        .map(name -> language(name, TextIndexLanguages.STOPWORDS))
-                        .toList(),
-                    p.getStopwords().getCustomList())
-                : null,
-            p.hasStemmer() ? stemmer(p.getStemmer()) : null,
-            p.hasScoring() ? true : null),
-        null);
+  private static TextParams text(Collections.TextIndexParams p) {
+    return new TextParams(
+        tokenizer(p),
+        number(p.hasMinTokenLen(), p.getMinTokenLen()),
+        number(p.hasMaxTokenLen(), p.getMaxTokenLen()),
+        bool(p.hasLowercase(), p.getLowercase()),
+        bool(p.hasAsciiFolding(), p.getAsciiFolding()),
+        bool(p.hasPhraseMatching(), p.getPhraseMatching()),
+        p.hasStopwords()
+            ? new Stopwords(
+                false,
+                p.getStopwords().getLanguagesList().stream()
+                    .map(name -> language(name, TextIndexLanguages.STOPWORDS))
+                    .toList(),
+                p.getStopwords().getCustomList())
+            : null,
+        p.hasStemmer() ? stemmer(p.getStemmer()) : null,
+        p.hasScoring() ? true : null);
   }
 
   private static Tokenizer tokenizer(Collections.TextIndexParams p) {
@@ -254,78 +157,34 @@ public final class PayloadIndexMapper {
   static Collections.PayloadIndexParams params(FieldSchema schema) {
     var params = schema.params();
     var result = Collections.PayloadIndexParams.newBuilder();
-    switch (schema.type()) {
-      case KEYWORD -> {
-        var p = result.getKeywordIndexParamsBuilder();
-        set(params.isTenant(), p::setIsTenant);
-        set(params.onDisk(), p::setOnDisk);
-        set(params.enableHnsw(), p::setEnableHnsw);
-        if (Boolean.TRUE.equals(params.prefix())) {
-          p.setPrefix(Collections.KeywordPrefixParams.getDefaultInstance());
-        }
-        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
-        set(params.nested(), p::setNested);
-      }
-      case INTEGER -> {
-        var p = result.getIntegerIndexParamsBuilder();
-        set(params.lookup(), p::setLookup);
-        set(params.range(), p::setRange);
-        set(params.isPrincipal(), p::setIsPrincipal);
-        set(params.onDisk(), p::setOnDisk);
-        set(params.enableHnsw(), p::setEnableHnsw);
-        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
-        set(params.nested(), p::setNested);
-      }
-      case FLOAT -> {
-        var p = result.getFloatIndexParamsBuilder();
-        set(params.onDisk(), p::setOnDisk);
-        set(params.isPrincipal(), p::setIsPrincipal);
-        set(params.enableHnsw(), p::setEnableHnsw);
-        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
-        set(params.nested(), p::setNested);
-      }
-      case GEO -> {
-        var p = result.getGeoIndexParamsBuilder();
-        set(params.onDisk(), p::setOnDisk);
-        set(params.enableHnsw(), p::setEnableHnsw);
-        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
-        set(params.nested(), p::setNested);
-      }
-      case TEXT -> text(params, result.getTextIndexParamsBuilder());
-      case BOOL -> {
-        var p = result.getBoolIndexParamsBuilder();
-        set(params.onDisk(), p::setOnDisk);
-        set(params.enableHnsw(), p::setEnableHnsw);
-        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
-        set(params.nested(), p::setNested);
-      }
-      case DATETIME -> {
-        var p = result.getDatetimeIndexParamsBuilder();
-        set(params.onDisk(), p::setOnDisk);
-        set(params.isPrincipal(), p::setIsPrincipal);
-        set(params.enableHnsw(), p::setEnableHnsw);
-        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
-        set(params.nested(), p::setNested);
-      }
-      case UUID -> {
-        var p = result.getUuidIndexParamsBuilder();
-        set(params.isTenant(), p::setIsTenant);
-        set(params.onDisk(), p::setOnDisk);
-        set(params.enableHnsw(), p::setEnableHnsw);
-        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
-        set(params.nested(), p::setNested);
-      }
+    var typed = result.newBuilderForField(field(schema.type()));
+    put(typed, "on_disk", params.onDisk());
+    put(typed, "enable_hnsw", params.enableHnsw());
+    put(typed, "is_tenant", params.isTenant());
+    put(typed, "lookup", params.lookup());
+    put(typed, "range", params.range());
+    put(typed, "is_principal", params.isPrincipal());
+    put(typed, "nested", params.nested());
+    MemoryResidencySettingMapper.set(
+        params.memory(), memory -> put(typed, "memory", memory.getValueDescriptor()));
+    if (Boolean.TRUE.equals(params.prefix())) {
+      put(typed, "prefix", Collections.KeywordPrefixParams.getDefaultInstance());
     }
-
-    return result.build();
+    if (typed instanceof Collections.TextIndexParams.Builder text) {
+      text(params.text(), text);
+    }
+    return result.setField(field(schema.type()), typed.build()).build();
   }
 
-  private static void text(Params params, Collections.TextIndexParams.Builder p) {
-    set(params.onDisk(), p::setOnDisk);
-    set(params.enableHnsw(), p::setEnableHnsw);
-    MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
-    set(params.nested(), p::setNested);
-    var text = params.text();
+  /** Sets a parameter, unless it is unset or this type of index does not have it. */
+  private static void put(Message.Builder typed, String name, @Nullable Object value) {
+    var field = typed.getDescriptorForType().findFieldByName(name);
+    if (field != null && value != null) {
+      typed.setField(field, value);
+    }
+  }
+
+  private static void text(@Nullable TextParams text, Collections.TextIndexParams.Builder p) {
     if (text == null) {
       p.setTokenizer(Collections.TokenizerType.Word);
       return;

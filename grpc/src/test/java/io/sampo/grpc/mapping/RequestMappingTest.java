@@ -164,6 +164,8 @@ class RequestMappingTest {
             "bool_index_params { on_disk: false memory: Pinned }",
             "datetime_index_params { enable_hnsw: false memory: Pinned }",
             "uuid_index_params { memory: Pinned }",
+            "uuid_index_params { is_tenant: false on_disk: true enable_hnsw: true }",
+            "bool_index_params { }",
             "text_index_params { tokenizer: Word lowercase: true stemmer { disabled { } } memory: Cold"
                 + " stopwords { languages: 'english' custom: 'x' } }")) {
       var type = text.substring(0, text.indexOf('_'));
