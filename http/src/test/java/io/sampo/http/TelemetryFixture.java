@@ -243,9 +243,10 @@ public final class TelemetryFixture {
                     2,
                     Map.of(
                         "body",
-                        VectorStats.of(4, Distance.DOT, 40, 3).in(new GraphStats(38, 16, 100)),
+                        new VectorStats(4, Distance.DOT, 40, 3, 640)
+                            .in(new GraphStats(38, 16, 100)),
                         "title",
-                        VectorStats.of(2, Distance.DOT, 7, 0).leftOut()),
+                        new VectorStats(2, Distance.DOT, 7, 0, 56).leftOut()),
                     1234,
                     5678,
                     Map.of(

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 
 /**
@@ -47,6 +48,15 @@ public final class JsonMappers {
       return writer.writeValueAsBytes(value);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("cannot encode " + value.getClass(), e);
+    }
+  }
+
+  /** Decodes a value. If that fails, the {@link UncheckedIOException} calls it {@code what}. */
+  public static <T> T read(ObjectMapper mapper, byte[] bytes, Class<T> as, String what) {
+    try {
+      return mapper.readValue(bytes, as);
+    } catch (IOException e) {
+      throw new UncheckedIOException(what + " cannot be read: " + e.getMessage(), e);
     }
   }
 

@@ -40,11 +40,6 @@ public sealed interface Json {
     }
   }
 
-  /** Parses a whole body. */
-  static Json parse(byte[] body) {
-    return parse(JsonReader.of(body));
-  }
-
   /** Parses the remaining input as one value. */
   static Json parse(JsonReader reader) {
     var value = reader.value();

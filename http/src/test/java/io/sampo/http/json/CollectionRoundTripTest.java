@@ -218,6 +218,6 @@ class CollectionRoundTripTest {
   }
 
   private static Json json(String text) {
-    return Json.parse(text.getBytes(StandardCharsets.UTF_8));
+    return Json.parse(JsonReader.of(text.getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -133,7 +133,7 @@ class DecimalParserTest {
         var real = new Json.Real(Double.parseDouble(text));
         var three =
             ("[" + text + "," + text + ", " + text + "]").getBytes(StandardCharsets.US_ASCII);
-        assertThat(Json.parse(three))
+        assertThat(Json.parse(JsonReader.of(three)))
             .as("[%s] (seed %d)", text, SEED)
             .isEqualTo(new Json.Arr(List.of(real, real, real)));
       }

@@ -85,9 +85,9 @@ class JsonReaderTest {
 
   @Test
   void rejectsBytesThatAreNotUtf8() {
-    assertThatThrownBy(() -> Json.parse(new byte[] {'"', (byte) 0xC3, '"'}))
+    assertThatThrownBy(() -> Json.parse(JsonReader.of(new byte[] {'"', (byte) 0xC3, '"'})))
         .isInstanceOf(JsonFormatException.class);
-    assertThatThrownBy(() -> Json.parse(new byte[] {'"', (byte) 0xFF, 'a', '"'}))
+    assertThatThrownBy(() -> Json.parse(JsonReader.of(new byte[] {'"', (byte) 0xFF, 'a', '"'})))
         .isInstanceOf(JsonFormatException.class);
   }
 
@@ -185,7 +185,7 @@ class JsonReaderTest {
   }
 
   private static Json parse(String text) {
-    return Json.parse(text.getBytes(StandardCharsets.UTF_8));
+    return Json.parse(JsonReader.of(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static JsonReader reader(String text) {

@@ -15,11 +15,6 @@ public interface ReplicaWrites {
    *
    * @param await whether the caller will wait until all replicas have applied it
    */
-  default ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await) {
-    return submit(draft, await, WriteTerms.NONE);
-  }
-
-  /** Submits an update on the given terms. */
   ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await, WriteTerms terms);
 
   /** Returns the logged receipts of the request's parts. Call it {@link ReplicaFiles#whileOpen}. */

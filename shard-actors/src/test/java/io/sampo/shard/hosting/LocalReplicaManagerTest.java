@@ -893,7 +893,7 @@ class LocalReplicaManagerTest {
   }
 
   private ReplicatedWriteFutures submit(ReplicaWriteRequest draft) {
-    return registry.find(ID).orElseThrow().writes().submit(draft, true);
+    return registry.find(ID).orElseThrow().writes().submit(draft, true, WriteTerms.NONE);
   }
 
   private static ReplicaWriteRequest upsert(long id) {

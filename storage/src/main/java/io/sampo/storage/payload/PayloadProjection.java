@@ -75,18 +75,18 @@ public final class PayloadProjection {
 
   private Payload select(Payload payload, boolean include) {
     var writer = new CborWriter(payload.cbor().length);
-    if (include) {
-      include(payload.cbor(), 0, patterns, writer);
-    } else {
-      exclude(payload.cbor(), 0, patterns, writer);
-    }
+    project(payload.cbor(), 0, patterns, include, writer);
     return writer.toPayload();
   }
 
-  /** Copies the included paths of the CBOR value at offset {@code at}; returns its end offset. */
-  private static int include(byte[] bytes, int at, List<Pattern> patterns, CborWriter writer) {
+  /**
+   * Copies the CBOR value at offset {@code at} with only these paths, or without them, and returns
+   * its end offset.
+   */
+  private static int project(
+      byte[] bytes, int at, List<Pattern> patterns, boolean include, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
-    if ((!isArray && !Cbor.isMap(bytes, at)) || patterns.stream().anyMatch(Pattern::isWalked)) {
+    if ((!isArray && !Cbor.isMap(bytes, at)) || keepsAll(patterns, include)) {
       return copy(bytes, at, writer);
     }
     var onElements = isArray ? onElements(patterns) : List.<Pattern>of();
@@ -95,38 +95,20 @@ public final class PayloadProjection {
     for (int i = 0; i < count; i++) {
       int value = isArray ? next : Cbor.skip(bytes, next);
       var inside = isArray ? onElements : onMember(bytes, next, patterns);
-      if (inside.isEmpty()) {
+      // A value is dropped if the opposite selection keeps all of it.
+      if (keepsAll(inside, !include)) {
         next = Cbor.skip(bytes, value);
       } else {
         writer.rawKey(bytes, next, value - next);
-        next = include(bytes, value, inside, writer);
+        next = project(bytes, value, inside, include, writer);
       }
     }
     writer.end();
     return next;
   }
 
-  /** Copies the CBOR value at offset {@code at} minus excluded paths; returns its end offset. */
-  private static int exclude(byte[] bytes, int at, List<Pattern> patterns, CborWriter writer) {
-    boolean isArray = Cbor.isArray(bytes, at);
-    if ((!isArray && !Cbor.isMap(bytes, at)) || patterns.isEmpty()) {
-      return copy(bytes, at, writer);
-    }
-    var onElements = isArray ? onElements(patterns) : List.<Pattern>of();
-    int count = begin(bytes, at, isArray, writer);
-    int next = Cbor.content(bytes, at);
-    for (int i = 0; i < count; i++) {
-      int value = isArray ? next : Cbor.skip(bytes, next);
-      var inside = isArray ? onElements : onMember(bytes, next, patterns);
-      if (inside.stream().anyMatch(Pattern::isWalked)) {
-        next = Cbor.skip(bytes, value);
-      } else {
-        writer.rawKey(bytes, next, value - next);
-        next = exclude(bytes, value, inside, writer);
-      }
-    }
-    writer.end();
-    return next;
+  private static boolean keepsAll(List<Pattern> patterns, boolean include) {
+    return include ? patterns.stream().anyMatch(Pattern::isWalked) : patterns.isEmpty();
   }
 
   private static int begin(byte[] bytes, int at, boolean isArray, CborWriter writer) {

@@ -141,11 +141,6 @@ public record ShardStats(
       }
       return graph == null ? 0 : graph.vectors();
     }
-
-    /** Creates statistics with the byte size computed for float32 vectors. */
-    public static VectorStats of(int size, Distance distance, long stored, long deleted) {
-      return new VectorStats(size, distance, stored, deleted, stored * size * Float.BYTES);
-    }
   }
 
   /**

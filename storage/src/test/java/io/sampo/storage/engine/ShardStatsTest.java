@@ -147,7 +147,7 @@ class ShardStatsTest {
       rig.apply(new UpdateOperation.Upsert(List.of(both(2))));
 
       assertThat(rig.engine().stats().segments().getFirst().vectors().get("b"))
-          .isEqualTo(VectorStats.of(3, Distance.EUCLID, 2, 1));
+          .isEqualTo(new VectorStats(3, Distance.EUCLID, 2, 1, 24));
     }
   }
 
@@ -167,7 +167,8 @@ class ShardStatsTest {
       assertThat(segments)
           .extracting(segment -> segment.vectors().get("c"))
           .containsExactly(
-              VectorStats.of(4, Distance.COSINE, 0, 0), VectorStats.of(4, Distance.COSINE, 1, 0));
+              new VectorStats(4, Distance.COSINE, 0, 0, 0),
+              new VectorStats(4, Distance.COSINE, 1, 0, 16));
     }
   }
 

@@ -338,7 +338,9 @@ class ChangesTest {
     var log = head.positions().firstEntry();
     cursor =
         ChangeStream.cursorOf(
-            "c", head.with(log.getKey(), log.getValue().with(new Stamp(new PeerId(9), 1, 1, 1))));
+            "c",
+            head.with(
+                Map.of(log.getKey(), log.getValue().with(new Stamp(new PeerId(9), 1, 1, 1)))));
     assertRejected("Gone: shard 0 has lost writes that this cursor has seen");
     cursor = good;
 

@@ -14,6 +14,7 @@ import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -347,7 +348,7 @@ class ExpiryTest {
     get(
         replica
             .writes()
-            .submit(new ReplicaWriteRequest.Copied(stamp, renewal), true)
+            .submit(new ReplicaWriteRequest.Copied(stamp, renewal), true, WriteTerms.NONE)
             .here()
             .applied());
 

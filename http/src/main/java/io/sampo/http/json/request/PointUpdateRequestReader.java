@@ -8,12 +8,10 @@ import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonReader;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.payload.Payloads;
 import java.util.ArrayList;
@@ -72,14 +70,14 @@ public final class PointUpdateRequestReader {
   public static UpdateRequest delete(JsonReader in, FieldValidationContext at) {
     var fields = selector(in.value());
     return new UpdateRequest.Delete(
-        points(fields, FieldValidationContext.root()), shardKey(fields));
+        points(fields, FieldValidationContext.root()), QueryReader.shardKey(fields));
   }
 
   /** Reads a request to clear payloads. As in Qdrant, its filter is not validated. */
   public static UpdateRequest clearPayload(JsonReader in, FieldValidationContext at) {
     var fields = selector(in.value());
     return new UpdateRequest.ClearPayload(
-        points(fields, FieldValidationContext.root()), shardKey(fields));
+        points(fields, FieldValidationContext.root()), QueryReader.shardKey(fields));
   }
 
   /** Reads a request to merge fields into payloads; validation errors go to {@code at}. */
@@ -87,21 +85,23 @@ public final class PointUpdateRequestReader {
     var fields = JsonObjectAccessor.of(in.value(), "SetPayload");
     var payload = payload(fields);
     var key = fields.optional("key", PayloadPathParser::path);
-    return new UpdateRequest.SetPayload(payload, points(fields, at), key, shardKey(fields));
+    return new UpdateRequest.SetPayload(
+        payload, points(fields, at), key, QueryReader.shardKey(fields));
   }
 
   public static UpdateRequest overwritePayload(JsonReader in, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(in.value(), "SetPayload");
     var payload = payload(fields);
     fields.optional("key", PayloadPathParser::path);
-    return new UpdateRequest.OverwritePayload(payload, points(fields, at), shardKey(fields));
+    return new UpdateRequest.OverwritePayload(
+        payload, points(fields, at), QueryReader.shardKey(fields));
   }
 
   public static UpdateRequest deletePayload(JsonReader in, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(in.value(), "DeletePayload");
     var keys =
         fields.required("keys", list -> JsonValueConverters.list(list, PayloadPathParser::path));
-    return new UpdateRequest.DeletePayload(keys, points(fields, at), shardKey(fields));
+    return new UpdateRequest.DeletePayload(keys, points(fields, at), QueryReader.shardKey(fields));
   }
 
   public static UpdateRequest deleteVectors(JsonReader in, FieldValidationContext at) {
@@ -113,11 +113,11 @@ public final class PointUpdateRequestReader {
       at.member("vector").report(RequestValidationLimits.NO_VECTORS_TO_DELETE);
     }
     var ids = fields.optional("points", IdReader::list);
-    var filter = filter(fields, at);
+    var filter = QueryReader.filter(fields, at);
     if (ids == null && filter == null) {
       at.reject(new Rejection.BadRequest("No filter or points provided"));
     }
-    return new UpdateRequest.DeleteVectors(ids, filter, names, shardKey(fields));
+    return new UpdateRequest.DeleteVectors(ids, filter, names, QueryReader.shardKey(fields));
   }
 
   /** Reads a batch of update operations, in order; validation errors go to {@code at}. */
@@ -194,7 +194,7 @@ public final class PointUpdateRequestReader {
 
   private static PointSelector points(JsonObjectAccessor fields, FieldValidationContext at) {
     List<PointId> ids = fields.optional("points", IdReader::list);
-    var filter = filter(fields, at);
+    var filter = QueryReader.filter(fields, at);
     if (ids != null) {
       return new PointSelector.Ids(ids);
     }
@@ -202,14 +202,6 @@ public final class PointUpdateRequestReader {
       throw new JsonFormatException(NO_TARGET);
     }
     return new PointSelector.Matching(filter);
-  }
-
-  private static @Nullable Filter filter(JsonObjectAccessor fields, FieldValidationContext at) {
-    return fields.optional("filter", filter -> FilterReader.filter(filter, at.member("filter")));
-  }
-
-  private static @Nullable ShardKeySelector shardKey(JsonObjectAccessor fields) {
-    return fields.optional("shard_key", IdReader::shardKeys);
   }
 
   private static Payload payload(JsonObjectAccessor fields) {

@@ -9,6 +9,7 @@ import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonReader;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Filter;
@@ -256,6 +257,6 @@ class QueryReaderTest {
   }
 
   private static Json json(String text) {
-    return Json.parse(text.getBytes(StandardCharsets.UTF_8));
+    return Json.parse(JsonReader.of(text.getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -156,7 +156,7 @@ class ChainWriterTest {
         if (!known.has(stamp)) {
           logs.add(
               new LogResult.Operations(section.log(), section.operations(), known.with(stamp), 0));
-          next = next.with(section.log(), known.with(stamp));
+          next = next.with(Map.of(section.log(), known.with(stamp)));
         }
       }
       return new FeedResult.Page(List.of(), logs, next, 0, List.of());

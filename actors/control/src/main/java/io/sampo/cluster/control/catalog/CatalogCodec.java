@@ -199,10 +199,6 @@ public final class CatalogCodec {
    * @throws UncheckedIOException if the input is malformed
    */
   public static <T> T read(byte[] bytes, Class<T> as) {
-    try {
-      return JSON.readValue(bytes, as);
-    } catch (IOException e) {
-      throw new UncheckedIOException("metadata cannot be read: " + e.getMessage(), e);
-    }
+    return JsonMappers.read(JSON, bytes, as, "metadata");
   }
 }

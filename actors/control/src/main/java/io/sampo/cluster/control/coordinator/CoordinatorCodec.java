@@ -7,8 +7,6 @@ import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PeerId;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -62,10 +60,6 @@ final class CoordinatorCodec {
   }
 
   static <T> T read(byte[] bytes, Class<T> as) {
-    try {
-      return JSON.readValue(bytes, as);
-    } catch (IOException e) {
-      throw new UncheckedIOException("a message for the coordinator cannot be read", e);
-    }
+    return JsonMappers.read(JSON, bytes, as, "a message for the coordinator");
   }
 }

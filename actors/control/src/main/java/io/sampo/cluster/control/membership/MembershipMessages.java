@@ -10,8 +10,6 @@ import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.model.VersionVectorSummary;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -130,10 +128,6 @@ public final class MembershipMessages {
   }
 
   static <T> T read(byte[] bytes, Class<T> as) {
-    try {
-      return JSON.readValue(bytes, as);
-    } catch (IOException e) {
-      throw new UncheckedIOException("a peer's message cannot be read", e);
-    }
+    return JsonMappers.read(JSON, bytes, as, "a peer's message");
   }
 }

@@ -107,14 +107,9 @@ public final class MetadataStore {
     this.store = store;
   }
 
-  /** Loads the persisted state, which is empty at the first startup. Must precede {@link #save}. */
-  public Stored load() {
-    return load(CatalogState.EMPTY);
-  }
-
   /**
-   * Does the same, but does not decode the catalog again if it is still at the index of {@code
-   * known}.
+   * Loads the persisted state, which is empty at the first startup. Must precede {@link #save}.
+   * Does not decode the catalog again if it is still at the index of {@code known}.
    */
   Stored load(CatalogState known) {
     var bytes = store.get(HEAD);

@@ -88,11 +88,7 @@ public final class RaftLogEntryCodec {
   }
 
   static <T> T read(byte[] bytes, Class<T> as) {
-    try {
-      return JSON.readValue(bytes, as);
-    } catch (IOException e) {
-      throw new UncheckedIOException("an entry of the log cannot be read: " + e.getMessage(), e);
-    }
+    return JsonMappers.read(JSON, bytes, as, "an entry of the log");
   }
 
   /** Returns the value's JSON in gzip format, without holding the JSON in memory. */

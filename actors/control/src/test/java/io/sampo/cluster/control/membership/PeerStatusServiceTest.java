@@ -108,8 +108,8 @@ class PeerStatusServiceTest {
             0,
             0,
             Map.of(
-                "a", VectorStats.of(2, Distance.DOT, 5, 2),
-                "b", VectorStats.of(3, Distance.DOT, 1, 0)),
+                "a", new VectorStats(2, Distance.DOT, 5, 2, 40),
+                "b", new VectorStats(3, Distance.DOT, 1, 0, 12)),
             70,
             1000,
             Map.of());
@@ -121,7 +121,7 @@ class PeerStatusServiceTest {
             0,
             0,
             0,
-            Map.of("a", VectorStats.of(2, Distance.DOT, 3, 0)),
+            Map.of("a", new VectorStats(2, Distance.DOT, 3, 0, 24)),
             7,
             900,
             Map.of());

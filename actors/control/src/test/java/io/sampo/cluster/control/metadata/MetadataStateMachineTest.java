@@ -74,7 +74,7 @@ class MetadataStateMachineTest {
 
   @Test
   void anEmptyStoreIsTheBeginning() {
-    assertThat(new MetadataStore(store).load())
+    assertThat(new MetadataStore(store).load(CatalogState.EMPTY))
         .isEqualTo(new MetadataStore.Stored(0, ClusterState.EMPTY));
   }
 
@@ -82,7 +82,7 @@ class MetadataStateMachineTest {
   void whatIsSavedIsLoaded() {
     fill();
 
-    var stored = new MetadataStore(store).load();
+    var stored = new MetadataStore(store).load(CatalogState.EMPTY);
 
     assertThat(stored.applied()).isEqualTo(index);
     assertThat(stored.state()).isEqualTo(metadata.state());
@@ -101,7 +101,8 @@ class MetadataStateMachineTest {
       var rejection = new Rejection.NotFound("\"ä\\😀".repeat(30 * i));
       append(new CatalogChange(id(1000 + i), List.of(), new CommandOutcome(false, rejection)));
 
-      assertThat(new MetadataStore(store).load().state()).isEqualTo(metadata.state());
+      assertThat(new MetadataStore(store).load(CatalogState.EMPTY).state())
+          .isEqualTo(metadata.state());
     }
     assertThat(metadata.state().catalog().outcomes().of(id(1000))).isEmpty();
   }
@@ -173,7 +174,8 @@ class MetadataStateMachineTest {
 
     apply(new Announce(peer(5, 1)));
     assertThat(store.touched()).containsExactly(head);
-    assertThat(new MetadataStore(store).load().state()).isEqualTo(metadata.state());
+    assertThat(new MetadataStore(store).load(CatalogState.EMPTY).state())
+        .isEqualTo(metadata.state());
   }
 
   @Test
@@ -197,7 +199,8 @@ class MetadataStateMachineTest {
 
     assertThat(otherMetadata.state()).isEqualTo(metadata.state());
     assertThat(other.applied()).isEqualTo(index);
-    assertThat(new MetadataStore(otherStore).load()).isEqualTo(new MetadataStore(store).load());
+    assertThat(new MetadataStore(otherStore).load(CatalogState.EMPTY))
+        .isEqualTo(new MetadataStore(store).load(CatalogState.EMPTY));
     assertThat(other.snapshot()).containsExactlyElementsOf(new ArrayList<>(chunks));
   }
 
@@ -272,7 +275,7 @@ class MetadataStateMachineTest {
 
     new MetadataStore(store).admit(new JoiningPeerInitialState(member(7, 1).value(), book));
 
-    assertThat(new MetadataStore(store).load())
+    assertThat(new MetadataStore(store).load(CatalogState.EMPTY))
         .isEqualTo(new MetadataStore.Stored(0, ClusterState.EMPTY));
     assertThat(new MetadataStore(store).peers()).isEqualTo(book);
   }

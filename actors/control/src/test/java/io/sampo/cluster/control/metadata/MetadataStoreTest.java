@@ -41,7 +41,7 @@ class MetadataStoreTest {
 
   private void restart() {
     store = new MetadataStore(disk);
-    assertThat(store.load().state()).isEqualTo(saved);
+    assertThat(store.load(CatalogState.EMPTY).state()).isEqualTo(saved);
   }
 
   @ParameterizedTest

@@ -34,11 +34,7 @@ public record FeedCursor(
     positions = Collections.unmodifiableSortedMap(new TreeMap<>(positions));
   }
 
-  public FeedCursor with(ShardLog log, VersionVector known) {
-    return with(Map.of(log, known));
-  }
-
-  FeedCursor with(Map<ShardLog, VersionVector> advanced) {
+  public FeedCursor with(Map<ShardLog, VersionVector> advanced) {
     var changed = new TreeMap<>(positions);
     changed.putAll(advanced);
     return new FeedCursor(collection, index, keys, changed, migration, vectorVersion);

@@ -111,10 +111,6 @@ public final class CollectionRouting {
     return entry;
   }
 
-  public Collection<ShardRouter> all() {
-    return entry.shardIds().stream().map(this::router).toList();
-  }
-
   public ShardRouter router(ShardId shard) {
     if (!entry.hasShard(shard)) {
       throw new IllegalArgumentException("no shard " + shard + " in " + entry.name());

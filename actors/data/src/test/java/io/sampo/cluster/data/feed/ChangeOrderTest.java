@@ -469,7 +469,7 @@ class ChangeOrderTest {
     for (var clocks : List.of(holes, writers)) {
       cursor =
           ChangeStream.cursorOf(
-              "c", head.with(head.positions().firstKey(), new VersionVector(clocks)));
+              "c", head.with(Map.of(head.positions().firstKey(), new VersionVector(clocks))));
       assertThatThrownBy(() -> read(1)).hasMessageContaining("the cursor is malformed");
     }
   }

@@ -107,7 +107,8 @@ class CollectionRoutingTest {
   private static long bytesToRouteToNewKey(int tenants) {
     var catalog = new Catalog(ShardKeyFixtures.withTenants(tenants), SystemScheduler.INSTANCE);
     var table = table(catalog);
-    assertThat(table.of("c").all()).hasSize(tenants);
+    assertThat(table.of("c").entry().shardIds().stream().map(table.of("c")::router))
+        .hasSize(tenants);
     return Allocations.of(
         () -> {
           int number = CatalogFixtures.entry(catalog.state()).keys().size() + 1;
