@@ -93,12 +93,14 @@ def warm_searches(server: Server, data: Dataset) -> Steps:
     yield Turn()
 
 
-def throughput(server: Server, data: Dataset, options: Options, payloads: bool = True) -> Steps:
+def throughput(
+    server: Server, data: Dataset, options: Options, payloads: bool = True, lead_seconds: int = 15
+) -> Steps:
     bodies = (
         {"query": rounded(q), "limit": HITS, "with_payload": payloads} for q in data.queries[:500]
     )
     clients = Wrk(server, f"{PATH}/points/query", bodies, clients=16)
-    clients.run(options.scaled(15))
+    clients.run(options.scaled(lead_seconds))
     rounds = []
     for _ in range(ROUNDS):
         yield Turn()

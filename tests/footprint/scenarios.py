@@ -91,7 +91,8 @@ def inline(server: Server, data: Dataset, options: Options) -> Steps:
 def saturate(server: Server, data: Dataset, options: Options) -> Steps:
     yield from start_loaded(server, data, options)
     yield Turn()
-    yield from throughput(server, data, options, payloads=False)
+    # With both cores busy, the JIT compiler needs about 40 s for the request path.
+    yield from throughput(server, data, options, payloads=False, lead_seconds=60)
     yield "recall", data.recall(search(server, data.queries).results)
 
 
