@@ -3,9 +3,15 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -17,6 +23,9 @@ public final class GraphSearch implements SegmentSearchStrategy {
    * payload value.
    */
   private static final int MAX_ENTRY_POINTS = 64;
+
+  /** With the graph's own entry points, this many fit into the first step of a walk. */
+  private static final int MAX_HINTS = 32;
 
   /** Rows that enter the beam, and are tested, for each one that stays in it. */
   private static final int TESTS_PER_BEAM_ROW = 4;
@@ -156,7 +165,33 @@ public final class GraphSearch implements SegmentSearchStrategy {
         accepted,
         group == null ? null : spread(group),
         params.skips() && !isWhole,
-        HnswSearchBeamWidth.maxWidening(params.ef(), params.accepted(), scanCost));
+        HnswSearchBeamWidth.maxWidening(params.ef(), params.accepted(), scanCost),
+        group == null ? excludedRows() : new int[0]);
+  }
+
+  /**
+   * Returns a few of the rows that the filter excludes by id. They are usually the examples of a
+   * recommendation, whose hits lie around each of them, in places that no single walk connects.
+   */
+  private int[] excludedRows() {
+    var ids = new HashSet<PointId>();
+    addExcluded(query.search().filter(), ids);
+    return ids.isEmpty()
+        ? new int[0]
+        : view.rowsOf(ids).stream().filter(row -> row < view.bound()).limit(MAX_HINTS).toArray();
+  }
+
+  private static void addExcluded(Filter filter, Set<PointId> ids) {
+    for (var condition : filter.mustNot() == null ? List.<Condition>of() : filter.mustNot()) {
+      if (condition instanceof Condition.HasId(var some) && ids.size() + some.size() <= MAX_HINTS) {
+        ids.addAll(some);
+      }
+    }
+    for (var condition : filter.must() == null ? List.<Condition>of() : filter.must()) {
+      if (condition instanceof Condition.Sub(var inner)) {
+        addExcluded(inner, ids);
+      }
+    }
   }
 
   /** Picks evenly spaced graph entry points among the rows in {@code group}. */

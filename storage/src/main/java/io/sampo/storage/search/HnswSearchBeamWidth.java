@@ -49,7 +49,7 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
   static long defaultEf(int efConstruct, int linked, int limit) {
     double size = Math.max(1, (double) linked / LARGE_GRAPH_ROWS);
     long ef = Math.round(efConstruct * Math.sqrt(Math.sqrt(size)));
-    return limit <= ef ? ef : limit + (limit - ef) / 2;
+    return Math.max(ef, limit + Math.max(limit / 3, (limit - ef) / 2));
   }
 
   private static int clamped(long width) {

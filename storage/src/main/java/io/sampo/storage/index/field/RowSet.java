@@ -97,7 +97,10 @@ final class RowSet {
   }
 
   void add(RoaringBitmap rows) {
-    rows.forEach((int row) -> add(row));
+    var block = new int[BLOCK];
+    for (var batches = rows.getBatchIterator(); batches.hasNext(); ) {
+      add(block, 0, batches.nextBatch(block));
+    }
   }
 
   RoaringBitmap toBitmap() {

@@ -19,11 +19,8 @@ import org.roaringbitmap.RoaringBitmap;
  * Maps duplicate vectors to the one linked row, the original, that represents them in the graph.
  * Duplicates have no links: thousands of equal vectors would fill every beam and link only to each
  * other. A search walks the originals and then adds their duplicates. Immutable.
- *
- * @param memory sorted longs, each with an original in the high half and a duplicate in the low
- *     half
  */
-record DuplicateVectorMap(MemorySegment memory) {
+final class DuplicateVectorMap {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
@@ -32,6 +29,23 @@ record DuplicateVectorMap(MemorySegment memory) {
 
   /** Maximum number of distinct vectors with the same hash that duplicate detection compares. */
   private static final int MAX_COLLISIONS = 8;
+
+  /** Bounds the hashed set of originals to 32 KiB, which stays in the processor's cache. */
+  private static final int MAX_HASH_WORDS = 1 << 12;
+
+  /** Sorted longs, each with an original in the high half and a duplicate in the low half. */
+  private final MemorySegment memory;
+
+  /** A bit for each original, modulo their number. Empty until a search needs them. */
+  private volatile long[] hashed = {};
+
+  DuplicateVectorMap(MemorySegment memory) {
+    this.memory = memory;
+  }
+
+  MemorySegment memory() {
+    return memory;
+  }
 
   /**
    * Finds the duplicates within each group.
@@ -113,7 +127,8 @@ record DuplicateVectorMap(MemorySegment memory) {
         accepted == null ? null : row -> any(row, accepted),
         first == null ? null : Arrays.stream(first).filter(links::hasAny).toArray(),
         scope.skips(),
-        scope.maxWidening());
+        scope.maxWidening(),
+        scope.hints());
   }
 
   /**
@@ -157,7 +172,7 @@ record DuplicateVectorMap(MemorySegment memory) {
     if (test.test(original)) {
       return true;
     }
-    for (int i = firstIndex(original); i < count(); i++) {
+    for (int i = mayHaveDuplicates(original) ? firstIndex(original) : count(); i < count(); i++) {
       long pair = memory.getAtIndex(LONG, i);
       if (pair >> Integer.SIZE != original) {
         break;
@@ -167,6 +182,20 @@ record DuplicateVectorMap(MemorySegment memory) {
       }
     }
     return false;
+  }
+
+  /** Rules out most rows at once, because a filtered search asks for each row that it rejects. */
+  private boolean mayHaveDuplicates(int row) {
+    var bits = hashed;
+    if (bits.length == 0) {
+      bits = new long[Integer.highestOneBit(Math.clamp(count(), 1, MAX_HASH_WORDS))];
+      for (int i = 0; i < count(); i++) {
+        int original = (int) (memory.getAtIndex(LONG, i) >> Integer.SIZE);
+        bits[(original >> 6) & (bits.length - 1)] |= 1L << original;
+      }
+      hashed = bits;
+    }
+    return (bits[(row >> 6) & (bits.length - 1)] & 1L << row) != 0;
   }
 
   private int firstIndex(int original) {

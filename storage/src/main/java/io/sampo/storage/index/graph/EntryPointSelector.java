@@ -3,6 +3,7 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.vector.VectorRows;
+import java.util.Arrays;
 
 /** Selects the entry points at which a graph search starts. */
 final class EntryPointSelector {
@@ -26,10 +27,17 @@ final class EntryPointSelector {
       GraphSearchFilter scope,
       int most,
       BeamCandidateList beam) {
-    if (scope.first() == null) {
+    var first = scope.first();
+    if (first == null) {
       choose(graph, query, most, beam);
     } else {
-      choose(graph.rows(), vector, scope.first(), most, beam);
+      beam.reset(Math.min(most, ROWS));
+      offer(graph.rows(), vector, first, beam);
+      beam.resize(most);
+    }
+    if (scope.hints().length > 0) {
+      var linked = Arrays.stream(scope.hints()).filter(graph.links()::hasAny).toArray();
+      offer(graph.rows(), vector, linked, beam);
     }
   }
 
@@ -57,15 +65,11 @@ final class EntryPointSelector {
     beam.resize(most);
   }
 
-  /** Seeds the candidate list with the rows in {@code first} that score best against the query. */
-  private static void choose(
-      VectorRows rows, float[] vector, int[] first, int most, BeamCandidateList beam) {
+  private static void offer(VectorRows rows, float[] vector, int[] first, BeamCandidateList beam) {
     var scores = new float[first.length];
     rows.scores(vector, first, first.length, scores);
-    beam.reset(Math.min(most, ROWS));
     for (int i = 0; i < first.length; i++) {
       beam.offer(BeamCandidateList.entry(scores[i], first[i]));
     }
-    beam.resize(most);
   }
 }

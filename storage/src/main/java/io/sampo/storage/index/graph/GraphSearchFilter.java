@@ -12,10 +12,20 @@ import org.jspecify.annotations.Nullable;
  *     "ACORN", SIGMOD 2024)
  * @param maxWidening the factor by which rejected rows may widen the beam before the search gives
  *     up
+ * @param hints further entry points, which are probably near the query
  */
 public record GraphSearchFilter(
-    @Nullable IntPredicate accepted, int @Nullable [] first, boolean skips, double maxWidening) {
+    @Nullable IntPredicate accepted,
+    int @Nullable [] first,
+    boolean skips,
+    double maxWidening,
+    int[] hints) {
   public static final GraphSearchFilter ALL = new GraphSearchFilter(null, null, false, 1);
+
+  public GraphSearchFilter(
+      @Nullable IntPredicate accepted, int @Nullable [] first, boolean skips, double maxWidening) {
+    this(accepted, first, skips, maxWidening, new int[0]);
+  }
 
   /** Returns a filter whose rejected rows are traversed, however many, but never returned. */
   public static GraphSearchFilter of(@Nullable IntPredicate accepted) {

@@ -171,7 +171,11 @@ final class PooledGraphSearcher {
           query,
           GraphSearchStopCriteria.of(RETRY_WIDENING * reach.rows()),
           new GraphSearchFilter(
-              scope.accepted(), scope.first(), scope.skips(), scope.maxWidening() / RETRY_WIDENING),
+              scope.accepted(),
+              scope.first(),
+              scope.skips(),
+              scope.maxWidening() / RETRY_WIDENING,
+              scope.hints()),
           count);
     }
 

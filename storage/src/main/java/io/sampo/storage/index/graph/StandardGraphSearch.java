@@ -73,10 +73,10 @@ final class StandardGraphSearch implements GraphTraversal {
       prefilter.set(query);
     }
     EntryPointSelector.choose(graph, vector, query, scope, reach.rows(), beam);
-    int entered = beam.size();
-    for (int i = 0; i < entered; i++) {
-      near[i] = BeamCandidateList.row(beam.get(i));
-      visited.add(near[i]);
+    int entered = 0;
+    for (int i = 0; i < beam.size(); i++) {
+      near[entered] = BeamCandidateList.row(beam.get(i));
+      entered += visited.add(near[entered]) ? 1 : 0;
     }
     int width = reach.rows();
     int wanted = found.capacity();
