@@ -14,13 +14,13 @@ import org.roaringbitmap.RoaringBitmap;
  */
 public final class PackedCodesCache {
   /** An entry is dropped after this many lookups of others, which also bounds their number. */
-  static final int MAX_IDLE_LOOKUPS = 1_024;
+  static final int MAX_IDLE_LOOKUPS = 8_192;
 
   /** The heap of an entry without codes. */
   private static final long ENTRY_BYTES = 128;
 
-  /** A search spends at most one in this many of its nanoseconds on packing. */
-  private static final int NANOS_PER_PACKING_NANO = 10;
+  /** The time that a search spends on packing grows to its own cost over this many recurrences. */
+  private static final int RAMP_LOOKUPS = 40;
 
   /** Tells most sets of rows apart without holding them. */
   private record Key(BinaryQuantizedVectorTable table, int count, int first, int middle, int last) {
@@ -32,8 +32,12 @@ public final class PackedCodesCache {
 
   private record Packed(RoaringBitmap rows, PackedCodes codes) {}
 
+  /** A search's entry, and the time that it may spend on packing. */
+  private record Turn(Packed packed, long nanos) {}
+
   private static final class Entry {
     long lastLookup;
+    int recurrences;
     long earnedNanos;
     long reservedBytes;
     @Nullable Packed packed;
@@ -60,21 +64,20 @@ public final class PackedCodesCache {
    */
   public @Nullable PackedCodes find(
       BinaryQuantizedVectorTable table, RoaringBitmap rows, long searchNanos) {
-    long nanos = searchNanos / NANOS_PER_PACKING_NANO;
     var key = Key.of(table, rows);
-    var packed = lookUp(key, rows, nanos);
-    if (packed == null) {
+    var turn = lookUp(key, rows, searchNanos);
+    if (turn == null) {
       return null;
     }
-    if (!packed.rows.equals(rows)) {
+    if (!turn.packed.rows.equals(rows)) {
       remove(key);
       return null;
     }
-    long count = Math.ceilDiv(nanos, SearchCostModel.packedRow(table.space().size()));
-    return packed.codes.copy(count) ? packed.codes : null;
+    long count = Math.ceilDiv(turn.nanos, SearchCostModel.packedRow(table.space().size()));
+    return turn.packed.codes.copy(count) ? turn.packed.codes : null;
   }
 
-  private synchronized @Nullable Packed lookUp(Key key, RoaringBitmap rows, long nanos) {
+  private synchronized @Nullable Turn lookUp(Key key, RoaringBitmap rows, long searchNanos) {
     lookups++;
     while (!entries.isEmpty()
         && entries.firstEntry().getValue().lastLookup < lookups - MAX_IDLE_LOOKUPS) {
@@ -89,14 +92,16 @@ public final class PackedCodesCache {
     }
     entries.putLast(key, entry);
     entry.lastLookup = lookups;
+    long nanos = searchNanos / RAMP_LOOKUPS * entry.recurrences;
+    entry.recurrences = Math.min(RAMP_LOOKUPS, entry.recurrences + 1);
+    entry.earnedNanos += nanos;
     long bytes = PackedCodes.bytes(key.table, key.count);
     if (entry.packed == null
         && entry.earnedNanos >= SearchCostModel.allocation(bytes)
         && reserve(entry, bytes + rows.getLongSizeInBytes())) {
       entry.packed = new Packed(rows.clone(), new PackedCodes(key.table, rows.toArray()));
     }
-    entry.earnedNanos += nanos;
-    return entry.packed;
+    return entry.packed == null ? null : new Turn(entry.packed, nanos);
   }
 
   private boolean reserve(Entry entry, long bytes) {
