@@ -90,7 +90,7 @@ class GuideExamplesTest {
                   page ->
                       !CURL_GUIDES.contains(page) && !page.equals(MultitenancyExamplesTest.PAGE))
               .sorted();
-      var others = Stream.of("docs/consistency.md", "docs/reference/collection-settings.md");
+      var others = Stream.of("docs/reference/collection-settings.md");
       return Stream.concat(others, guides).toList();
     }
   }
