@@ -8,7 +8,8 @@ import java.util.Arrays;
 /**
  * A scan of 1-bit codes for a filter that reads payloads. It tests the best row of the best blocks
  * first, and the scores of their matches rule out most other rows without a test. A {@link
- * BinaryQuantizedScan} tests rows in their order, and so every row before the first matches.
+ * BinaryQuantizedScan} tests rows in their order, and so every row before the first matches. It is
+ * one task, because a part without matches would have all of its rows tested.
  */
 final class BestFirstScan implements SegmentSearchStrategy {
   /** Matches per wanted hit after which the lowest hit is close to its final score. */
@@ -42,17 +43,6 @@ final class BestFirstScan implements SegmentSearchStrategy {
     return (double) seeds()
         * plan.estimate().max()
         / FilterMatchingRows.estimate(target.view(), plan);
-  }
-
-  /** The scan is one task, because a part without matches would have all of its rows tested. */
-  @Override
-  public int size() {
-    return 1;
-  }
-
-  @Override
-  public int unitsPerTask() {
-    return 1;
   }
 
   @Override

@@ -60,10 +60,7 @@ final class CandidateScorer {
 
   /** Offers a wanted row with its exact score. */
   void offer(int row) {
-    float score = score(row);
-    if (!(score < hits.floor())) {
-      hits.offer(score, target.segment(), row);
-    }
+    hits.offer(score(row), target.segment(), row);
   }
 
   private float score(int row) {

@@ -1,12 +1,8 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.QuerySimilarityFunction;
-import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.segment.SearchCostModel;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
 import java.lang.foreign.MemorySegment;
@@ -30,73 +26,36 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
   private static final int CHECK_EVERY = 256;
 
   private final RecommendTopKQuery query;
-  private final SegmentView view;
-  private final int segment;
-  private final int slot;
-  private final FilterPlan plan;
-  private final GraphIndex graph;
-  private final int ef;
-  private final double accepted;
-  private final SegmentSearchStrategy fallback;
+  private final ExampleSegment target;
 
-  /**
-   * Creates the search for one segment.
-   *
-   * @param accepted the estimated fraction of the rows that are live and match the filter
-   * @param fallback the scan to use if the search reaches too few matching rows
-   */
-  ContextGraphSearch(
-      RecommendTopKQuery query,
-      SegmentView view,
-      int segment,
-      FilterPlan plan,
-      GraphIndex graph,
-      int ef,
-      double accepted,
-      SegmentSearchStrategy fallback) {
+  ContextGraphSearch(RecommendTopKQuery query, ExampleSegment target) {
     this.query = query;
-    this.view = view;
-    this.segment = segment;
-    slot = view.slot(query.field());
-    this.plan = plan;
-    this.graph = graph;
-    this.ef = ef;
-    this.accepted = accepted;
-    this.fallback = fallback;
-  }
-
-  @Override
-  public int size() {
-    return 1;
-  }
-
-  @Override
-  public int unitsPerTask() {
-    return 1;
+    this.target = target;
   }
 
   @Override
   public long costNanos() {
-    return costNanos(HnswSearchBeamWidth.among(wideEf(), accepted, graph.linked()));
+    return costNanos(
+        HnswSearchBeamWidth.among(wideEf(), target.accepted(), target.graph().linked()));
   }
 
   private int wideEf() {
-    return (int) Math.min((long) EF_FACTOR * ef, graph.linked());
+    return (int) Math.min((long) EF_FACTOR * target.ef(), target.graph().linked());
   }
 
   private long costNanos(int width) {
     if (width > HnswSearchBeamWidth.MAX_EF) {
       return Long.MAX_VALUE;
     }
-    long rows = Math.min((long) width * graph.settings().m(), graph.linked());
-    long bytes = view.segment().vectors(slot).averageBytes();
+    long rows = Math.min((long) width * target.graph().settings().m(), target.graph().linked());
+    long bytes = target.view().segment().vectors(target.slot()).averageBytes();
     return rows * SearchCostModel.RANDOM_ROW_NANOS
         + SearchCostModel.rows(rows * query.score().vectors().size(), bytes, true);
   }
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var walk = new Walk(new FilterMatchingRows(view, plan, tally));
+    var walk = new Walk(new FilterMatchingRows(target.view(), target.plan(), tally));
     boolean isDone =
         query.score().hasTarget()
             ? walk.searchTarget()
@@ -104,25 +63,26 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
     isDone = isDone || walk.guide(wideEf());
     tally.vectorsCompared(walk.comparedBytes());
     if (isDone) {
-      walk.offer(hits);
+      target.offer(walk.best, hits);
     } else {
-      fallback.search(0, fallback.size(), hits, tally);
+      target.fallback().search(0, target.fallback().size(), hits, tally);
     }
   }
 
   @Override
   public void describe(SegmentReport report) {
-    report.add("examples_graph", segment, plan).set(ProfileDetail.HNSW_EF, ef);
+    target.describe(report);
   }
 
   /** Collects the best rows of one or two searches. */
   private final class Walk implements QuerySimilarityFunction {
-    private final RecommendQueryRowScorer scorer = new RecommendQueryRowScorer(query, view, slot);
+    private final RecommendQueryRowScorer scorer =
+        new RecommendQueryRowScorer(query, target.view(), target.slot());
     private final float[] start =
         VectorField.dense(
             query.field().toQuery(query.score().vectors().get(query.score().start())));
     private final RoaringBitmap seen = new RoaringBitmap();
-    private final TopHits best = query.newHits(view);
+    private final TopHits best = query.newHits(target.view());
     private final FilterMatchingRows matching;
     private long scored;
 
@@ -136,23 +96,29 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
     boolean searchTarget() {
       float allPairs = query.score().maxScore() - 1;
       var scope =
-          scope(row -> matching.matches(row) && score(row) > allPairs, ef, MAX_WIDENING / accepted);
-      return graph.search(start, ef, scope, query.limit(), (row, _) -> add(row, score(row)))
+          scope(
+              row -> matching.matches(row) && score(row) > allPairs,
+              target.ef(),
+              MAX_WIDENING / target.accepted());
+      return target
+              .graph()
+              .search(start, target.ef(), scope, query.limit(), (row, _) -> add(row, score(row)))
           && isFull();
     }
 
     /** Searches by the query's score. Returns true if it has reached enough matching rows. */
     boolean guide(int width) {
-      boolean isWhole = plan.matchesAll() && view.live() == view.bound();
-      double scanCost = (double) fallback.costNanos() / costNanos(width);
+      boolean isWhole = target.plan().matchesAll() && target.view().live() == target.view().bound();
+      double scanCost = (double) target.fallback().costNanos() / costNanos(width);
       var scope =
           isWhole
               ? GraphSearchFilter.ALL
               : scope(
                   matching::matches,
                   width,
-                  HnswSearchBeamWidth.maxWidening(width, accepted, scanCost));
-      return graph.searchBy(start, this, width, scope, query.limit(), this::add) && isFull();
+                  HnswSearchBeamWidth.maxWidening(width, target.accepted(), scanCost));
+      return target.graph().searchBy(start, this, width, scope, query.limit(), this::add)
+          && isFull();
     }
 
     private static GraphSearchFilter scope(IntPredicate accepts, int width, double widening) {
@@ -167,17 +133,11 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
     }
 
     private boolean isFull() {
-      return best.size() >= Math.min(query.limit(), view.live());
+      return best.size() >= Math.min(query.limit(), target.view().live());
     }
 
     boolean hasPerfectHits() {
       return best.floor() >= query.score().maxScore();
-    }
-
-    void offer(TopHits hits) {
-      for (int i = 0; i < best.size(); i++) {
-        hits.offer(best.score(i), segment, best.row(i));
-      }
     }
 
     @Override
@@ -190,7 +150,7 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
 
     @Override
     public MemorySegment memory(int row) {
-      return view.segment().vectors(slot).memory(row);
+      return target.view().segment().vectors(target.slot()).memory(row);
     }
 
     long comparedBytes() {

@@ -69,11 +69,6 @@ final class CrossSegmentRescoringSearch implements SegmentSearchStrategy {
   }
 
   @Override
-  public int unitsPerTask() {
-    return 1;
-  }
-
-  @Override
   public long costNanos() {
     return segments.stream().mapToLong(segment -> segment.estimating().costNanos()).sum();
   }

@@ -106,16 +106,6 @@ public final class GraphSearch implements SegmentSearchStrategy {
   }
 
   @Override
-  public int size() {
-    return 1;
-  }
-
-  @Override
-  public int unitsPerTask() {
-    return 1;
-  }
-
-  @Override
   public long costNanos() {
     return costNanos(expectedWidth());
   }
@@ -145,9 +135,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
       return;
     }
     for (int i = 0; i < found.count; i++) {
-      if (!(found.scores[i] < hits.floor())) {
-        hits.offer(found.scores[i], segment, found.rows[i]);
-      }
+      hits.offer(found.scores[i], segment, found.rows[i]);
     }
   }
 

@@ -86,11 +86,8 @@ final class OversampleAndRescoreSearch implements SegmentSearchStrategy {
     var scorer = vectors.scorer(query);
     for (int i = 0; i < candidates.size(); i++) {
       if (candidates.segment(i) == segment) {
-        float score = scorer.score(candidates.row(i));
+        hits.offer(scorer.score(candidates.row(i)), segment, candidates.row(i));
         tally.vectorsCompared(vectors.averageBytes());
-        if (!(score < hits.floor())) {
-          hits.offer(score, segment, candidates.row(i));
-        }
       }
     }
   }

@@ -7,7 +7,6 @@ import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.segment.MultivectorFieldStorage;
-import io.sampo.storage.segment.RowScorer;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
@@ -113,7 +112,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
     long compared = 0;
     for (int row : promising.rows()) {
       if (highest[row - from] > hits.floor()) {
-        compare(scorer, row, hits);
+        hits.offer(scorer.score(row), segment, row);
         compared++;
       }
       highest[row - from] = Float.NEGATIVE_INFINITY;
@@ -121,18 +120,11 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
     for (int row = from; row < to; row++) {
       if (highest[row - from] > hits.floor() && matching.candidateMatches(row)) {
         query.deadline().check();
-        compare(scorer, row, hits);
+        hits.offer(scorer.score(row), segment, row);
         compared++;
       }
     }
     tally.vectorsCompared(compared * vectors.averageBytes());
-  }
-
-  private void compare(RowScorer scorer, int row, TopHits hits) {
-    float score = scorer.score(row);
-    if (!(score < hits.floor())) {
-      hits.offer(score, segment, row);
-    }
   }
 
   /** Computes upper bounds on MaxSim scores from 1-bit codes. Not thread-safe. */

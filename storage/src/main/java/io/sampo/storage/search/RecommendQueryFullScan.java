@@ -77,10 +77,7 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
           && view.segment().rows().hasVector(row, slot)
           && matching.matches(row)) {
         compared++;
-        float score = scorer.score(row);
-        if (!(score < hits.floor())) {
-          hits.offer(score, segment, row);
-        }
+        hits.offer(scorer.score(row), segment, row);
       }
     }
     tally.vectorsCompared(compared * scorer.vectors() * scorer.bytes());

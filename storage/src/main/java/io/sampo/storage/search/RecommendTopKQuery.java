@@ -106,11 +106,11 @@ record RecommendTopKQuery(
     double accepted =
         FilterMatchingRows.estimate(view, FilterMatchingRows.sample(view, filter)) / view.bound();
     int width = (int) Math.min(ef, graph.linked());
+    var target = new ExampleSegment(view, segment, slot, filter, graph, width, accepted, scan);
     var walk =
         score.start() < 0
-            ? new BestScoreRecommendSearch(
-                this, view, segment, filter, graph, width, accepted, scan)
-            : new ContextGraphSearch(this, view, segment, filter, graph, width, accepted, scan);
+            ? new BestScoreRecommendSearch(this, target)
+            : new ContextGraphSearch(this, target);
     return walk.costNanos() < scan.costNanos() ? walk : scan;
   }
 

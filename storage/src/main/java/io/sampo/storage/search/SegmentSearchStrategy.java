@@ -3,15 +3,19 @@ package io.sampo.storage.search;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 
 /**
- * One strategy for finding a query's top hits in one segment. Its work can be split into ranges
- * that run on different threads.
+ * One strategy for finding a query's top hits in one segment. Its work is one task, unless it is
+ * split into ranges that run on different threads.
  */
 public interface SegmentSearchStrategy {
   /** Returns the number of work units, such as rows to scan. May be 0. */
-  int size();
+  default int size() {
+    return 1;
+  }
 
   /** Returns the number of work units per parallel task, about 0.25 ms of work. */
-  int unitsPerTask();
+  default int unitsPerTask() {
+    return 1;
+  }
 
   /** Returns the estimated single-thread cost of the whole search. */
   long costNanos();

@@ -61,7 +61,7 @@ final class TopHits {
     return new TopHits(views, most, largerIdFirst, Float.NEGATIVE_INFINITY, memory);
   }
 
-  /** Returns the minimum competitive score. Callers skip {@link #offer} below it. */
+  /** Returns the minimum competitive score. */
   float floor() {
     return floor;
   }
@@ -88,6 +88,9 @@ final class TopHits {
 
   /** Adds a row if it is among the best so far. NaN ranks highest. */
   void offer(float score, int segment, int row) {
+    if (score < floor) {
+      return;
+    }
     if (size < limit) {
       if (size == scores.length) {
         var larger = (int) Math.min(limit, 2L * size);
@@ -192,9 +195,7 @@ final class TopHits {
   /** Merges in the hits of another task of the same search. */
   void addAll(TopHits other) {
     for (int i = 0; i < other.size; i++) {
-      if (!(other.scores[i] < floor)) {
-        offer(other.scores[i], other.segments[i], other.rows[i]);
-      }
+      offer(other.scores[i], other.segments[i], other.rows[i]);
     }
   }
 
