@@ -73,6 +73,30 @@ class RecurringFilterTest {
     }
   }
 
+  @Test
+  void releasesItsCodesWithAMergedSegmentAndNeedsNoIndex() {
+    try (var rig = load()) {
+      var packed = rig.engine().view();
+      assertThat(IntStream.range(0, 200).anyMatch(_ -> isPacked(packed))).isTrue();
+      var hits = search(packed, FILTER, false);
+
+      rig.apply(new UpdateOperation.DeleteFieldIndex(JsonPath.of("kind")));
+      assertThat(search(rig.engine().view(), FILTER, true)).isEqualTo(hits);
+      assertThat(isPacked(rig.engine().view())).isFalse();
+
+      rig.apply(INDEX);
+      rig.apply(new UpdateOperation.DeletePoints(List.of(PointId.num(1)))); // later rows move
+      var _ = rig.engine().vacuum();
+      rig.runBackground();
+      rig.flush();
+
+      var merged = rig.engine().view();
+      assertThat(IntStream.range(0, 200).anyMatch(_ -> isPacked(merged))).isTrue();
+      assertThat(search(merged, FILTER, false)).isEqualTo(hits);
+      assertThat(isPacked(packed)).isFalse();
+    }
+  }
+
   private EngineHarness load() {
     var rig = new EngineHarness(folder, config(), LocalDisk.INSTANCE, EngineHarness.LARGE_SEGMENTS);
     rig.apply(INDEX);
