@@ -106,7 +106,7 @@ class SubsetRecallTest {
         new VectorRows(memory, columns, distance),
         members,
         List.of(members),
-        new GraphSettings(16, 100, distance != Distance.MANHATTAN),
+        new GraphSettings(16, 100, distance != Distance.MANHATTAN, 0, 0, false),
         Optional.empty(),
         new GraphBuildParallelLoop(Runnable::run, 1, () -> false));
   }

@@ -74,45 +74,15 @@ public record CollectionConfig(
 
   /** Returns a copy with another creation time, in epoch microseconds. */
   public CollectionConfig createdAt(long micros) {
-    return new CollectionConfig(
-        params.createdAt(micros),
-        hnsw,
-        optimizers,
-        wal,
-        quantization,
-        strictMode,
-        metadata,
-        rescoring,
-        settings,
-        versions);
+    return copy(params.createdAt(micros), optimizers, settings, versions);
   }
 
   public CollectionConfig withShardNumber(int shards) {
-    return new CollectionConfig(
-        params.withShardNumber(shards),
-        hnsw,
-        optimizers,
-        wal,
-        quantization,
-        strictMode,
-        metadata,
-        rescoring,
-        settings,
-        versions);
+    return copy(params.withShardNumber(shards), optimizers, settings, versions);
   }
 
   public CollectionConfig withVersions(VectorVersions other) {
-    return new CollectionConfig(
-        params,
-        hnsw,
-        optimizers,
-        wal,
-        quantization,
-        strictMode,
-        metadata,
-        rescoring,
-        settings,
-        other);
+    return copy(params, optimizers, settings, other);
   }
 
   /** Returns a copy with the non-null optimizer settings of {@code over} applied. */
@@ -120,17 +90,7 @@ public record CollectionConfig(
     if (over.equals(OptimizersConfig.UNSET)) {
       return this;
     }
-    return new CollectionConfig(
-        params,
-        hnsw,
-        over.over(optimizers),
-        wal,
-        quantization,
-        strictMode,
-        metadata,
-        rescoring,
-        settings,
-        versions);
+    return copy(params, over.over(optimizers), settings, versions);
   }
 
   /**
@@ -142,18 +102,7 @@ public record CollectionConfig(
    */
   public CollectionConfig withSettingsFrom(@Nullable Map<String, @Nullable Object> requested) {
     var updated = requested == null ? settings : settings.updatedBy(requested);
-    var config =
-        new CollectionConfig(
-            params,
-            hnsw,
-            optimizers,
-            wal,
-            quantization,
-            strictMode,
-            metadata,
-            rescoring,
-            updated,
-            versions);
+    var config = copy(params, optimizers, updated, versions);
     config.checkSettings();
     return config;
   }
@@ -165,5 +114,23 @@ public record CollectionConfig(
         setting.checkConstraints(this);
       }
     }
+  }
+
+  private CollectionConfig copy(
+      CollectionParams params,
+      OptimizersConfig optimizers,
+      CollectionSettings settings,
+      VectorVersions versions) {
+    return new CollectionConfig(
+        params,
+        hnsw,
+        optimizers,
+        wal,
+        quantization,
+        strictMode,
+        metadata,
+        rescoring,
+        settings,
+        versions);
   }
 }

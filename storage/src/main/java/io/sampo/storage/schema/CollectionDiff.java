@@ -15,17 +15,9 @@ public record CollectionDiff(
     @Nullable Map<String, @Nullable Object> metadata,
     @Nullable RescoringStrategy rescoring) {
 
-  public CollectionDiff(
-      @Nullable Map<String, VectorDiff> vectors,
-      @Nullable Map<String, SparseVectorParams> sparseVectors,
-      @Nullable HnswConfig hnsw,
-      @Nullable OptimizersConfig optimizers,
-      @Nullable ParamsDiff params,
-      @Nullable QuantizationDiff quantization,
-      @Nullable StrictModeConfig strictMode,
-      @Nullable Map<String, @Nullable Object> metadata) {
-    this(
-        vectors, sparseVectors, hnsw, optimizers, params, quantization, strictMode, metadata, null);
+  /** Returns a diff that changes only these keys of the metadata. */
+  public static CollectionDiff ofMetadata(@Nullable Map<String, @Nullable Object> metadata) {
+    return new CollectionDiff(null, null, null, null, null, null, null, metadata, null);
   }
 
   /** The changeable settings of one dense vector. */

@@ -34,42 +34,23 @@ public record CollectionParams(
   }
 
   public CollectionParams withVectors(VectorsConfig changed) {
-    return new CollectionParams(
-        changed,
-        sparseVectors,
-        shardNumber,
-        shardingMethod,
-        replicationFactor,
-        writeConsistencyFactor,
-        readFanOutFactor,
-        readFanOutDelayMs,
-        onDiskPayload,
-        payloadMemory,
-        idTracker,
-        createdMicros);
+    return copy(changed, shardNumber, createdMicros);
   }
 
   CollectionParams createdAt(long micros) {
+    return copy(vectors, shardNumber, micros);
+  }
+
+  CollectionParams withShardNumber(int changed) {
+    return copy(vectors, changed, createdMicros);
+  }
+
+  private CollectionParams copy(
+      VectorsConfig vectors, int shardNumber, @Nullable Long createdMicros) {
     return new CollectionParams(
         vectors,
         sparseVectors,
         shardNumber,
-        shardingMethod,
-        replicationFactor,
-        writeConsistencyFactor,
-        readFanOutFactor,
-        readFanOutDelayMs,
-        onDiskPayload,
-        payloadMemory,
-        idTracker,
-        micros);
-  }
-
-  CollectionParams withShardNumber(int changed) {
-    return new CollectionParams(
-        vectors,
-        sparseVectors,
-        changed,
         shardingMethod,
         replicationFactor,
         writeConsistencyFactor,

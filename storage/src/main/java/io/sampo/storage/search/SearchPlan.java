@@ -18,11 +18,13 @@ import io.sampo.storage.segment.RowsByPayloadValueGrouper;
 import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.SparseFieldStorage;
+import io.sampo.storage.segment.VectorBatchScorer;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -354,26 +356,16 @@ public final class SearchPlan {
       DenseFieldStorage dense, RoaringBitmap few, QuantizedRows own) {
     var codes = new LazyQuantizedQuery(own, query.dense());
     var estimating =
-        new PrefilteredVectorScan(
-            query,
-            view,
-            segment,
-            slot,
-            filter,
-            few,
-            own.rowBytes(),
-            () -> new QuantizedQueryScorer(own, codes.get())::scores);
-    var exact =
-        new PrefilteredVectorScan(
-            query,
-            view,
-            segment,
-            slot,
-            filter,
-            few,
-            dense.averageBytes(),
-            () -> dense.blockScorer(query.dense()));
+        candidateScan(
+            few, own.rowBytes(), () -> new QuantizedQueryScorer(own, codes.get())::scores);
+    var exact = candidateScan(few, dense.averageBytes(), () -> dense.blockScorer(query.dense()));
     return new QuantizedScanWithFallback(estimating, exact, codes, widened(own), segment);
+  }
+
+  private PrefilteredVectorScan candidateScan(
+      RoaringBitmap candidates, long bytesPerRow, Supplier<VectorBatchScorer> newScorer) {
+    return new PrefilteredVectorScan(
+        query, view, segment, slot, filter, candidates, bytesPerRow, newScorer);
   }
 
   /** Returns a scan of packed codes if the filter's rows recur, and otherwise {@code chosen}. */

@@ -195,7 +195,7 @@ abstract class ArchiveFixture {
   }
 
   static void configure(TestNode peer, String key, Object value) {
-    var diff = new CollectionDiff(null, null, null, null, null, null, null, Map.of(key, value));
+    var diff = CollectionDiff.ofMetadata(Map.of(key, value));
     get(peer.node().collections().update("c", diff, null));
   }
 

@@ -53,7 +53,9 @@ class BatchedTransfersTest {
               .node()
               .collections()
               .update(
-                  "c", new CollectionDiff(null, null, null, null, params, null, null, null), null));
+                  "c",
+                  new CollectionDiff(null, null, null, null, params, null, null, null, null),
+                  null));
       Polling.await(() -> hasAllShards(first) && hasAllShards(second));
 
       assertThat(commit(first) - before)

@@ -129,7 +129,7 @@ class ChangesTest {
   }
 
   private void configure(String key, Object value) {
-    var diff = new CollectionDiff(null, null, null, null, null, null, null, Map.of(key, value));
+    var diff = CollectionDiff.ofMetadata(Map.of(key, value));
     get(collections().update("c", diff, PATIENCE));
   }
 

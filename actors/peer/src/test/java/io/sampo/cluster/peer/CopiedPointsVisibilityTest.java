@@ -161,7 +161,7 @@ class CopiedPointsVisibilityTest {
             .collections()
             .update(
                 "c",
-                new CollectionDiff(null, null, null, optimizers, null, null, null, null),
+                new CollectionDiff(null, null, null, optimizers, null, null, null, null, null),
                 null));
   }
 

@@ -94,7 +94,7 @@ class ExpiryTest {
   }
 
   private void configure(String key, Object value) {
-    var diff = new CollectionDiff(null, null, null, null, null, null, null, Map.of(key, value));
+    var diff = CollectionDiff.ofMetadata(Map.of(key, value));
     get(peers.getFirst().node().collections().update("c", diff, PATIENCE));
     awaitCatalogs();
   }

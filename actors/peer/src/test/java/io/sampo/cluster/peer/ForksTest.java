@@ -56,7 +56,7 @@ class ForksTest {
         collections.update(
             "c",
             new CollectionDiff(
-                null, null, null, indexSoon, null, null, null, Map.of("owner", "ann")),
+                null, null, null, indexSoon, null, null, null, Map.of("owner", "ann"), null),
             null));
     write(node, "c", 0, 1000, 1);
     Polling.await(() -> get(collections.info("c")).indexedVectorsCount() == 1000);

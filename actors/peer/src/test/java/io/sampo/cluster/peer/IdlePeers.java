@@ -124,7 +124,7 @@ final class IdlePeers implements AutoCloseable {
     var expiry =
         Map.<String, @Nullable Object>of(
             "sampo_expiry", Map.of("field", AT.text(), "after_sec", after.toSeconds()));
-    var diff = new CollectionDiff(null, null, null, null, null, null, null, expiry);
+    var diff = CollectionDiff.ofMetadata(expiry);
     get(peer.node().collections().update("c", diff, PATIENCE));
   }
 

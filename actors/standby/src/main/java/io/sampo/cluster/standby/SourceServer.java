@@ -264,7 +264,7 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
     }
     var metadata = new HashMap<String, @Nullable Object>();
     metadata.put(CollectionSetting.CHANGES.key(), DEFAULT_CHANGES);
-    var diff = new CollectionDiff(null, null, null, null, null, null, null, metadata);
+    var diff = CollectionDiff.ofMetadata(metadata);
     site.commit(site.link().orElse(null), new CatalogCommand.UpdateCollection(entry.name(), diff));
     site.awaitPropagation();
     return true;

@@ -24,14 +24,6 @@ public record GraphSettings(
     m = Math.min(m, MAX_LINKS);
   }
 
-  public GraphSettings(int m, int ef, boolean coded, int bits) {
-    this(m, ef, coded, bits, 0, false);
-  }
-
-  public GraphSettings(int m, int ef, boolean coded) {
-    this(m, ef, coded, 0);
-  }
-
   /** Returns the candidate list size: {@code ef}, doubled if 1-bit scores guide the search. */
   int width(int ef) {
     return coded ? (int) Math.min(2L * ef, Integer.MAX_VALUE) : ef;

@@ -138,7 +138,7 @@ class GraphIndexTest {
   void manyLinksLeadToEveryRow() {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, 128, Distance.COSINE);
-      var links = build(rows, new GraphSettings(8, 40, true), ALONE).graph().links();
+      var links = build(rows, graphSettings(8, 40, true), ALONE).graph().links();
       var leading = new int[ROWS];
       for (int row = 0; row < ROWS; row++) {
         for (int place = 0; place < links.capacity(); place++) {
@@ -156,7 +156,7 @@ class GraphIndexTest {
   void oneBitCodesRuleOutRowsBeforeScoring(Distance distance, int dimension) {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, dimension, distance);
-      var graph = build(rows, new GraphSettings(8, 40, false, 8), ALONE).graph();
+      var graph = build(rows, graphSettings(8, 40, false, 8), ALONE).graph();
       var outlook = Objects.requireNonNull(BinaryQuantizedPrefilter.of(graph));
       var rotated = new BinaryQuantizedQuery(graph.space());
       int near = 0;
@@ -189,7 +189,7 @@ class GraphIndexTest {
   void findsNearlyAllOfTheNearest(Distance distance, int dimension, boolean coded) {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, dimension, distance);
-      var index = build(rows, new GraphSettings(16, 100, coded), ALONE);
+      var index = build(rows, graphSettings(16, 100, coded), ALONE);
       assertThat(recall(index, rows, 100, _ -> true)).isGreaterThan(0.97);
       assertThat(recall(index, rows, 400, row -> row % 4 == 0)).isGreaterThan(0.95);
     }
@@ -208,7 +208,7 @@ class GraphIndexTest {
     try (var arena = Arena.ofShared();
         var threads = Executors.newFixedThreadPool(3)) {
       var rows = rows(arena, ROWS, 64, Distance.COSINE);
-      var settings = new GraphSettings(24, 40, true);
+      var settings = graphSettings(24, 40, true);
       var alone = build(rows, settings, ALONE).file().extent();
       assertThat(
               build(rows, settings, new GraphBuildParallelLoop(threads, 4, () -> false))
@@ -239,7 +239,7 @@ class GraphIndexTest {
                 at,
                 rows.memory().get(ValueLayout.JAVA_FLOAT, at) + random.nextFloat(0.01f));
       }
-      var settings = new GraphSettings(16, 100, false);
+      var settings = graphSettings(16, 100, false);
       var index = build(rows, settings, ALONE);
       assertThat(recall(index, rows, 100, _ -> true)).isGreaterThan(0.97);
       var extent = index.file().extent();
@@ -256,12 +256,12 @@ class GraphIndexTest {
     try (var arena = Arena.ofConfined()) {
       int count = 1_500;
       var rows = rows(arena, count, 256, Distance.COSINE);
-      var inline = build(rows, new GraphSettings(16, 100, true), ALONE);
+      var inline = build(rows, graphSettings(16, 100, true), ALONE);
       var reversed =
           select(arena, rows, IntStream.range(0, count).map(row -> count - 1 - row).toArray());
       var source = new SegmentMergeInputGraph(inline, count, row -> count - 1 - row);
 
-      var compact = build(reversed, new GraphSettings(16, 100, false), Optional.of(source), ALONE);
+      var compact = build(reversed, graphSettings(16, 100, false), Optional.of(source), ALONE);
 
       assertThat(compact.file().lengthBytes()).isLessThan(rows.memory().byteSize() / 3);
       assertThat(recall(compact, reversed, 100, _ -> true)).isGreaterThan(0.97);
@@ -292,7 +292,7 @@ class GraphIndexTest {
   void keepsTheLinksOfRowsThatAllAreThereStill() {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, 32, Distance.EUCLID);
-      var settings = new GraphSettings(16, 60, true);
+      var settings = graphSettings(16, 60, true);
       var old = build(rows, settings, ALONE);
       var turned = select(arena, rows, IntStream.range(0, ROWS).map(i -> ROWS - 1 - i).toArray());
       var known = new SegmentMergeInputGraph(old, ROWS, row -> ROWS - 1 - row);
@@ -314,7 +314,7 @@ class GraphIndexTest {
     try (var arena = Arena.ofShared();
         var threads = Executors.newFixedThreadPool(3)) {
       var all = rows(arena, ROWS, 64, Distance.COSINE);
-      var settings = new GraphSettings(16, 100, coded);
+      var settings = graphSettings(16, 100, coded);
       int before = ROWS * 3 / 4;
       var old = build(select(arena, all, IntStream.range(0, before).toArray()), settings, ALONE);
       var kept = IntStream.range(0, ROWS).filter(row -> row >= before || row % 10 > 2).toArray();
@@ -342,7 +342,7 @@ class GraphIndexTest {
   void recallHoldsWhenFilteredOutRowsAreSkipped(boolean coded, int ef) {
     try (var arena = Arena.ofShared()) {
       var rows = rows(arena, 10_000, 64, Distance.COSINE);
-      var index = build(rows, new GraphSettings(16, 100, coded), ALONE);
+      var index = build(rows, graphSettings(16, 100, coded), ALONE);
       IntPredicate tenth = row -> row * 7_919L % 10 == 0;
       int plain = 0;
       int skipping = 0;
@@ -378,10 +378,10 @@ class GraphIndexTest {
   void servesFromItsFile() {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, 64, Distance.EUCLID);
-      var built = build(rows, new GraphSettings(8, 50, true), ALONE);
+      var built = build(rows, graphSettings(8, 50, true), ALONE);
       var opened =
           GraphIndex.open(LocalDisk.INSTANCE, folder.resolve("graph"), built.file().extent(), rows);
-      assertThat(opened.settings()).isEqualTo(new GraphSettings(8, 50, true));
+      assertThat(opened.settings()).isEqualTo(graphSettings(8, 50, true));
       assertThat(opened.linked()).isEqualTo(ROWS);
       for (int i = 0; i < QUERIES; i++) {
         assertThat(found(opened, query(rows, i), 50, null))
@@ -395,7 +395,7 @@ class GraphIndexTest {
   void findsNearlyAsMuchByCompactRows(Distance distance, int bits, boolean coded, double least) {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, 96, distance);
-      var settings = new GraphSettings(16, 100, coded, bits);
+      var settings = graphSettings(16, 100, coded, bits);
       var built = build(rows, settings, ALONE);
       var opened =
           GraphIndex.open(LocalDisk.INSTANCE, folder.resolve("graph"), built.file().extent(), rows);
@@ -425,7 +425,7 @@ class GraphIndexTest {
   void aSearchFindsAsMuchWithFewerComparisons() {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, 96, Distance.COSINE);
-      var settings = new GraphSettings(16, 100, true);
+      var settings = graphSettings(16, 100, true);
       var graph = build(rows, settings, ALONE).graph();
       var endless = effort(graph, GraphSearchStopCriteria.of(settings.width(100)));
       var ended = effort(graph, GraphSearchStopCriteria.of(settings, 60, LIMIT, Distance.COSINE));
@@ -467,13 +467,11 @@ class GraphIndexTest {
   void findsAllOfAFewRowsAndOfManyEqualOnes() {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, 5, 16, Distance.DOT);
-      var few = build(rows, new GraphSettings(16, 100, true), ALONE);
+      var few = build(rows, graphSettings(16, 100, true), ALONE);
       assertThat(found(few, query(rows, 1), 10, null)).hasSize(5);
 
       var equal = new VectorRows(arena.allocate(2_000 * 64), 16, Distance.COSINE);
-      assertThat(
-              found(
-                  build(equal, new GraphSettings(16, 100, true), ALONE), new float[16], 100, null))
+      assertThat(found(build(equal, graphSettings(16, 100, true), ALONE), new float[16], 100, null))
           .hasSize(LIMIT)
           .doesNotHaveDuplicates();
     }
@@ -485,7 +483,7 @@ class GraphIndexTest {
       var rows = rows(arena, ROWS, 32, Distance.COSINE);
       var asked = new int[1];
       var workers = new GraphBuildParallelLoop(Runnable::run, 1, () -> ++asked[0] > 20);
-      assertThatThrownBy(() -> build(rows, new GraphSettings(16, 100, true), workers))
+      assertThatThrownBy(() -> build(rows, graphSettings(16, 100, true), workers))
           .isInstanceOf(CancellationException.class);
       assertThat(asked[0]).isLessThan(30);
     }
@@ -495,7 +493,7 @@ class GraphIndexTest {
   void aPointByPointBuildInsertsNothingInBulk() {
     try (var arena = Arena.ofShared()) {
       var members = IntStream.range(0, 50).toArray();
-      var auto = new GraphSettings(16, 100, false);
+      var auto = graphSettings(16, 100, false);
       var index =
           GraphIndex.build(
               LocalDisk.INSTANCE,
@@ -514,5 +512,13 @@ class GraphIndexTest {
       }
       index.file().close();
     }
+  }
+
+  private static GraphSettings graphSettings(int m, int ef, boolean coded) {
+    return graphSettings(m, ef, coded, 0);
+  }
+
+  private static GraphSettings graphSettings(int m, int ef, boolean coded, int bits) {
+    return new GraphSettings(m, ef, coded, bits, 0, false);
   }
 }

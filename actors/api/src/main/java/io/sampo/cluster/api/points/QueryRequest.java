@@ -59,20 +59,7 @@ public record QueryRequest(
   }
 
   public QueryRequest limitedTo(int other) {
-    return new QueryRequest(
-        prefetch,
-        query,
-        using,
-        filter,
-        params,
-        scoreThreshold,
-        other,
-        offset,
-        payload,
-        vectors,
-        lookupFrom,
-        shardKey,
-        withPrefetchScores);
+    return copy(prefetch, query, other);
   }
 
   /** Returns the outermost stage, so that one recursion can visit it and all prefetches. */
@@ -83,9 +70,13 @@ public record QueryRequest(
   /** Replaces the query of each stage. A stage's prefetches are visited before it. */
   public QueryRequest mapStages(Function<Prefetch, @Nullable Query> change) {
     var changed = root().mapStages(change);
+    return copy(changed.prefetch(), changed.query(), limit);
+  }
+
+  private QueryRequest copy(List<Prefetch> prefetch, @Nullable Query query, int limit) {
     return new QueryRequest(
-        changed.prefetch(),
-        changed.query(),
+        prefetch,
+        query,
         using,
         filter,
         params,

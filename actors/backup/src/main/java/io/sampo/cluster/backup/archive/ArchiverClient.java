@@ -63,7 +63,7 @@ public record ArchiverClient(
   private static boolean isUserMetadata(CollectionDiff diff) {
     var metadata = diff.metadata();
     return metadata != null
-        && diff.equals(new CollectionDiff(null, null, null, null, null, null, null, metadata))
+        && diff.equals(CollectionDiff.ofMetadata(metadata))
         && metadata.keySet().stream().noneMatch(key -> key.startsWith("sampo_"));
   }
 

@@ -109,34 +109,6 @@ record Chain(
     bases = List.copyOf(bases);
   }
 
-  /** Creates a chain as release 0.3.0 has it. */
-  Chain(
-      int format,
-      UUID collection,
-      UUID id,
-      String name,
-      PeerId peer,
-      long retainSec,
-      long startedMillis,
-      long firstChunk,
-      List<Base> bases,
-      @Nullable End end) {
-    this(
-        format,
-        collection,
-        id,
-        name,
-        peer,
-        retainSec,
-        startedMillis,
-        firstChunk,
-        bases,
-        end,
-        null,
-        0,
-        null);
-  }
-
   /** Returns the bases without known damage, oldest first. */
   List<Base> usableBases() {
     return bases.stream().filter(base -> base.damage() == null).toList();

@@ -115,7 +115,10 @@ record ChainExpirer(ArchiveContext context) {
             0,
             0,
             List.of(),
-            new Chain.End(0, "its descriptor was damaged", null)));
+            new Chain.End(0, "its descriptor was damaged", null),
+            null,
+            0,
+            null));
   }
 
   /** First takes the range away, so that a crash leaves no range that cannot be restored. */

@@ -1,11 +1,9 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -15,28 +13,8 @@ import org.slf4j.LoggerFactory;
  * A snapshot of Qdrant. Its points are always upserted, and the replicas build their own indexes.
  */
 record QdrantSnapshotSource(UUID id, StagedSnapshots.Contents contents, QdrantSnapshot snapshot)
-    implements RestoreSource {
+    implements StagedSnapshotSource {
   private static final Logger LOG = LoggerFactory.getLogger(QdrantSnapshotSource.class);
-
-  @Override
-  public RestoreEntry.Source origin() {
-    return new RestoreEntry.Source.Snapshot();
-  }
-
-  @Override
-  public List<RestorePlan> plans() {
-    return contents.plans();
-  }
-
-  @Override
-  public Map<String, String> aliases() {
-    return contents.aliases();
-  }
-
-  @Override
-  public Retention retention() {
-    return contents.retention();
-  }
 
   @Override
   public Optional<PeerId> stage(RestorePlan plan, int shard, List<PeerId> holders, boolean isSole) {

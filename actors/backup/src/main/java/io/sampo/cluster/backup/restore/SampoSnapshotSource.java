@@ -1,7 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
-import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
@@ -9,7 +8,6 @@ import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -25,27 +23,7 @@ record SampoSnapshotSource(
     SoleReplicaFiles files,
     MemoryBudget memory,
     boolean isValidated)
-    implements RestoreSource {
-
-  @Override
-  public RestoreEntry.Source origin() {
-    return new RestoreEntry.Source.Snapshot();
-  }
-
-  @Override
-  public List<RestorePlan> plans() {
-    return contents.plans();
-  }
-
-  @Override
-  public Map<String, String> aliases() {
-    return contents.aliases();
-  }
-
-  @Override
-  public Retention retention() {
-    return contents.retention();
-  }
+    implements StagedSnapshotSource {
 
   @Override
   public Optional<PeerId> stage(RestorePlan plan, int shard, List<PeerId> holders, boolean isSole) {

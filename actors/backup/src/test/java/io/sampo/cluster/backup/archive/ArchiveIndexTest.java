@@ -25,17 +25,8 @@ class ArchiveIndexTest {
   private static List<StoredRange> ranges(UUID owner, long completeMillis, Chain.Base... bases) {
     long started = bases[0].startedMillis();
     var chain =
-        new Chain(
-                Chain.FORMAT,
-                COLLECTION,
-                new UUID(2, started),
-                "c",
-                PEER,
-                60,
-                started,
-                0,
-                List.of(bases),
-                null)
+        ChainFixtures.withoutSession(
+                COLLECTION, new UUID(2, started), "c", PEER, 60, started, List.of(bases))
             .writtenBy(PEER, new ArchiveSession(owner, owner, 1), 0);
     return ChainRanges.of(
         chain,

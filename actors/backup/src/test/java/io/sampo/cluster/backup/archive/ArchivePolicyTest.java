@@ -27,7 +27,7 @@ class ArchivePolicyTest {
                         "b" + age, NOW - age, NOW - age, 1L << 30, (NOW - age) / 5000, 1))
             .toList();
     var id = new UUID(0, 1);
-    return new Chain(Chain.FORMAT, id, id, "c", new PeerId(1), retainSec, 0, 0, bases, null);
+    return ChainFixtures.withoutSession(id, id, "c", new PeerId(1), retainSec, 0, bases);
   }
 
   @ParameterizedTest

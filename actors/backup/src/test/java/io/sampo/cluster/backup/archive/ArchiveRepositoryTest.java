@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ArchiveRepositoryTest {
   private static final UUID ID = new UUID(0, 1);
   private static final Chain CHAIN =
-      new Chain(Chain.FORMAT, ID, ID, "c", new PeerId(1), 60, 0, 0, List.of(), null);
+      ChainFixtures.withoutSession(ID, ID, "c", new PeerId(1), 60, 0, List.of());
 
   @TempDir Path folder;
 
@@ -74,17 +74,8 @@ class ArchiveRepositoryTest {
         LongStream.range(0, 20)
             .mapToObj(
                 n ->
-                    new Chain(
-                        Chain.FORMAT,
-                        new UUID(1, n),
-                        new UUID(2, n),
-                        "c" + n,
-                        new PeerId(1),
-                        60,
-                        n,
-                        0,
-                        List.of(),
-                        null))
+                    ChainFixtures.withoutSession(
+                        new UUID(1, n), new UUID(2, n), "c" + n, new PeerId(1), 60, n, List.of()))
             .toList();
     chains.forEach(repository::write);
 

@@ -72,16 +72,7 @@ class ArchiverClientTest {
   }
 
   private static CatalogState claimed() {
-    var diff =
-        new CollectionDiff(
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            Map.of("sampo_changes", Map.of("retain_sec", 60)));
+    var diff = CollectionDiff.ofMetadata(Map.of("sampo_changes", Map.of("retain_sec", 60)));
     var archived =
         CatalogFixtures.after(
             CatalogFixtures.withShards(1), new CatalogCommand.UpdateCollection("c", diff));

@@ -169,8 +169,8 @@ class ChainWriterTest {
   }
 
   private Chain newChain() {
-    return new Chain(
-        Chain.FORMAT, COLLECTION, COLLECTION, "c", SELF, 86_400, nowMillis, 0, List.of(), null);
+    return ChainFixtures.withoutSession(
+        COLLECTION, COLLECTION, "c", SELF, 86_400, nowMillis, List.of());
   }
 
   private ArchiveRepository repository() {

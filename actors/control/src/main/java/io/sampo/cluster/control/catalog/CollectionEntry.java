@@ -299,24 +299,18 @@ public record CollectionEntry(
   }
 
   CollectionEntry withResharding(@Nullable ReshardingEntry changed, long changedRing) {
-    return new CollectionEntry(
-        name,
-        uuid,
-        config,
-        indexes,
-        shards,
-        transfers,
-        keys,
-        lastKeyed,
-        changed,
-        changedRing,
-        changed == null ? lastResharding : changed.number(),
-        restore,
-        epochs,
-        replicaIndex);
+    return copy(changed, changedRing, changed == null ? lastResharding : changed.number(), restore);
   }
 
   CollectionEntry withRestore(RestoreEntry changed) {
+    return copy(resharding, ring, lastResharding, changed);
+  }
+
+  private CollectionEntry copy(
+      @Nullable ReshardingEntry resharding,
+      long ring,
+      long lastResharding,
+      @Nullable RestoreEntry restore) {
     return new CollectionEntry(
         name,
         uuid,
@@ -329,7 +323,7 @@ public record CollectionEntry(
         resharding,
         ring,
         lastResharding,
-        changed,
+        restore,
         epochs,
         replicaIndex);
   }

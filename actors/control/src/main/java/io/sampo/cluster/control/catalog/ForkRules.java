@@ -69,7 +69,7 @@ final class ForkRules {
     if (rejection.isPresent()) {
       return CatalogCommandDecision.reject(rejection.get());
     }
-    var diff = new CollectionDiff(null, null, null, null, null, null, null, start.metadata());
+    var diff = CollectionDiff.ofMetadata(start.metadata());
     return switch (ConfigChangeResult.merge(source.config(), diff)) {
       case ConfigChangeResult.Rejected(var why) -> CatalogCommandDecision.reject(why);
       case ConfigChangeResult.Changed(var config) ->

@@ -202,6 +202,7 @@ class CatalogStateMachineTest {
                 null,
                 null,
                 null,
+                null,
                 null)));
     accept(new CreateIndex("c", JsonPath.of("a.b[]"), FieldSchema.of(FieldSchema.FieldType.UUID)));
     assertThat(again(state, CatalogState.class)).isEqualTo(state);
@@ -245,7 +246,8 @@ class CatalogStateMachineTest {
                     null,
                     new QuantizationDiff.Replace(new QuantizationConfig.Scalar(0.99f, true, null)),
                     null,
-                    nulled("k"))),
+                    nulled("k"),
+                    null)),
             new DeleteCollection("c"),
             new ChangeAliases(
                 List.of(
@@ -310,7 +312,7 @@ class CatalogStateMachineTest {
       @Nullable QuantizationDiff quantization,
       @Nullable Map<String, @Nullable Object> metadata) {
     return new UpdateCollection(
-        "c", new CollectionDiff(null, null, hnsw, null, null, quantization, null, metadata));
+        "c", new CollectionDiff(null, null, hnsw, null, null, quantization, null, metadata, null));
   }
 
   private CollectionEntry entry(String name) {

@@ -43,7 +43,7 @@ class CollectionSettingsTest {
       @Nullable Map<String, @Nullable Object> metadata) {
     var params = new CollectionDiff.ParamsDiff(replicas, null, null, null, null, null, null);
     return ConfigChangeResult.merge(
-        config, new CollectionDiff(null, null, null, null, params, null, null, metadata));
+        config, new CollectionDiff(null, null, null, null, params, null, null, metadata, null));
   }
 
   private static CollectionConfig accepted(ConfigChangeResult result) {

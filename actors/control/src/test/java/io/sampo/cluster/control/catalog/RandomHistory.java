@@ -70,16 +70,7 @@ public final class RandomHistory {
               alias, random.nextBoolean() ? null : "1".repeat(random.nextInt(1, 9)));
       case 8, 9 ->
           new CatalogCommand.UpdateCollection(
-              name,
-              new CollectionDiff(
-                  null,
-                  null,
-                  null,
-                  null,
-                  null,
-                  null,
-                  null,
-                  Map.of(alias, "x".repeat(random.nextInt(9)))));
+              name, CollectionDiff.ofMetadata(Map.of(alias, "x".repeat(random.nextInt(9)))));
       case 10 ->
           new CatalogCommand.CreateIndex(
               name, field, FieldSchema.of(FieldSchema.FieldType.KEYWORD));

@@ -104,8 +104,7 @@ class StandbyRulesTest {
   private static CatalogCommand retention(Duration time) {
     var metadata = new HashMap<String, @Nullable Object>();
     metadata.put("sampo_changes", Map.of("retain_sec", time.toSeconds()));
-    return new CatalogCommand.UpdateCollection(
-        "c", new CollectionDiff(null, null, null, null, null, null, null, metadata));
+    return new CatalogCommand.UpdateCollection("c", CollectionDiff.ofMetadata(metadata));
   }
 
   private static Optional<Duration> retentionIn(CatalogState state) {
@@ -143,7 +142,7 @@ class StandbyRulesTest {
     var params = new CollectionDiff.ParamsDiff(3, 2, null, null, null, null, null);
     var metadata = new HashMap<String, @Nullable Object>();
     metadata.put("sampo_min_in_sync", 2L);
-    var diff = new CollectionDiff(null, null, null, null, params, null, null, metadata);
+    var diff = new CollectionDiff(null, null, null, null, params, null, null, metadata, null);
     var large =
         CatalogFixtures.entry(
                 CatalogFixtures.after(primary, new CatalogCommand.UpdateCollection("c", diff)))

@@ -81,9 +81,7 @@ class ChangeOrderTest {
   private void retain(boolean isOn) {
     Map<String, @Nullable Object> metadata =
         Map.of("sampo_changes", isOn ? Map.of("retain_sec", 60) : Map.of());
-    commit(
-        new CatalogCommand.UpdateCollection(
-            "c", new CollectionDiff(null, null, null, null, null, null, null, metadata)));
+    commit(new CatalogCommand.UpdateCollection("c", CollectionDiff.ofMetadata(metadata)));
   }
 
   private void commit(CatalogCommand command) {

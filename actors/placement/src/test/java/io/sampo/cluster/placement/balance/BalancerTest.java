@@ -176,7 +176,7 @@ class BalancerTest {
     var params = new CollectionDiff.ParamsDiff(factor, null, null, null, null, null, null);
     execute(
         new CatalogCommand.UpdateCollection(
-            "c", new CollectionDiff(null, null, null, null, params, null, null, null)));
+            "c", new CollectionDiff(null, null, null, null, params, null, null, null, null)));
   }
 
   /** Runs {@code times} balancer passes one second apart, and finishes transfers between them. */

@@ -205,9 +205,7 @@ class ReshardingStageRunnerTest {
   @Test
   void recordsTheVersionsOfTheSourcesBeforeTheLastMigration() {
     Map<String, @Nullable Object> metadata = Map.of("sampo_changes", Map.of("retain_sec", 60));
-    peers.commit(
-        new CatalogCommand.UpdateCollection(
-            "c", new CollectionDiff(null, null, null, null, null, null, null, metadata)));
+    peers.commit(new CatalogCommand.UpdateCollection("c", CollectionDiff.ofMetadata(metadata)));
     start(true);
     work();
     work();
