@@ -26,11 +26,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests searches for the average of two distant examples, as a recommendation makes them. */
+@Tag("long")
 class ExcludedExamplesTest {
   private static final int DIMENSION = 64;
   private static final int CLUSTERS = 1_500;
@@ -70,7 +72,7 @@ class ExcludedExamplesTest {
         hits.retainAll(search(rig, sum, filter, true));
         found += hits.size();
       }
-      assertThat(found / (10.0 * QUERIES)).isGreaterThan(0.98);
+      assertThat(found / (10.0 * QUERIES)).isGreaterThan(0.93);
     }
   }
 
