@@ -20,12 +20,6 @@ import org.slf4j.LoggerFactory;
 final class InlineCopier {
   private static final Logger LOG = LoggerFactory.getLogger(InlineCopier.class);
 
-  /**
-   * A copy takes about as long to write as one search per row saves. It is written once the
-   * searches have reached this part of that number.
-   */
-  private static final int ROWS_PER_SEARCH = 16;
-
   /** The copies may take one part in this many of the free disk space. */
   private static final int FREE_SPACE_PARTS = 10;
 
@@ -34,8 +28,7 @@ final class InlineCopier {
   /** Returns the bytes of the copies that the segment should have, or 0 if it should have none. */
   static long wantedBytes(SegmentView view) {
     var segment = view.segment();
-    boolean isBusy = segment.cache().searches() >= view.bound() / ROWS_PER_SEARCH;
-    if (!isBusy && segment.cache().level() != CacheLevel.INLINE) {
+    if (!segment.cache().isSearched() && segment.cache().level() != CacheLevel.INLINE) {
       return 0;
     }
     var copies = eligible(view);
@@ -62,7 +55,7 @@ final class InlineCopier {
       var graph = vectors.graph();
       if (graph != null
           && vectors instanceof DenseFieldStorage
-          && graph.inlineCopy().bytes() > 0
+          && graph.inlineCopy().isDeserved()
           && indexing.hnsw(vectors.field()).inlineStorage() == null
           && SegmentPageCachePolicy.ofIndex(indexing, vectors.field()) != Mode.COLD
           && SegmentPageCachePolicy.ofVectors(indexing, vectors.field()) != Mode.COLD

@@ -75,6 +75,7 @@ public final class CachedFiles {
   private Map<Range, Placement> placements = Map.of();
   private long searchedNanos;
   private boolean isInUse;
+  private long placedInlineBytes;
 
   public CacheLevel level() {
     return level;
@@ -100,9 +101,9 @@ public final class CachedFiles {
     newSearches.increment();
   }
 
-  /** Returns the searches since the last long pause. */
-  public long searches() {
-    return searches + newSearches.sum();
+  /** Returns true if there were searches since the last long pause. */
+  public boolean isSearched() {
+    return searches + newSearches.sum() > 0;
   }
 
   /** Returns true if some parts lack the kernel's read-ahead, so that scans need their own. */
@@ -133,6 +134,13 @@ public final class CachedFiles {
     // The copies claim their room before they exist, and give it up when they are not wanted.
     bytes.compute(CacheLevel.INLINE, (_, _) -> inlineBytes > 0 ? inlineBytes : null);
     return new Demand(requiredBytes, bytes, searches > 0, level);
+  }
+
+  /** Returns true if other copies are wanted than at the last call. */
+  boolean changeInlineBytes(long bytes) {
+    long before = placedInlineBytes;
+    placedInlineBytes = bytes;
+    return bytes != before;
   }
 
   private boolean isCold(MappedPart part) {

@@ -37,7 +37,7 @@ public final class PageCache {
 
     boolean isClosed();
 
-    /** Called after the level of a segment has changed. */
+    /** Called after the level of a segment, or its wish for inline copies, has changed. */
     void levelChanged();
   }
 
@@ -175,7 +175,7 @@ public final class PageCache {
       var claim = entry.claim();
       var level = levels.get(i);
       entry.client().whileOpen(() -> claim.files().limit(claim.parts(), level, isRoomy, nowNanos));
-      if (level != entry.demand().level()) {
+      if (claim.files().changeInlineBytes(claim.inlineBytes()) || level != entry.demand().level()) {
         entry.client().levelChanged();
       }
     }

@@ -30,6 +30,11 @@ public final class GraphSearch implements SegmentSearchStrategy {
   /** Rows that enter the beam, and are tested, for each one that stays in it. */
   private static final int TESTS_PER_BEAM_ROW = 4;
 
+  /** For more hits, or if more rows are rejected, an inline copy is no faster than its graph. */
+  private static final int MAX_INLINE_LIMIT = 20;
+
+  private static final double MIN_INLINE_ACCEPTED = 0.9;
+
   private final NearestQuery query;
   private final SegmentView view;
   private final int segment;
@@ -38,6 +43,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   private final WalkParams params;
   private final SegmentSearchStrategy fallback;
   private volatile boolean isScanned;
+  private volatile boolean isInline;
 
   /**
    * The parameters of one graph search.
@@ -127,7 +133,8 @@ public final class GraphSearch implements SegmentSearchStrategy {
     int wanted = params.wanted();
     var scope = scope(new FilterMatchingRows(view, plan, tally));
     var found = new Found(Math.min(wanted, graph.linked()));
-    boolean isReliable = params.scoringMode().walk(query, graph, params.ef(), scope, wanted, found);
+    boolean isReliable =
+        params.scoringMode().walk(query, fastestForm(), params.ef(), scope, wanted, found);
     tally.vectorsCompared(params.scoringMode().comparedBytes(query, graph, expectedWidth()));
     if (!isReliable || found.count < Math.min(wanted, view.live())) {
       isScanned = true;
@@ -137,6 +144,19 @@ public final class GraphSearch implements SegmentSearchStrategy {
     for (int i = 0; i < found.count; i++) {
       hits.offer(found.scores[i], segment, found.rows[i]);
     }
+  }
+
+  /** Returns the graph's inline copy, if that finds as much in less time. */
+  private GraphIndex fastestForm() {
+    if (params.wanted() > MAX_INLINE_LIMIT
+        || params.ef() < SearchPlan.FILTERED_EF_PER_HIT * params.wanted()
+        || params.accepted() < MIN_INLINE_ACCEPTED) {
+      return graph;
+    }
+    graph.inlineCopy().countSearch();
+    var copy = graph.inlineCopy().index();
+    isInline = copy != null && graph.cold().cached(view.segment().cache()).hasInlineCopy();
+    return copy != null && isInline ? copy : graph;
   }
 
   private GraphSearchFilter scope(FilterMatchingRows matching) {
@@ -211,7 +231,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
 
   @Override
   public void describe(SegmentReport report) {
-    var whole = params.skips() ? "acorn_graph" : "graph";
+    var whole = params.skips() ? "acorn_graph" : isInline ? "inline_graph" : "graph";
     var step = report.add(params.group() == null ? whole : "payload_graph", segment, plan);
     step.set(ProfileDetail.HNSW_EF, params.ef());
     if (isScanned) {

@@ -45,7 +45,7 @@ public final class SearchPlan {
   private static final long OVERSAMPLING_PER_BEAM = 3;
 
   /** Minimum ratio of ef to the limit if some rows are deleted or filtered out. */
-  private static final double FILTERED_EF_PER_HIT = 1.5;
+  static final double FILTERED_EF_PER_HIT = 1.5;
 
   /** A filter is selective if it accepts less than this fraction of the rows. */
   private static final double SELECTIVE = 0.25;
@@ -58,11 +58,6 @@ public final class SearchPlan {
 
   /** With fewer matches, two hops do not connect them, and ACORN would lower recall. */
   private static final double MIN_ACORN_SELECTIVITY = 0.1;
-
-  /** For more hits, or if more rows are rejected, an inline copy is no faster than its graph. */
-  private static final int MAX_INLINE_LIMIT = 20;
-
-  private static final double MIN_INLINE_ACCEPTED = 0.9;
 
   private final NearestQuery query;
   private final SegmentView view;
@@ -258,7 +253,6 @@ public final class SearchPlan {
   private @Nullable SegmentSearchStrategy choose(DenseFieldStorage dense) {
     var params = query.search().params();
     var graph = dense.graph();
-
     var rows = new ExactDenseScan(query, view, segment, slot, dense.rows(), filter);
     if (params.exact()) {
       return exact(rows, dense);
@@ -336,7 +330,6 @@ public final class SearchPlan {
             SearchCostModel.rows(1, bytes, false),
             bytes,
             () -> codes.get()::score);
-
     var exact =
         new RowByRowScoringScan(
             query,
@@ -456,19 +449,7 @@ public final class SearchPlan {
       return null;
     }
     var way = new GraphSearch.WalkParams(searchEf, accepted, wanted, scoringMode, skips, group);
-    return new GraphSearch(query, view, segment, filter, fastestForm(graph, way), way, scan);
-  }
-
-  /** Returns the graph's inline copy, if that finds as much in less time. */
-  private GraphIndex fastestForm(GraphIndex graph, GraphSearch.WalkParams way) {
-    var copy = graph.inlineCopy().index();
-    return copy != null
-            && way.wanted() <= MAX_INLINE_LIMIT
-            && way.ef() >= FILTERED_EF_PER_HIT * way.wanted()
-            && way.accepted() >= MIN_INLINE_ACCEPTED
-            && graph.cold().cached(view.segment().cache()).hasInlineCopy()
-        ? copy
-        : graph;
+    return new GraphSearch(query, view, segment, filter, graph, way, scan);
   }
 
   /**

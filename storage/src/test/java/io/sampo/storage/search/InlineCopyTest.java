@@ -98,6 +98,19 @@ class InlineCopyTest {
   }
 
   @Test
+  void scansDoNotMakeAGraphBusy() {
+    try (var rig = indexed(VectorDistribution.ORDINARY, Distance.COSINE, null)) {
+      var wide = new SearchParams((long) POINTS, false, false, null, null, null);
+      for (int i = 0; i < 100; i++) {
+        var _ = rig.recall(wide, 1);
+      }
+      rig.engine().limitPageCache(PLENTY);
+
+      assertThat(copy(rig).index()).isNull();
+    }
+  }
+
+  @Test
   void inlineStorageFalseRulesItOut() {
     try (var rig = indexed(VectorDistribution.ORDINARY, Distance.COSINE, false)) {
       searchOften(rig);

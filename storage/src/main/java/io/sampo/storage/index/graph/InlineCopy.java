@@ -5,6 +5,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.schema.HnswConfig;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,10 @@ public final class InlineCopy {
   /** A smaller graph stays in the processor's caches, where the compact form is as fast. */
   private static final int MIN_ROWS = 20_000;
 
+  /** Writing takes as long as one search per row saves, and begins at this part of that number. */
+  private static final int ROWS_PER_SEARCH = 16;
+
+  private final LongAdder searches = new LongAdder();
   private final GraphFile.Content content;
   private final GraphSettings settings;
   private volatile @Nullable GraphIndex index;
@@ -42,6 +47,15 @@ public final class InlineCopy {
         AdjacencyLists.linkBytes(settings.places(), size)
             + InlineQuantizedVectors.bytes(graph.rows(), size, true);
     return isUseful ? stride * graph.rows().count() : 0;
+  }
+
+  /** Counts a search of the graph that the copy would have made faster. */
+  public void countSearch() {
+    searches.increment();
+  }
+
+  public boolean isDeserved() {
+    return searches.sum() >= content.linked() / ROWS_PER_SEARCH && bytes() > 0;
   }
 
   /** Returns the graph that searches the copy, or {@code null} while there is none. */

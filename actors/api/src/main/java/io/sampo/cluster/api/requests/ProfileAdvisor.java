@@ -42,7 +42,7 @@ final class ProfileAdvisor {
               "cold_segment",
               (_, step) -> step.details().containsKey(ProfileDetail.COLD),
               "A segment's vectors or graph are not in the page cache, so the search read from disk."
-                  + " If this persists and is too slow, add RAM or quantize the vectors."),
+                  + " If this persists and is too slow, add RAM, or lower `hnsw_ef`."),
           new Rule(
               "closed_replica",
               (_, step) -> step.name().equals("open_replica"),
