@@ -97,10 +97,13 @@ final class RowSet {
   }
 
   void add(RoaringBitmap rows) {
-    var block = new int[BLOCK];
-    for (var batches = rows.getBatchIterator(); batches.hasNext(); ) {
-      add(block, 0, batches.nextBatch(block));
-    }
+    var bits = words();
+    rows.forEach(
+        (int row) -> {
+          if (row < bound) {
+            bits[row >> 6] |= 1L << row;
+          }
+        });
   }
 
   RoaringBitmap toBitmap() {
