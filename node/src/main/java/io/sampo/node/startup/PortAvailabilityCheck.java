@@ -25,7 +25,7 @@ public final class PortAvailabilityCheck {
 
   /**
    * Binds all ports at the same time, and releases them. A peer's client ports stay open, so that
-   * whoever learns that it is a member can connect; the result closes those that were never served.
+   * clients can connect as soon as it is a member. The result closes those that were never served.
    */
   public static Runnable check(NodeSettings settings) throws StartFailure {
     var tested = new ArrayList<Closeable>();

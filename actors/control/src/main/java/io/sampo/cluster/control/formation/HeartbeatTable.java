@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * <p>Ages, clocks and catalog indexes are relative to an origin, so they stay the same while time
  * passes and all members apply the same catalog changes. A table is identified by its cells,
- * whoever has built it.
+ * regardless of which peer built it.
  */
 final class HeartbeatTable {
   /** The number of cells in a row. Their order is part of the wire format. */
