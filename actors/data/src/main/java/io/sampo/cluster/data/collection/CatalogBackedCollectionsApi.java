@@ -181,8 +181,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   private CompletionStage<CollectionInfo> awaitingSilentPeers(
       String collection, Function<CollectionEntry, CompletionStage<CollectionInfo>> info) {
     var scheduler = dependencies.scheduler();
-    return ReadRetryPolicy.begin(scheduler)
-        .awaitSilentPeersUntil(scheduler.nanoTime() + SILENT_PEER_TIMEOUT.toNanos())
+    return ReadRetryPolicy.patient(scheduler, scheduler.nanoTime() + SILENT_PEER_TIMEOUT.toNanos())
         .of(() -> about(collection, info));
   }
 

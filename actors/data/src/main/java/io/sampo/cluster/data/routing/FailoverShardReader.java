@@ -13,20 +13,23 @@ import java.util.function.Supplier;
  *
  * @param first supplies the view for the first attempt
  * @param next supplies a fresh view for each retry; both suppliers throw if no replica is available
- * @param awaitsSilentPeers whether a read that needs a silent peer is retried until its deadline
+ * @param isRequired whether the request fails without this shard
  */
 record FailoverShardReader(
     Supplier<ShardReader> first,
     Supplier<ShardReader> next,
-    boolean awaitsSilentPeers,
+    boolean isRequired,
     Scheduler scheduler)
     implements ShardReader {
 
   @Override
   public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
-    var policy = ReadRetryPolicy.begin(scheduler).until(deadline.atNanos());
-    return (awaitsSilentPeers ? policy.awaitSilentPeersUntil(deadline.atNanos()) : policy)
-        .of(() -> first.get().read(request, deadline), () -> next.get().read(request, deadline));
+    var policy =
+        isRequired
+            ? ReadRetryPolicy.patient(scheduler, deadline.atNanos())
+            : ReadRetryPolicy.brief(scheduler, deadline.atNanos());
+    return policy.of(
+        () -> first.get().read(request, deadline), () -> next.get().read(request, deadline));
   }
 
   @Override

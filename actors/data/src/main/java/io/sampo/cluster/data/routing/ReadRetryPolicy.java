@@ -18,29 +18,30 @@ import java.util.function.Supplier;
  * @param silentEndNanos the same, after a {@link SilentPeerException}
  */
 public record ReadRetryPolicy(Scheduler scheduler, long endNanos, long silentEndNanos) {
-  /**
-   * How long a read is retried. This is much longer than a failover, and still an acceptable delay
-   * for a client.
-   */
-  private static final Duration RETRY_WINDOW = Duration.ofSeconds(2);
+  /** Longer than a replica that cannot compare itself with the others waits before it serves. */
+  private static final Duration RETRY_WINDOW = Duration.ofSeconds(12);
+
+  /** For a read that can do without the shard. This is still much longer than a failover. */
+  private static final Duration BRIEF_WINDOW = Duration.ofSeconds(2);
 
   /** The pauses grow, because every retry adds load to the healthy replicas. */
   private static final Backoff BACKOFF = Backoff.ofMillis(10, 160);
 
-  /** Starts the retry window for a read. */
-  public static ReadRetryPolicy begin(Scheduler scheduler) {
+  /** Starts the retries of a read that waits for silent peers until its deadline. */
+  public static ReadRetryPolicy patient(Scheduler scheduler, long deadlineNanos) {
+    return new ReadRetryPolicy(
+        scheduler, end(scheduler, RETRY_WINDOW, deadlineNanos), deadlineNanos);
+  }
+
+  /** Starts the retries of a read that only waits for a failover. */
+  static ReadRetryPolicy brief(Scheduler scheduler, long deadlineNanos) {
+    return new ReadRetryPolicy(
+        scheduler, end(scheduler, BRIEF_WINDOW, deadlineNanos), scheduler.nanoTime());
+  }
+
+  private static long end(Scheduler scheduler, Duration window, long deadlineNanos) {
     long now = scheduler.nanoTime();
-    return new ReadRetryPolicy(scheduler, now + RETRY_WINDOW.toNanos(), now);
-  }
-
-  /** Returns a copy that also retries until {@code nanos} while the read needs a silent peer. */
-  public ReadRetryPolicy awaitSilentPeersUntil(long nanos) {
-    return new ReadRetryPolicy(scheduler, endNanos, nanos);
-  }
-
-  /** Returns a copy whose retry window ends no later than {@code nanos}. */
-  ReadRetryPolicy until(long nanos) {
-    return nanos - endNanos < 0 ? new ReadRetryPolicy(scheduler, nanos, silentEndNanos) : this;
+    return now + Math.min(window.toNanos(), deadlineNanos - now);
   }
 
   /**
@@ -70,10 +71,7 @@ public record ReadRetryPolicy(Scheduler scheduler, long endNanos, long silentEnd
                 return CompletableFuture.failedStage(failure);
               }
               // A peer that resumes first verifies that it is in sync, so the window starts again.
-              var policy =
-                  silent
-                      ? begin(scheduler).until(silentEndNanos).awaitSilentPeersUntil(silentEndNanos)
-                      : this;
+              var policy = silent ? patient(scheduler, silentEndNanos) : this;
               return scheduler
                   .pause(pause)
                   .thenCompose(_ -> policy.attempt(next, next, number + 1));

@@ -351,13 +351,36 @@ class ShardRouterTest {
         .withMessageContaining("Timeout");
   }
 
+  /** A replica that cannot compare itself with the others serves after 10 s. */
+  @ParameterizedTest
+  @CsvSource({"false, 1, 5", "false, 10, 5", "true, 0, 5", "true, 3, 0"})
+  void readOutwaitsAReplicaThatIsNotReadyUnlessItMayBePartial(
+      boolean isPartial, int readySeconds, long expected) {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+    alive.add(OTHER);
+    there = NOT_READY;
+    var time = new SteppedScheduler();
+    var options = ReadOptions.DEFAULT;
+
+    var read = count(router(time), isPartial ? options.partial(MissingShards.create()) : options);
+    time.pass(readySeconds);
+    there = FIVE;
+    time.pass(1);
+
+    assertThat(read).isCompletedWithValue(expected);
+  }
+
   @Test
   void aReadThatWaitsInVainTellsWhatEachReplicaSaid() {
     own.caughtUp = false;
     there = UNREACHABLE;
+    var time = new SteppedScheduler();
 
-    assertThat(patientCount())
-        .failsWithin(PATIENCE)
+    var read = count(router(time), ReadOptions.DEFAULT);
+    time.pass(13);
+
+    assertThat(read)
+        .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withMessageContaining("3 of 3 read operations failed")
         .withMessageContaining("the replica does not know yet whether it has all writes")
@@ -392,6 +415,10 @@ class ShardRouterTest {
   }
 
   private CompletableFuture<Long> patientCount(ReadOptions options) {
+    return count(router, options);
+  }
+
+  private static CompletableFuture<Long> count(ShardRouter router, ReadOptions options) {
     return router
         .retryingView(options)
         .read(new ShardReadRequest.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
