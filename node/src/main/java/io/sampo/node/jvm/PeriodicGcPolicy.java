@@ -6,8 +6,11 @@ package io.sampo.node.jvm;
  * thread-safe.
  */
 final class PeriodicGcPolicy {
-  /** Collections after the last activity. The second frees what the cleaners of the first drop. */
-  static final int COLLECTIONS_AFTER_ACTIVITY = 2;
+  /**
+   * Collections after the last activity. Young objects keep old garbage alive until the third
+   * promotes them, the fourth finds that garbage, and the fifth frees what its cleaners drop.
+   */
+  static final int COLLECTIONS_AFTER_ACTIVITY = 5;
 
   /** Bounds a pause, because a long read can keep a deleted file mapped. */
   static final int MAX_PAUSED_INTERVALS = 144;

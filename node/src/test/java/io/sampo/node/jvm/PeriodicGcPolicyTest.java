@@ -11,9 +11,9 @@ class PeriodicGcPolicyTest {
 
   private static PeriodicGcPolicy paused() {
     var policy = new PeriodicGcPolicy();
-    assertThat(policy.shouldCollect(new Sample(100, 10, 5))).isTrue();
-    assertThat(policy.shouldCollect(new Sample(100, 10, 5))).isTrue();
-    assertThat(policy.shouldCollect(new Sample(100, 11, 5))).isTrue();
+    for (long collections : new long[] {7, 7, 8, 9, 10, 11}) {
+      assertThat(policy.shouldCollect(new Sample(100, collections, 5))).isTrue();
+    }
     assertThat(policy.shouldCollect(QUIET)).isFalse();
     return policy;
   }
