@@ -64,7 +64,7 @@
 
     <!-- False in a module whose test fixtures other modules use: it then has a test-jar. -->
     <fixtures.private>true</fixtures.private>
-    <!-- The one group of the Enforcer's list below that a module may depend on. -->
+    <!-- A group of the Enforcer's list below that a module may depend on. -->
     <confined.library>none</confined.library>
 
     <format.mode>check</format.mode>
@@ -202,6 +202,42 @@
       </dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
 
+      <!-- Azure Blob Storage, without its Netty client, and without the token cache for desktops. -->
+      <dependency>
+        <groupId>com.azure</groupId><artifactId>azure-storage-blob</artifactId><version>12.37.2</version>
+        <exclusions>
+          <exclusion><groupId>com.azure</groupId><artifactId>azure-core-http-netty</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId><artifactId>azure-identity</artifactId><version>1.19.0</version>
+        <exclusions>
+          <exclusion><groupId>com.azure</groupId><artifactId>azure-core-http-netty</artifactId></exclusion>
+          <exclusion><groupId>com.microsoft.azure</groupId><artifactId>msal4j-persistence-extension</artifactId></exclusion>
+          <exclusion><groupId>net.java.dev.jna</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <!-- Google Cloud Storage: the client of its JSON API, without Apache's HTTP client and the older OAuth library. -->
+      <dependency>
+        <groupId>com.google.apis</groupId><artifactId>google-api-services-storage</artifactId><version>v1-rev20260524-2.0.0</version>
+        <exclusions>
+          <exclusion><groupId>org.apache.httpcomponents</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.google.http-client</groupId><artifactId>google-http-client-apache-v2</artifactId></exclusion>
+          <exclusion><groupId>com.google.oauth-client</groupId><artifactId>*</artifactId></exclusion>
+          <!-- It would replace the newer one of commons-compress. -->
+          <exclusion><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>com.google.api-client</groupId><artifactId>google-api-client</artifactId><version>2.9.2</version></dependency>
+      <dependency>
+        <groupId>com.google.auth</groupId><artifactId>google-auth-library-oauth2-http</artifactId><version>1.58.0</version>
+        <exclusions>
+          <exclusion><groupId>org.apache.httpcomponents</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <!-- Pinned, as gRPC would select an older version than Google's libraries need. -->
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
+
       <!-- The S3 server for tests, without the SDKs of its cloud backends. -->
       <dependency>
         <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>${s3proxy.version}</version>
@@ -278,7 +314,10 @@
           <bannedDependencies>
             <message>Each of these libraries belongs to one module.</message>
             <searchTransitive>false</searchTransitive>
-            <excludes><exclude>io.microraft</exclude><exclude>software.amazon.awssdk</exclude><exclude>dev.hardwood</exclude></excludes>
+            <excludes>
+              <exclude>io.microraft</exclude><exclude>software.amazon.awssdk</exclude><exclude>dev.hardwood</exclude>
+              <exclude>com.azure</exclude><exclude>com.google.apis</exclude><exclude>com.google.auth</exclude>
+            </excludes>
             <includes><include>${confined.library}</include></includes>
           </bannedDependencies>
         </rules></configuration></execution></executions>

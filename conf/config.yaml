@@ -89,8 +89,8 @@ tls:
   cert: null
   # The certificate's private key: RSA or EC, unencrypted.
   key: null
-  # The CA that signs the certificates of peers and clients. Also trusted for snapshot URLs, S3 and
-  # `remotes`.
+  # The CA that signs the certificates of peers and clients. Also trusted for snapshot URLs, buckets
+  # and `remotes`.
   ca_cert: null
   # Seconds after which the files are reloaded. `null` disables reloading.
   cert_ttl: 3600
@@ -136,7 +136,7 @@ storage:
 
   snapshots_config:
     # `local` stores archives in `snapshots_path`, `links` stores directories of hard links there,
-    # and `s3` stores archives in a bucket.
+    # and `s3`, `gcs` (or `gcp`) and `azure` store archives in a bucket of that cloud.
     snapshots_storage: local
     # Seconds between two writes to the archive of a collection with `sampo_changes`. The loss of
     # all disks costs up to two intervals of writes.
@@ -153,6 +153,48 @@ storage:
       # If unset, `AWS_SECRET_ACCESS_KEY`.
       secret_key: null
       # If unset, `AWS_ENDPOINT`, then `AWS_ENDPOINT_URL`, then Amazon's endpoint for the region.
+      endpoint_url: null
+    gcs_config:
+      # Name of the bucket. Required for `gcs`. If unset, `GOOGLE_BUCKET`, then
+      # `GOOGLE_BUCKET_NAME`.
+      bucket: null
+      # Prefix of all object names. Qdrant adds its `snapshots_path` to it, such as `snapshots`.
+      prefix: null
+      # File with the key of a service account. If unset, `GOOGLE_SERVICE_ACCOUNT`, then
+      # `GOOGLE_SERVICE_ACCOUNT_PATH`.
+      service_account_path: null
+      # The content of such a file. If unset, `GOOGLE_SERVICE_ACCOUNT_KEY`.
+      service_account_key: null
+      # File with application credentials, also of a federated identity. If unset,
+      # `GOOGLE_APPLICATION_CREDENTIALS`, then the login of `gcloud`, then the metadata server.
+      application_credentials_path: null
+      # If unset, `GOOGLE_BASE_URL`, then Google's endpoint. For an emulator that needs no
+      # credentials, also set `GOOGLE_SKIP_SIGNATURE=true`.
+      endpoint_url: null
+    azure_config:
+      # Name of the storage account. Required for `azure`. If unset, `AZURE_STORAGE_ACCOUNT_NAME`.
+      account: null
+      # Name of the container. Required for `azure`. If unset, `AZURE_CONTAINER_NAME`.
+      container: null
+      # Prefix of all blob names. Qdrant adds its `snapshots_path` to it, such as `snapshots`.
+      prefix: null
+      # If unset, `AZURE_STORAGE_ACCOUNT_KEY`, then `AZURE_STORAGE_ACCESS_KEY`, then
+      # `AZURE_STORAGE_MASTER_KEY`.
+      access_key: null
+      # A shared access signature that allows reading, writing, deleting and listing. If unset,
+      # `AZURE_STORAGE_SAS_TOKEN`, then `AZURE_STORAGE_SAS_KEY`.
+      sas_token: null
+      # The application or managed identity. If unset, `AZURE_STORAGE_CLIENT_ID`, then
+      # `AZURE_CLIENT_ID`.
+      client_id: null
+      # The application's secret. If unset, `AZURE_STORAGE_CLIENT_SECRET`, then
+      # `AZURE_CLIENT_SECRET`.
+      client_secret: null
+      # The application's tenant. If unset, `AZURE_STORAGE_TENANT_ID`, then `AZURE_TENANT_ID`.
+      # `AZURE_AUTHORITY_HOST` selects the login server of another cloud.
+      tenant_id: null
+      # URL of the account. If unset, `AZURE_STORAGE_ENDPOINT`, then `AZURE_ENDPOINT`, then
+      # `https://ACCOUNT.blob.core.windows.net`. `http` needs `access_key` or `sas_token`.
       endpoint_url: null
 
   # A node over a quota rejects new data. `PUT /quotas` overrides these values on all peers.

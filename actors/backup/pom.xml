@@ -26,8 +26,22 @@
       </exclusions>
     </dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
+    <dependency><groupId>com.azure</groupId><artifactId>azure-storage-blob</artifactId></dependency>
+    <dependency><groupId>com.azure</groupId><artifactId>azure-identity</artifactId></dependency>
+    <dependency><groupId>com.google.auth</groupId><artifactId>google-auth-library-oauth2-http</artifactId></dependency>
+    <dependency><groupId>com.google.apis</groupId><artifactId>google-api-services-storage</artifactId></dependency>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-control</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-data</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId>
+        <executions><execution><configuration><rules><bannedDependencies>
+          <includes combine.children="append"><include>com.azure</include><include>com.google.apis</include><include>com.google.auth</include></includes>
+        </bannedDependencies></rules></configuration></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -32,7 +32,11 @@ Classpath Exception. Its licences and notices are in runtime/legal.
 # The MIT and BSD licences require these notices, which the jars of these groups do not contain.
 COPYRIGHT_HOLDERS = {
     "com.auth0": "Auth0, Inc.",
+    "com.azure": "Microsoft Corporation",
+    "com.google.api": "Google Inc.",
+    "com.google.auth": "Google Inc.",
     "com.google.protobuf": "Google Inc.",
+    "com.microsoft.azure": "Microsoft Corporation",
     "org.brotli": "the Brotli Authors",
     "org.codehaus.mojo": "codehaus.org",
     "org.fusesource.leveldbjni": "FuseSource Corp., the LevelDB Authors and Google Inc.",

@@ -119,7 +119,14 @@ class ModulesTest {
 
   /** The Enforcer checks the poms. A module could still import what it inherits from another. */
   @ParameterizedTest
-  @CsvSource({"io.microraft, RAFT", "software.amazon.awssdk, BACKUP", "dev.hardwood, CLI"})
+  @CsvSource({
+    "io.microraft, RAFT",
+    "software.amazon.awssdk, BACKUP",
+    "com.azure, BACKUP",
+    "com.google.api.services, BACKUP",
+    "com.google.auth, BACKUP",
+    "dev.hardwood, CLI"
+  })
   void aConfinedLibraryHasOneUser(String library, Part user) {
     assertThat(ProductClasses.ALL)
         .filteredOn(

@@ -30,6 +30,8 @@ final class ConfigKeyRegistry {
       List.of(
           TracingConfig.KEYS,
           S3Config.KEYS,
+          GcsConfig.KEYS,
+          AzureConfig.KEYS,
           CollectionDefaultsReader.KEYS,
           QuantizationDefaults.KEYS,
           StrictModeDefaults.KEYS,

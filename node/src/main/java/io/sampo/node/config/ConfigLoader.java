@@ -51,8 +51,8 @@ public final class ConfigLoader {
       return new ConfigLoadResult.Invalid(merged.faults());
     }
     var faults = new ArrayList<>(TlsConfig.faults(merged, workingFolder));
-    var bucket = new S3Config(merged, environment);
-    faults.addAll(bucket.faults());
+    var bucket = BucketConfig.of(merged, environment, workingFolder);
+    bucket.map(BucketConfig::faults).ifPresent(faults::addAll);
     faults.addAll(ApiKeyConfig.faults(merged));
     faults.addAll(TracingConfig.faults(merged));
     faults.addAll(InferenceConfig.faults(merged));
@@ -78,7 +78,7 @@ public final class ConfigLoader {
             ApiKeyConfig.ofPeers(merged),
             TlsConfig.ofClients(merged, workingFolder),
             TlsConfig.ofPeers(merged, workingFolder),
-            bucket.settings(),
+            bucket.map(BucketConfig::settings),
             CollectionDefaultsReader.defaults(merged),
             CollectionDefaultsReader.OPTIMIZERS_OVERWRITE.read(merged),
             InferenceConfig.of(merged),

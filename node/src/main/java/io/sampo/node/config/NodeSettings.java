@@ -4,7 +4,7 @@ import io.sampo.cluster.api.access.ApiKeyAuthenticator;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
-import io.sampo.cluster.backup.store.S3BucketSettings;
+import io.sampo.cluster.backup.store.BucketSettings;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.inference.InferenceSettings;
 import io.sampo.cluster.standby.remote.RemoteSettings;
@@ -31,7 +31,7 @@ public record NodeSettings(
     PeerApiKeys peerKeys,
     Optional<TlsConfig.Clients> clientTls,
     Optional<TlsConfig.Peers> peerTls,
-    Optional<S3BucketSettings> bucket,
+    Optional<BucketSettings> bucket,
     CollectionDefaults defaults,
     OptimizersConfig optimizersOverwrite,
     InferenceSettings inference,

@@ -2,10 +2,8 @@ package io.sampo.node.config;
 
 import static io.sampo.runtime.settings.ConfigType.TEXT;
 
-import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.backup.store.S3Credentials;
-import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.KeyGroup;
 import java.net.URI;
@@ -13,15 +11,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Reads the S3 settings of {@code storage.snapshots_config}. As in Qdrant, the standard {@code
- * AWS_} variables supply missing values.
- */
-record S3Config(MergedConfig from, Map<String, String> environment) {
+/** Reads the settings of Amazon S3. */
+record S3Config(MergedConfig from, Map<String, String> environment) implements BucketConfig {
   static final KeyGroup KEYS = new KeyGroup();
 
   private static final String SECTION = "storage.snapshots_config.s3_config.";
@@ -39,54 +33,35 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   private static final String STS_ENDPOINT = "AWS_ENDPOINT_URL_STS";
   private static final String METADATA_ENDPOINT = "AWS_EC2_METADATA_SERVICE_ENDPOINT";
 
-  /** The environment variables for each key; the first one that is set wins. */
-  private static final Map<ConfigKey<Optional<String>>, List<String>> VARIABLES =
-      Map.of(
-          REGION, List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
-          ENDPOINT_URL, List.of("AWS_ENDPOINT", "AWS_ENDPOINT_URL"),
-          ACCESS_KEY, List.of("AWS_ACCESS_KEY_ID"),
-          SECRET_KEY, List.of("AWS_SECRET_ACCESS_KEY"));
+  @Override
+  public Map<ConfigKey<Optional<String>>, List<String>> variables() {
+    return Map.of(
+        REGION, List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
+        ENDPOINT_URL, List.of("AWS_ENDPOINT", "AWS_ENDPOINT_URL"),
+        ACCESS_KEY, List.of("AWS_ACCESS_KEY_ID"),
+        SECRET_KEY, List.of("AWS_SECRET_ACCESS_KEY"));
+  }
 
-  /** Returns the errors in the S3 settings. */
-  List<ConfigError> faults() {
-    var faults = new ArrayList<ConfigError>();
-    if (isWanted()) {
-      for (var key : usesKeys() ? List.of(BUCKET, ACCESS_KEY, SECRET_KEY) : List.of(BUCKET)) {
-        if (value(key).isEmpty()) {
-          faults.add(
-              new ConfigError(
-                  StorageKeys.SNAPSHOTS_STORAGE + " is \"s3\", but " + key + " is not given"));
-        }
-      }
-      if (!usesKeys()) {
-        faults.addAll(roleFaults());
-      }
-      var url = value(ENDPOINT_URL);
-      if (url.isPresent() && endpoint().isEmpty()) {
-        var source =
-            from.get(ENDPOINT_URL).isPresent()
-                ? ENDPOINT_URL.path()
-                : "AWS_ENDPOINT or AWS_ENDPOINT_URL";
-        faults.add(
-            new ConfigError(
-                "%s is \"%s\", but must be an http or https URL"
-                    .formatted(source, LenientUrlParser.redacted(url.get()))));
-      }
+  @Override
+  public List<ConfigError> faults() {
+    var faults =
+        new ArrayList<>(
+            missing(usesKeys() ? List.of(BUCKET, ACCESS_KEY, SECRET_KEY) : List.of(BUCKET)));
+    if (!usesKeys()) {
+      faults.addAll(roleFaults());
     }
+    faults.addAll(urlFaults(ENDPOINT_URL));
     return faults;
   }
 
-  /** Returns the bucket, or empty if snapshots are stored locally. */
-  Optional<S3BucketSettings> settings() {
-    return isWanted()
-        ? Optional.of(
-            new S3BucketSettings(
-                value(BUCKET).orElseThrow(),
-                value(PREFIX).orElse(""),
-                value(REGION).orElse(DEFAULT_REGION),
-                credentials(),
-                endpoint()))
-        : Optional.empty();
+  @Override
+  public S3BucketSettings settings() {
+    return new S3BucketSettings(
+        value(BUCKET).orElseThrow(),
+        value(PREFIX).orElse(""),
+        value(REGION).orElse(DEFAULT_REGION),
+        credentials(),
+        value(ENDPOINT_URL).flatMap(BucketConfig::toUrl));
   }
 
   private boolean usesKeys() {
@@ -129,11 +104,7 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   }
 
   private Optional<URI> url(String variable) {
-    return variable(variable).flatMap(LenientUrlParser::parse).filter(LenientUrlParser::isHttp);
-  }
-
-  private Optional<URI> endpoint() {
-    return value(ENDPOINT_URL).flatMap(LenientUrlParser::parse).filter(LenientUrlParser::isHttp);
+    return variable(variable).flatMap(BucketConfig::toUrl);
   }
 
   /**
@@ -144,22 +115,5 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
     var owner = variable("AWS_ACCESS_KEY_ID");
     return variable("AWS_SESSION_TOKEN")
         .filter(_ -> owner.isEmpty() || owner.equals(value(ACCESS_KEY)));
-  }
-
-  private Optional<String> value(ConfigKey<Optional<String>> key) {
-    return Stream.concat(
-            from.get(key).stream(),
-            VARIABLES.getOrDefault(key, List.of()).stream()
-                .flatMap(name -> variable(name).stream()))
-        .findFirst();
-  }
-
-  private Optional<String> variable(String name) {
-    return Optional.of(Objects.requireNonNullElse(environment.get(name), "").strip())
-        .filter(text -> !text.isEmpty());
-  }
-
-  private boolean isWanted() {
-    return from.get(StorageKeys.SNAPSHOTS_STORAGE) == StorageKeys.SnapshotStorage.S3;
   }
 }

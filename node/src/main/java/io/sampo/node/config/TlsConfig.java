@@ -136,7 +136,7 @@ public final class TlsConfig {
   }
 
   /**
-   * Returns the TLS files for snapshot URLs and S3. As in Qdrant, a node that requires client
+   * Returns the TLS files for snapshot URLs and buckets. As in Qdrant, a node that requires client
    * certificates presents its own.
    */
   static OutboundTls.Settings ofOutbound(

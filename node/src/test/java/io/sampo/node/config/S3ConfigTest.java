@@ -44,7 +44,7 @@ class S3ConfigTest {
   void theVariablesOfAwsSupplyWhatTheConfigurationLeavesOut() {
     assertThat(bucket().faults()).isEmpty();
     assertThat(bucket().settings())
-        .contains(
+        .isEqualTo(
             new S3BucketSettings(
                 "b",
                 "",
@@ -53,14 +53,14 @@ class S3ConfigTest {
                 Optional.of(URI.create("http://minio_1:9000"))));
 
     environment.put("AWS_REGION", "eu-north-1");
-    assertThat(bucket().settings()).map(S3BucketSettings::region).contains("eu-north-1");
+    assertThat(bucket().settings().region()).isEqualTo("eu-north-1");
   }
 
   @Test
   void theConfigurationWinsAndItsKeyGetsNoForeignToken() {
     environment.putAll(Map.of(S3 + "REGION", "us-west-2", S3 + "ACCESS_KEY", "permanent"));
 
-    var settings = bucket().settings().orElseThrow();
+    var settings = bucket().settings();
 
     assertThat(settings.region()).isEqualTo("us-west-2");
     assertThat(settings.credentials())
@@ -105,6 +105,6 @@ class S3ConfigTest {
 
   private S3Credentials credentials() {
     assertThat(bucket().faults()).isEmpty();
-    return bucket().settings().orElseThrow().credentials();
+    return bucket().settings().credentials();
   }
 }

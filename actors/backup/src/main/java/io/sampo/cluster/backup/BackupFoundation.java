@@ -9,7 +9,6 @@ import io.sampo.cluster.backup.archive.ClusterArchiveReader;
 import io.sampo.cluster.backup.archive.RunningArchivers;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.store.FolderSnapshotStore;
-import io.sampo.cluster.backup.store.S3SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.backup.task.PeerTasks;
@@ -51,7 +50,7 @@ public record BackupFoundation(
     var store =
         settings
             .bucket()
-            .<SnapshotStore>map(bucket -> S3SnapshotStore.open(bucket, settings.connector()))
+            .map(bucket -> bucket.open(settings.connector(), peers.scheduler()))
             .orElseGet(() -> FolderSnapshotStore.open(settings.folder()));
     var repository =
         new ArchiveRepository(

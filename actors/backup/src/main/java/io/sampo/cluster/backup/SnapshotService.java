@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements the snapshot API for this peer, on a local folder or an S3 bucket. */
+/** Implements the snapshot API for this peer, on a local folder or a bucket. */
 final class SnapshotService implements SnapshotsApi {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
   private static final RestoreOptions SNAPSHOT_PRIORITY =
@@ -316,7 +316,7 @@ final class SnapshotService implements SnapshotsApi {
         dependencies.longTasks());
   }
 
-  /** Restores the snapshot at an HTTP, S3 or file URL. */
+  /** Restores the snapshot at the URL of a server, a bucket or a file. */
   private void restoreFrom(URI from, SnapshotScope scope, RestoreOptions recovery) {
     if (LenientUrlParser.hasHttpScheme(from)) {
       requireFetching();
@@ -377,8 +377,8 @@ final class SnapshotService implements SnapshotsApi {
   }
 
   /**
-   * Opens the snapshot at an S3 URL. The URL must be in the configured bucket, because the server
-   * has no credentials for other buckets.
+   * Opens the snapshot at a bucket's URL. The URL must be in the configured bucket, because the
+   * server has no credentials for other buckets.
    */
   private InputStream openInBucket(URI from) {
     var name =

@@ -1,7 +1,7 @@
 package io.sampo.cluster.backup;
 
 import io.sampo.cluster.api.settings.StorageKeys;
-import io.sampo.cluster.backup.store.S3BucketSettings;
+import io.sampo.cluster.backup.store.BucketSettings;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.io.FileSystemSpaceProbe;
@@ -12,12 +12,12 @@ import java.util.function.ToLongFunction;
 /**
  * Where snapshots and backups are stored, and how other servers are reached.
  *
- * @param bucket an S3 bucket that stores finished snapshots instead of the folder
+ * @param bucket stores finished snapshots instead of the folder
  * @param archiveRoom returns the bytes that archives may still add to the disk of a folder
  */
 public record SnapshotSettings(
     NodeConfig config,
-    Optional<S3BucketSettings> bucket,
+    Optional<BucketSettings> bucket,
     HttpConnector connector,
     ToLongFunction<Path> archiveRoom) {
   /** Archives leave this much of their disk free, or a twentieth of a smaller one. */

@@ -10,6 +10,7 @@ import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.backup.archive.ArchiveCalls;
+import io.sampo.cluster.backup.store.BucketSettings;
 import io.sampo.cluster.backup.store.FolderSnapshotStore;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.raft.TestInstruments;
@@ -154,7 +155,7 @@ abstract class ArchiveFixture {
             port,
             peers.stream().findFirst().map(TestNode::uri),
             0,
-            Optional.ofNullable(bucket).map(TestBucket::settings),
+            bucketSettings(),
             clock,
             new TestInstruments(),
             residency,
@@ -162,6 +163,10 @@ abstract class ArchiveFixture {
     peers.add(peer);
     get(peer.node().loaded());
     return peer;
+  }
+
+  Optional<BucketSettings> bucketSettings() {
+    return Optional.ofNullable(bucket).map(TestBucket::settings);
   }
 
   void stopPeers() {

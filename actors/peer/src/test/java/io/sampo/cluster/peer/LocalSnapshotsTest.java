@@ -22,7 +22,7 @@ import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.settings.StorageKeys.SnapshotStorage;
-import io.sampo.cluster.backup.store.S3BucketSettings;
+import io.sampo.cluster.backup.store.BucketSettings;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.WriteOptions;
@@ -94,11 +94,11 @@ class LocalSnapshotsTest {
     write("c", LongStream.range(0, POINTS).mapToObj(id -> point(id, 1)).toList());
   }
 
-  private void open(Optional<S3BucketSettings> bucket) {
+  private void open(Optional<BucketSettings> bucket) {
     open(bucket, false);
   }
 
-  private void open(Optional<S3BucketSettings> bucket, boolean linked) {
+  private void open(Optional<BucketSettings> bucket, boolean linked) {
     if (running != null) {
       kit.shutdownTestKit();
     }

@@ -5,7 +5,7 @@ import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.SnapshotSettings;
-import io.sampo.cluster.backup.store.S3BucketSettings;
+import io.sampo.cluster.backup.store.BucketSettings;
 import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
@@ -135,7 +135,7 @@ record TestNode(
       int port,
       Optional<String> bootstrap,
       long bytesPerSecond,
-      Optional<S3BucketSettings> bucket) {
+      Optional<BucketSettings> bucket) {
     return start(
         folder,
         id,
@@ -154,7 +154,7 @@ record TestNode(
       int port,
       Optional<String> bootstrap,
       long bytesPerSecond,
-      Optional<S3BucketSettings> bucket,
+      Optional<BucketSettings> bucket,
       InstantSource clock,
       TestInstruments instruments) {
     return start(
@@ -176,7 +176,7 @@ record TestNode(
       int port,
       Optional<String> bootstrap,
       long bytesPerSecond,
-      Optional<S3BucketSettings> bucket,
+      Optional<BucketSettings> bucket,
       InstantSource clock,
       TestInstruments instruments,
       ResidencySettings residency) {
@@ -208,7 +208,7 @@ record TestNode(
       int port,
       Optional<String> bootstrap,
       long bytesPerSecond,
-      Optional<S3BucketSettings> bucket,
+      Optional<BucketSettings> bucket,
       InstantSource clock,
       TestInstruments instruments,
       ResidencySettings residency,

@@ -4,7 +4,7 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.backup.SnapshotSettings;
-import io.sampo.cluster.backup.store.S3BucketSettings;
+import io.sampo.cluster.backup.store.BucketSettings;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.inference.InferenceSettings;
 import io.sampo.cluster.raft.TestInstruments;
@@ -28,7 +28,7 @@ import java.util.function.ToLongFunction;
 /** The settings of a node that runs in a test's process. Any key can be given another value. */
 final class TestSettings {
   private NodeConfig config;
-  private Optional<S3BucketSettings> bucket = Optional.empty();
+  private Optional<BucketSettings> bucket = Optional.empty();
   private ToLongFunction<Path> archiveRoom = SnapshotSettings.FREE_SPACE;
   private ResidencySettings residency = ResidencySettings.UNLIMITED;
   private InstantSource clock = InstantSource.system();
@@ -52,7 +52,7 @@ final class TestSettings {
     return this;
   }
 
-  TestSettings bucket(Optional<S3BucketSettings> bucket) {
+  TestSettings bucket(Optional<BucketSettings> bucket) {
     this.bucket = bucket;
     return this;
   }

@@ -1,4 +1,4 @@
 package io.sampo.node.network;
 
-/** How a node reaches snapshot URLs, S3 and model providers. */
+/** How a node reaches snapshot URLs, buckets and model providers. */
 public record OutboundSettings(ProxyVariables proxies, OutboundTls.Settings tls) {}

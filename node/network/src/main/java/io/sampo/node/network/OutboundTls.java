@@ -59,7 +59,7 @@ public final class OutboundTls {
         trusted.addAll(PemFileReader.certificates(settings.authority().get()));
       } catch (IOException | CertificateException e) {
         // Qdrant's sample configuration names a file that most installations lack.
-        LOG.warn("Ignoring tls.ca_cert for snapshot URLs and S3: {}", e.toString());
+        LOG.warn("Ignoring tls.ca_cert for snapshot URLs and buckets: {}", e.toString());
       }
     }
     return ClientSslContexts.create(trusted, settings.identity());

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 public sealed interface SnapshotSource {
-  /** A file, HTTP or S3 URL from a recovery request. */
+  /** The URL of a file, a server or a bucket, from a recovery request. */
   record Location(URI uri) implements SnapshotSource {}
 
   /** A stored snapshot of the shard that is being restored. */

@@ -14,7 +14,7 @@ import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The keys of the section {@code storage}, except the defaults of collections and S3. */
+/** The keys of the section {@code storage}, except the defaults of collections and the buckets. */
 public final class StorageKeys {
   public static final KeyGroup KEYS = new KeyGroup();
 
@@ -91,7 +91,11 @@ public final class StorageKeys {
     LOCAL,
     /** In local folders of hard links, instead of archives. */
     LINKS,
-    S3
+    S3,
+    GCS,
+    /** Qdrant's other name for {@link #GCS}. */
+    GCP,
+    AZURE
   }
 
   private StorageKeys() {}

@@ -1,5 +1,7 @@
 package io.sampo.cluster.backup.store;
 
+import io.sampo.runtime.Scheduler;
+import io.sampo.runtime.http.HttpConnector;
 import java.net.URI;
 import java.util.Optional;
 
@@ -10,19 +12,24 @@ import java.util.Optional;
  * @param endpoint the service URL; empty means Amazon's endpoint for the region
  */
 public record S3BucketSettings(
-    String bucket,
-    String prefix,
-    String region,
-    S3Credentials credentials,
-    Optional<URI> endpoint) {
+    String bucket, String prefix, String region, S3Credentials credentials, Optional<URI> endpoint)
+    implements BucketSettings {
   public S3BucketSettings {
-    var folder = prefix.replaceAll("^/+|/+$", "");
-    prefix = folder.isEmpty() ? "" : folder + "/";
+    prefix = BucketSettings.toPrefix(prefix);
   }
 
-  /** Returns the S3 URL without credentials, so that it is safe to log. */
+  @Override
+  public String scheme() {
+    return "s3";
+  }
+
+  @Override
+  public SnapshotStore open(HttpConnector connector, Scheduler scheduler) {
+    return S3SnapshotStore.open(this, connector);
+  }
+
   @Override
   public String toString() {
-    return "s3://" + bucket + (prefix.isEmpty() ? "" : "/" + prefix);
+    return url();
   }
 }

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotRecoveryUrlResolver {
   private SnapshotRecoveryUrlResolver() {}
 
-  /** Returns true for an S3 URL if a bucket is configured. */
-  public static boolean isInBucket(URI location, Optional<S3BucketSettings> bucket) {
-    return bucket.isPresent() && "s3".equalsIgnoreCase(location.getScheme());
+  /** Returns true if a bucket is configured, and the URL has the scheme of its cloud. */
+  public static boolean isInBucket(URI location, Optional<BucketSettings> bucket) {
+    return bucket.isPresent() && bucket.get().scheme().equalsIgnoreCase(location.getScheme());
   }
 
-  /** Returns an S3 URL's object name. Rejects URLs outside the configured bucket and prefix. */
-  public static String inBucket(URI location, S3BucketSettings bucket) {
+  /** Returns a URL's object name. Rejects URLs outside the configured bucket and prefix. */
+  public static String inBucket(URI location, BucketSettings bucket) {
     var key = Objects.requireNonNullElse(location.getPath(), "").replaceFirst("^/", "");
     if (!bucket.bucket().equals(location.getRawAuthority()) || !key.startsWith(bucket.prefix())) {
       throw new RejectedException(

@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpHandler;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.storage.model.RejectedException;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -39,17 +38,13 @@ class S3RoleTest {
     System.setProperties(original);
   }
 
-  private static URI url(ScriptedServer server) {
-    return URI.create("http://127.0.0.1:" + server.port());
-  }
-
   /** Starts a credentials service. System properties override the machine's AWS variables. */
   private static ScriptedServer issuer(HttpHandler... responses) throws IOException {
     var server = new ScriptedServer(responses);
-    System.setProperty("aws.ec2MetadataServiceEndpoint", url(server).toString());
+    System.setProperty("aws.ec2MetadataServiceEndpoint", server.url().toString());
     System.setProperty("aws.disableEc2Metadata", "false");
-    System.setProperty("aws.containerServiceEndpoint", url(server).toString());
-    System.setProperty("aws.containerCredentialsFullUri", url(server) + "/credentials");
+    System.setProperty("aws.containerServiceEndpoint", server.url().toString());
+    System.setProperty("aws.containerCredentialsFullUri", server.url() + "/credentials");
     System.setProperty("aws.containerAuthorizationToken", "pod-token");
     return server;
   }
@@ -68,7 +63,7 @@ class S3RoleTest {
 
   private S3Credentials webIdentity(ScriptedServer sts) {
     return new S3Credentials.WebIdentity(
-        "arn:aws:iam::1:role/backups", folder.resolve("token"), "sampo", Optional.of(url(sts)));
+        "arn:aws:iam::1:role/backups", folder.resolve("token"), "sampo", Optional.of(sts.url()));
   }
 
   /** Sends requests until two have carried the current session token, and returns all tokens. */
@@ -76,7 +71,7 @@ class S3RoleTest {
     try (var bucket = new ScriptedServer(reply(204, ""))) {
       var store =
           S3SnapshotStore.open(
-              new S3BucketSettings("b", "", "us-east-1", credentials, Optional.of(url(bucket))),
+              new S3BucketSettings("b", "", "us-east-1", credentials, Optional.of(bucket.url())),
               HttpConnector.DEFAULT);
       while (Collections.frequency(bucket.headers("X-Amz-Security-Token"), "role-token") < 2) {
         store.remove("a");
@@ -108,7 +103,7 @@ class S3RoleTest {
   @Test
   void anInstanceUsesASessionWithItsMetadataService() throws IOException {
     try (var metadata = issuer(reply(200, "session"), reply(200, "backups"), reply(200, JSON))) {
-      assertThat(tokensSent(new S3Credentials.InstanceRole(Optional.of(url(metadata)))))
+      assertThat(tokensSent(new S3Credentials.InstanceRole(Optional.of(metadata.url()))))
           .containsOnly("role-token");
       assertThat(metadata.headers("x-aws-ec2-metadata-token"))
           .containsExactly("null", "session", "session");

@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -14,7 +15,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** An HTTP server on loopback that records requests. Its last response is repeated. */
 public final class ScriptedServer implements AutoCloseable {
-  record Request(URI target, Headers headers) {}
+  /** {@code body} has the first bytes of the body. */
+  record Request(String method, URI target, Headers headers, String body) {}
+
+  private static final int MAX_RECORDED_BYTES = 4096;
 
   private final List<Request> requests = new CopyOnWriteArrayList<>();
   private final HttpServer server;
@@ -24,8 +28,14 @@ public final class ScriptedServer implements AutoCloseable {
     server.createContext(
         "/",
         call -> {
-          call.getRequestBody().readAllBytes();
-          requests.add(new Request(call.getRequestURI(), call.getRequestHeaders()));
+          var body = call.getRequestBody().readNBytes(MAX_RECORDED_BYTES);
+          call.getRequestBody().transferTo(OutputStream.nullOutputStream());
+          requests.add(
+              new Request(
+                  call.getRequestMethod(),
+                  call.getRequestURI(),
+                  call.getRequestHeaders(),
+                  new String(body, StandardCharsets.UTF_8)));
           responses[Math.min(requests.size(), responses.length) - 1].handle(call);
           call.close();
         });
@@ -59,6 +69,10 @@ public final class ScriptedServer implements AutoCloseable {
 
   public int port() {
     return server.getAddress().getPort();
+  }
+
+  URI url() {
+    return URI.create("http://127.0.0.1:" + port());
   }
 
   public List<Request> requests() {

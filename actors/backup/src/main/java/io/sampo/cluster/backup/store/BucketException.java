@@ -1,0 +1,38 @@
+package io.sampo.cluster.backup.store;
+
+import java.io.IOException;
+
+/**
+ * The error of a request that was rejected, or that could not be sent. Any other {@link
+ * IOException} means that the response is missing. The message continues the name of the bucket.
+ */
+final class BucketException extends IOException {
+  private static final long serialVersionUID = 1;
+  private static final int NOT_SENT = 0;
+
+  private final int status;
+
+  private BucketException(int status, String message) {
+    super(message);
+    this.status = status;
+  }
+
+  static BucketException ofResponse(int status, String reason) {
+    var hint =
+        status == 401 || status == 403 ? " (check the credentials and their permissions)" : "";
+    return new BucketException(status, "answers with status " + status + ": " + reason + hint);
+  }
+
+  /** Returns an error that only a change of the settings can remedy. */
+  static BucketException ofSettings(String reason) {
+    return new BucketException(NOT_SENT, "cannot be reached: " + reason);
+  }
+
+  int status() {
+    return status;
+  }
+
+  boolean isTransient() {
+    return status == 408 || status == 429 || (status >= 500 && status != 501);
+  }
+}
