@@ -1,20 +1,15 @@
 """Uses each package in target/packages as docs/operations/install.md describes."""
 
-import json
 import os
 import shlex
-import tempfile
-import unittest
-from functools import cache, partial
-from pathlib import Path
+from functools import partial
 
 import yaml
 from client import API_KEY, assert_searches, await_ready, connect, fill
-from container import Container, create_bridge, run
+from container import Container, run
+from harness import PACKAGES, TREE, ContainerTest, new_directory, package
 from qdrant_client.http.exceptions import UnexpectedResponse
 
-TREE = Path(__file__).resolve().parents[2]
-PACKAGES = TREE / "target/packages"
 MAX_TARBALL_BYTES = 150_000_000
 # What dpkg needs, and systemd to set up the sandbox of a service.
 INIT_CAPABILITIES = (
@@ -22,28 +17,7 @@ INIT_CAPABILITIES = (
 )
 
 
-def package(suffix: str) -> Path:
-    found = list(PACKAGES.glob(f"*{suffix}"))
-    assert found, f"{PACKAGES} has no {suffix} file: run ./dev package"
-    return found[0]
-
-
-def new_directory() -> Path:
-    """The `run` script deletes all temporary directories."""
-    return Path(tempfile.mkdtemp())
-
-
-@cache
-def unpacked_image() -> Path:
-    layout = new_directory()
-    run("tar", "-xf", package(".oci.tar"), "-C", layout)
-    tags = run("umoci", "list", "--layout", layout).split()
-    tag = next(tag for tag in tags if tag.endswith("-unprivileged"))
-    run("umoci", "unpack", "--image", f"{layout}:{tag}", layout / "unpacked")
-    return layout / "unpacked"
-
-
-class PackageTest(unittest.TestCase):
+class PackageTest(ContainerTest):
     def test_checksums_and_size(self) -> None:
         run("sha256sum", "--check", "SHA256SUMS", cwd=PACKAGES)
         self.assertLessEqual(package(".tar.gz").stat().st_size, MAX_TARBALL_BYTES)
@@ -141,32 +115,6 @@ class PackageTest(unittest.TestCase):
         for peer in others:
             assert_searches(peer)
 
-    def assert_complete(self, server: Container, home: str, log: str) -> None:
-        server.shell(
-            f"""cd '{home}'
-            sha256sum --quiet --check SHA256SUMS
-            ls LICENSE conf/config.yaml lib/*.aot runtime/legal/java.base/LICENSE
-            grep -q 'Apache Pekko' THIRD-PARTY-NOTICES.txt
-            grep -q pkg:maven/org.apache.pekko sbom.cdx.json"""
-        )
-        status = server.exec(f"{home}/bin/sampo", "status", "--api-key", API_KEY)
-        self.assertNotIn("WARNING", status)
-        self.assertIn("All shards are ready", log)
-        self.assertNotRegex(log, "AOT cache| ERROR ")
-
-    def container(self, root: Path, config: Path) -> Container:
-        container = Container(new_directory(), root, json.loads(config.read_text()))
-        container.spec["process"]["capabilities"] = {}
-        self.addCleanup(container.close)
-        return container
-
-    def image(self, *volumes: str) -> Container:
-        container = self.container(unpacked_image() / "rootfs", unpacked_image() / "config.json")
-        container.spec["root"]["readonly"] = True
-        for volume in volumes:
-            container.volume(volume)
-        return container
-
     def debian(self, *command: str) -> Container:
         """Returns a fresh Debian without Java, with the packages in /packages."""
         root, bundle = new_directory(), new_directory()
@@ -191,8 +139,3 @@ class PackageTest(unittest.TestCase):
         host.start()
         host.wait_until(lambda: host.shell("systemctl is-active basic.target"))
         return host
-
-
-if __name__ == "__main__":
-    create_bridge()
-    unittest.main(warnings="ignore")  # the client warns of an API key without TLS

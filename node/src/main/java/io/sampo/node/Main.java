@@ -21,6 +21,12 @@ import org.slf4j.LoggerFactory;
 
 /** The entry point: runs an operator command, or a node until a signal stops it. */
 public final class Main {
+  /**
+   * What Qdrant's web framework logs. The Qdrant modules of Testcontainers for Python and Node.js
+   * wait for it. The former waits for nothing else, so the node must serve requests by then.
+   */
+  private static final String QDRANT_STARTED = "Actix runtime found; starting in Actix runtime";
+
   private Main() {}
 
   /** Starts a node and returns; its actor system keeps the process alive. */
@@ -92,6 +98,7 @@ public final class Main {
       // Write the ready marker file once the shards are loaded. The container's entrypoint starts
       // recovery mode only if the process crashes before this file exists.
       node.whenLoaded(initFile::write);
+      log.info("Started. For compatibility with Testcontainers only: \"{}\"", QDRANT_STARTED);
     } catch (StartFailure e) {
       log.debug("Start failed", e);
       log.error("{}", e.reason());

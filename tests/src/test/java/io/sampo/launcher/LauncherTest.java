@@ -89,6 +89,18 @@ class LauncherTest {
   }
 
   @Test
+  void servesAsSoonAsItLogsTheLineThatTestcontainersAwaits() throws IOException {
+    try (var server = SampoProcess.launched(folder, AS_BUILT)) {
+      awaitLine(server, "Actix runtime found; starting in Actix runtime");
+      try (var http = new RawHttpClient(server.url())) {
+        assertThat(get(http, "/readyz")).isEqualTo("200 all shards are ready");
+      }
+      store(server, 1);
+      assertThat(server.output()).containsPattern("compatibility with Testcontainers.*Actix");
+    }
+  }
+
+  @Test
   void aTerminatedServerStopsGracefullyAndStartsAgainWithItsData() throws IOException {
     var server = sharedServer();
     store(server, 1);
