@@ -3,7 +3,7 @@
 import urllib.request
 from contextlib import closing
 
-from container import Container
+from container import TIMEOUT_SECONDS, Container
 from qdrant_client import QdrantClient, models
 
 API_KEY = "package-check"
@@ -11,7 +11,7 @@ API_KEY = "package-check"
 
 def connect(server: Container, grpc: bool = False) -> closing[QdrantClient]:
     client = QdrantClient(
-        f"http://{server.address}:6333", api_key=API_KEY, prefer_grpc=grpc, timeout=120
+        f"http://{server.address}:6333", api_key=API_KEY, prefer_grpc=grpc, timeout=TIMEOUT_SECONDS
     )
     return closing(client)
 
@@ -33,10 +33,14 @@ def fill(server: Container, replicas: int = 1) -> None:
     ]
     with connect(server) as client:
         client.create_collection(
-            "points", vectors, replication_factor=replicas, write_consistency_factor=replicas
+            "points",
+            vectors,
+            replication_factor=replicas,
+            write_consistency_factor=replicas,
+            timeout=TIMEOUT_SECONDS,
         )
-        client.create_payload_index("points", "city", text)
-        client.upsert("points", points)
+        client.create_payload_index("points", "city", text, timeout=TIMEOUT_SECONDS)
+        client.upsert("points", points, timeout=TIMEOUT_SECONDS)
         assert client.create_snapshot("points")
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 Json = dict[str, Any]
 
-TIMEOUT_SECONDS = 300
+TIMEOUT_SECONDS = 900  # under QEMU, a start takes minutes
 BRIDGE = "containers"
 HOST_NUMBERS = itertools.count(2)
 
