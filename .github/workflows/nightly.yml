@@ -1,0 +1,46 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: ${{ matrix.name }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    # The scripts install Debian's packages as root, and tests of a full disk mount a small one.
+    container:
+      image: buildpack-deps:bookworm
+      options: --init --privileged --shm-size 2g
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: long
+            command: ./dev long
+          - name: lifetime
+            command: ./dev lifetime --from "$SEED" --seeds 200
+          - name: lifetime-cluster
+            command: ./dev lifetime --from "$SEED" --seeds 50 --peers 3
+          - name: soak
+            command: .ci/install-test-tools && ./dev soak --hours 2 --seed "$SEED"
+    env:
+      # Each night tries other seeds. A failure prints its own.
+      SEED: ${{ github.run_number }}000
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchains
+      - run: ${{ matrix.command }}
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: logs-${{ matrix.name }}
+          path: "**/target/surefire-reports"
+          if-no-files-found: ignore

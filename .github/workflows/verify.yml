@@ -1,0 +1,35 @@
+name: Verify
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+  workflow_call:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: verify-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  verify:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # The scripts install Debian's packages as root, and tests of a full disk mount a small one.
+    container:
+      image: buildpack-deps:bookworm
+      options: --init --privileged --shm-size 2g
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/toolchains
+      - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: test-reports
+          path: "**/target/surefire-reports"
