@@ -13,6 +13,8 @@ PROGRAMS = {
     "langchain": (toolchains.python, "langchain_search.py"),
     "llama-index": (toolchains.python, "llama_index_search.py"),
     "haystack": (toolchains.python, "haystack_search.py"),
+    "vectordbbench-local": (toolchains.vectordbbench, "qdrantlocal"),
+    "vectordbbench-cloud": (toolchains.vectordbbench, "qdrantcloud"),
     "python": (toolchains.python, "official.py"),
     "java": (toolchains.java, "Scenario.java"),
     "javascript-rest": (toolchains.javascript, "rest.mjs"),
@@ -20,7 +22,7 @@ PROGRAMS = {
     "go": (toolchains.go, "scenario"),
     "rust": (toolchains.rust, "sampo-clients"),
 }
-LIMIT = 120  # seconds for a program
+LIMIT = 300  # seconds for a program
 
 
 def outcome(name, environment):
@@ -58,7 +60,7 @@ def main():
             began = time.monotonic()
             word, said = outcome(name, environment)
             failed |= word == "FAILED"
-            print(f"{word:9} {name:16} {time.monotonic() - began:5.1f} s  {said}", flush=True)
+            print(f"{word:9} {name:20} {time.monotonic() - began:5.1f} s  {said}", flush=True)
     sys.exit(1 if failed else 0)
 
 

@@ -42,8 +42,8 @@ def once(folder, listed, prepare):
         done.write_bytes(wanted)
 
 
-def python(program):
-    folder = copied("python")
+def python(program, sources="python"):
+    folder = copied(sources)
     interpreter = folder / "venv/bin/python"
 
     def install():
@@ -52,6 +52,11 @@ def python(program):
 
     once(folder, "requirements.txt", install)
     return [interpreter, folder / program]
+
+
+def vectordbbench(client):
+    """It has an environment of its own, so that its many packages need not fit the frameworks'."""
+    return [*python("benchmark.py", "vectordbbench"), client]
 
 
 def javascript(program):
