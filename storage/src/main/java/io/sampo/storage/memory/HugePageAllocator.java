@@ -18,7 +18,7 @@ public final class HugePageAllocator {
    * benefit; pages that are already cached stay as they are.
    */
   public static void fetch(MemorySegment mapped) {
-    if (LibcFunction.IS_LINUX && MemorySyscalls.advise(mapped, MemorySyscalls.HUGE_PAGES)) {
+    if (request(mapped)) {
       MemorySyscalls.advise(mapped, MemorySyscalls.POPULATE_READ);
     }
   }
@@ -31,7 +31,17 @@ public final class HugePageAllocator {
       return arena.allocate(bytes, Long.BYTES * 8L);
     }
     var whole = memory.reinterpret(bytes, arena, MemorySyscalls::unmap);
-    MemorySyscalls.advise(whole, MemorySyscalls.HUGE_PAGES);
+    request(whole);
     return whole;
+  }
+
+  /**
+   * Returns true if the memory may get huge pages. Where normal pages have 16 or 64 KiB, huge ones
+   * have 32 or 512 MiB, which is too much to read or commit for one page fault.
+   */
+  private static boolean request(MemorySegment memory) {
+    return LibcFunction.IS_LINUX
+        && PageSize.BYTES == PageSize.SMALLEST_BYTES
+        && MemorySyscalls.advise(memory, MemorySyscalls.HUGE_PAGES);
   }
 }

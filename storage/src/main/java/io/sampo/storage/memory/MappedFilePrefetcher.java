@@ -1,7 +1,6 @@
 package io.sampo.storage.memory;
 
 import io.sampo.storage.system.LibcFunction;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
@@ -9,12 +8,6 @@ import java.util.stream.IntStream;
 
 /** Page-level operations on parts of mapped files. Thread-safe. */
 public final class MappedFilePrefetcher {
-  private static final long PAGE_BYTES =
-      LibcFunction.named("getpagesize", FunctionDescriptor.of(ValueLayout.JAVA_INT)).call()
-              instanceof Integer bytes
-          ? bytes
-          : 4096;
-
   /** The bytes per request. Linux may truncate a larger one to its read-ahead window. */
   private static final long WINDOW_BYTES = 128 << 10;
 
@@ -29,7 +22,8 @@ public final class MappedFilePrefetcher {
    */
   static MemorySegment aligned(MemorySegment file, MemorySegment part) {
     long offset = part.address() - file.address();
-    return file.asSlice(offset - offset % PAGE_BYTES, part.byteSize() + offset % PAGE_BYTES);
+    return file.asSlice(
+        offset - offset % PageSize.BYTES, part.byteSize() + offset % PageSize.BYTES);
   }
 
   /** Starts reading exactly the pages of a slice, without waiting for them. */
@@ -40,7 +34,7 @@ public final class MappedFilePrefetcher {
   /** Starts reading the pages of a range, as far as it is within the file. */
   public static void prefetch(MemorySegment file, long offsetBytes, long lengthBytes) {
     long end = Math.min(file.byteSize(), offsetBytes + lengthBytes);
-    for (long at = offsetBytes - offsetBytes % PAGE_BYTES; at < end; at += WINDOW_BYTES) {
+    for (long at = offsetBytes - offsetBytes % PageSize.BYTES; at < end; at += WINDOW_BYTES) {
       MemorySyscalls.advise(
           file.asSlice(at, Math.min(WINDOW_BYTES, end - at)), MemorySyscalls.WILL_NEED);
     }
@@ -60,7 +54,7 @@ public final class MappedFilePrefetcher {
   public static void load(MemorySegment part) {
     if (!LibcFunction.IS_LINUX || !MemorySyscalls.advise(part, MemorySyscalls.POPULATE_READ)) {
       MemorySyscalls.advise(part, MemorySyscalls.WILL_NEED);
-      for (long at = 0; at < part.byteSize(); at += PAGE_BYTES) {
+      for (long at = 0; at < part.byteSize(); at += PageSize.BYTES) {
         var _ = (byte) BYTE.getVolatile(part, at); // a plain read would be optimized away
       }
     }

@@ -18,20 +18,15 @@ public final class PageCacheResidency {
               ValueLayout.ADDRESS,
               ValueLayout.JAVA_LONG,
               ValueLayout.ADDRESS));
-  private static final long PAGE_BYTES =
-      LibcFunction.named("getpagesize", FunctionDescriptor.of(ValueLayout.JAVA_INT)).call()
-              instanceof Integer size
-          ? size
-          : 4096;
 
   private PageCacheResidency() {}
 
   /** Returns false if the OS reports that the first page of the range is not in memory. */
   static boolean isResident(MemorySegment mapped) {
-    long page = mapped.address() - mapped.address() % PAGE_BYTES;
+    long page = mapped.address() - mapped.address() % PageSize.BYTES;
     try (var arena = Arena.ofConfined()) {
       var flags = arena.allocate(1);
-      return !MINCORE.succeeds(MemorySegment.ofAddress(page), PAGE_BYTES, flags)
+      return !MINCORE.succeeds(MemorySegment.ofAddress(page), PageSize.BYTES, flags)
           || (flags.get(ValueLayout.JAVA_BYTE, 0) & 1) != 0;
     }
   }
@@ -43,14 +38,14 @@ public final class PageCacheResidency {
     long resident = 0;
     try (var arena = Arena.ofConfined()) {
       var flags = arena.allocate(PAGES_PER_CALL);
-      for (long page = start - start % PAGE_BYTES; page < end; ) {
-        long pages = Math.min(PAGES_PER_CALL, Math.ceilDiv(end - page, PAGE_BYTES));
-        if (!MINCORE.succeeds(MemorySegment.ofAddress(page), pages * PAGE_BYTES, flags)) {
+      for (long page = start - start % PageSize.BYTES; page < end; ) {
+        long pages = Math.min(PAGES_PER_CALL, Math.ceilDiv(end - page, PageSize.BYTES));
+        if (!MINCORE.succeeds(MemorySegment.ofAddress(page), pages * PageSize.BYTES, flags)) {
           return 0;
         }
-        for (long i = 0; i < pages; i++, page += PAGE_BYTES) {
+        for (long i = 0; i < pages; i++, page += PageSize.BYTES) {
           if ((flags.get(ValueLayout.JAVA_BYTE, i) & 1) != 0) {
-            resident += Math.min(end, page + PAGE_BYTES) - Math.max(start, page);
+            resident += Math.min(end, page + PageSize.BYTES) - Math.max(start, page);
           }
         }
       }

@@ -7,6 +7,7 @@ import io.sampo.storage.index.graph.ColdGraph;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.memory.MappedFilePrefetcher;
+import io.sampo.storage.memory.PageSize;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.search.ColdCandidates.Candidate;
 import io.sampo.storage.segment.DenseFieldStorage;
@@ -33,7 +34,7 @@ final class ColdSegment {
   private static final int VISITS_PER_EF = 12;
 
   /** A graph search from disk reads about this much for each row in its beam. */
-  private static final long DISK_BYTES_PER_EF = (VISITS_PER_EF + 1) * 4096L;
+  private static final long DISK_BYTES_PER_EF = (VISITS_PER_EF + 1) * PageSize.BYTES;
 
   /** A scan tests the 4-bit code of a row whose 1-bit estimate is this many errors too low. */
   private static final float PRUNING_ERRORS = 1.5f;
@@ -110,7 +111,7 @@ final class ColdSegment {
       return walkNanos(chosen) < scanNanos() ? chosen : null;
     }
     var table = graph.table().memory();
-    long scanBytes = Math.min(table.byteSize(), filter.estimate().max() * 4096);
+    long scanBytes = Math.min(table.byteSize(), filter.estimate().max() * PageSize.BYTES);
     return view.segment().cache().drops(table) && width * DISK_BYTES_PER_EF < scanBytes
         ? chosen
         : null;
