@@ -32,6 +32,7 @@ import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The API of Azure Blob Storage. The tag of a blob is its ETag, without quotes. */
@@ -47,6 +48,12 @@ final class AzureClient implements BucketClient {
       HttpHeaderName.fromString("x-ms-meta-hdi_isfolder");
 
   private static final int MAX_BLOCKS = 50_000;
+
+  /**
+   * Azure reads a backslash as a slash, resolves {@code ..} and drops trailing dots. Such a key
+   * could name a blob of another collection, prefix or container.
+   */
+  private static final Pattern REWRITTEN_KEY = Pattern.compile("\\\\|\\.(/|$)");
 
   private final AzureBucketSettings settings;
   private final BlobContainerClient container;
@@ -222,6 +229,11 @@ final class AzureClient implements BucketClient {
   }
 
   private <T> T send(String key, Supplier<T> request) throws IOException {
+    if (REWRITTEN_KEY.matcher(key).find()) {
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "Azure allows no backslash in a name, and no dot at the end of its parts: " + key));
+    }
     try {
       return request.get();
     } catch (BlobStorageException e) {

@@ -29,7 +29,12 @@ public final class SnapshotRecoveryUrlResolver {
       throw new RejectedException(
           new Rejection.Forbidden("Snapshots are only taken from the bucket " + bucket));
     }
-    return key.substring(bucket.prefix().length());
+    var name = key.substring(bucket.prefix().length());
+    if (name.isEmpty()) {
+      throw new RejectedException(
+          new Rejection.BadRequest("The URL names no file in the bucket " + bucket));
+    }
+    return name;
   }
 
   /** Resolves a file URL, following symlinks. Rejects paths outside the snapshots folder. */

@@ -51,6 +51,16 @@ abstract class BucketContract extends SnapshotStoreContract {
   }
 
   @Test
+  void theUrlOfTheBucketItselfNamesNoSnapshot() {
+    var settings = settings("127.0.0.1", "backups", "");
+
+    assertThatThrownBy(
+            () -> SnapshotRecoveryUrlResolver.inBucket(URI.create(settings.url()), settings))
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining("names no file");
+  }
+
+  @Test
   void theHostOfAnEndpointMayHaveAnUnderscore() throws IOException {
     open(settings(LoopbackNames.WITH_UNDERSCORE, "backups", "low")).write("c/a", bytes("signed"));
 

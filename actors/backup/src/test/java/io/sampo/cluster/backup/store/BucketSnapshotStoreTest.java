@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what the emulators lack: throttling, broken connections and odd responses. */
 @ExtendWith(LoopbackOnly.class)
@@ -348,6 +349,28 @@ class BucketSnapshotStoreTest {
               "k7iFrf4NoInN9jSQT9WfcQ==",
               "k7iFrf4NoInN9jSQT9WfcQ==",
               "null");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"../other/a", "c/..\\d\\a.snapshot", "c./a", "c/./a", "c/a."})
+  void aNameThatAzureWouldRewriteIsNotSent(String name) throws IOException {
+    try (var server = new ScriptedServer(CREATED)) {
+      var store = store(Cloud.AZURE, server);
+      List<Runnable> calls =
+          List.of(
+              () -> store.find(name),
+              () -> store.list(name),
+              () -> store.read(name),
+              () -> store.write(name, CONTENT),
+              () -> store.remove(name));
+
+      for (var call : calls) {
+        assertThatThrownBy(call::run)
+            .isInstanceOf(RejectedException.class)
+            .hasMessageContaining("Azure allows no backslash");
+      }
+      assertThat(server.requests()).isEmpty();
     }
   }
 
