@@ -33,13 +33,13 @@ jobs:
       # Each night tries other seeds. A failure prints its own.
       SEED: ${{ github.run_number }}000
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
       - uses: ./.github/actions/toolchains
       - run: ${{ matrix.command }}
       - if: failure()
-        uses: actions/upload-artifact@v7
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: logs-${{ matrix.name }}
           path: "**/target/surefire-reports"

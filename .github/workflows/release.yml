@@ -18,10 +18,10 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
           java-version: "25"
@@ -36,7 +36,7 @@ jobs:
       - name: Check that the tag names the version
         run: test -f "target/packages/sampo-${GITHUB_REF_NAME#v}-linux-$(uname -m).tar.gz"
       - run: sudo env JAVA_HOME="$JAVA_HOME" PYTHON="$RUNNER_TEMP/python/bin/python" ./dev check-packages
-      - uses: actions/upload-artifact@v7
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: packages-${{ runner.arch }}
           path: target/packages
@@ -49,7 +49,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v8
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: packages-*
       - name: Draft a release with the packages, their SBOMs and one file of checksums

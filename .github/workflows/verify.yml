@@ -22,14 +22,14 @@ jobs:
       image: buildpack-deps:bookworm
       options: --init --privileged --shm-size 2g
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
       - uses: ./.github/actions/toolchains
       - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v7
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: test-reports
           path: "**/target/surefire-reports"
