@@ -10,7 +10,7 @@ from container import Container, run
 from harness import PACKAGES, TREE, ContainerTest, new_directory, package
 from qdrant_client.http.exceptions import UnexpectedResponse
 
-MAX_TARBALL_BYTES = 150_000_000
+MAX_TARBALL_BYTES = 190_000_000  # the 165 MB of 0.3.0, and 25 MB for the clouds' libraries
 # What dpkg needs, and systemd to set up the sandbox of a service.
 INIT_CAPABILITIES = (
     "CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD SETGID SETPCAP SETUID SYS_ADMIN SYS_CHROOT"
