@@ -39,7 +39,7 @@ class DashboardClusterTest {
   static void start() {
     browser = new Browser(folder);
     cluster = LocalCluster.direct(folder, 3);
-    cluster.peer(0).set("service.slow_query_secs", "0.000001");
+    cluster.peer(1).set("service.slow_query_secs", "0.000001");
     cluster.peers().forEach(Peer::launch);
     cluster.awaitAgreement(Browser.STARTUP_TIMEOUT);
     create("items", 1, 3);
@@ -257,14 +257,21 @@ class DashboardClusterTest {
         "/collections/items/points/count",
         "{'filter': {'must': {'key': 'city', 'match': {'value': 'Oulu'}}}}");
     open("health").shows("Requests per second", "Read p99");
-    browser.region("Slow requests").shows("points-update").click("Details");
-    // The slowest request differs between runs, and need not have read shard 0.
-    browser.region("Steps").shows("request", "shard · ");
-    browser.dialog().click("Close");
     browser.region("Issues").shows("city").click("Fix");
     browser.confirm("Apply");
     browser.await(
         () -> assertThat(get("/collections/items").path("payload_schema").has("city")).isTrue());
+  }
+
+  /** No other test sends point requests to this peer, so its log has only this one. */
+  @Test
+  void aSlowRequestShowsItsSteps() {
+    var peer = cluster.peer(1);
+    peer.call("POST", "/collections/items/points/count", "{}", Browser.TIMEOUT);
+    browser.open(peer.process().url(), "health");
+    browser.region("Slow requests").shows("items", "count").click("Details");
+    browser.region("Steps").shows("request", "shard · 0");
+    browser.dialog().click("Close");
   }
 
   @Test
