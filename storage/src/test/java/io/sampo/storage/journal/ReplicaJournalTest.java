@@ -62,6 +62,7 @@ class ReplicaJournalTest {
     return ConfigFactory.parseString(
             """
             pekko.loglevel = WARNING
+            pekko.logger-startup-timeout = 60s
             pekko.test.single-expect-default = 30s
             pekko.persistence.journal.plugin = "sampo.journal"
             pekko.actor {

@@ -69,7 +69,7 @@ class SolePeerTest {
             LocalNode.start(
                 system,
                 new TestSettings(storage)
-                    .with(ClusterKeys.BOOTSTRAP_TIMEOUT, Duration.ofSeconds(5))
+                    .with(ClusterKeys.BOOTSTRAP_TIMEOUT, PATIENCE)
                     .cluster(setup)
                     .build(SELF.value())));
     return new Running(node, system);
