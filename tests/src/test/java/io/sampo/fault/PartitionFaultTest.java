@@ -30,7 +30,12 @@ class PartitionFaultTest {
     var others = cluster.followers();
 
     cluster.network().isolate(isolated.number());
-    var response = isolated.create("in-the-minority", Duration.ofSeconds(3));
+    var response =
+        isolated.send(
+            "PUT",
+            "/collections/in-the-minority?timeout=3",
+            Optional.of("{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}, \"shard_number\": 1}"),
+            MAJORITY_LIMIT);
     ledger.created("in-the-minority", response);
     assertThat(response).isInstanceOf(RequestOutcome.Responded.class);
     assertThat(((RequestOutcome.Responded) response).status()).isEqualTo(500);
