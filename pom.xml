@@ -34,22 +34,22 @@
     <jackson.version>2.21.9</jackson.version>
     <qdrant-client.version>1.18.3</qdrant-client.version>
     <grpc.version>1.82.0</grpc.version>
-    <protobuf.version>3.25.8</protobuf.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <protobuf.version>3.25.9</protobuf.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <microraft.version>0.7</microraft.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <s3proxy.version>2.6.0</s3proxy.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <kamon.version>2.7.7</kamon.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <error-prone.version>2.50.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.36.1</google-java-format.version>
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <commonmark.version>0.24.0</commonmark.version>
 
     <!-- Flags that every Sampo JVM needs: the server, the tests and the tools. -->
@@ -248,7 +248,6 @@
         </exclusions>
       </dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
-      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>${commonmark.version}</version></dependency>
     </dependencies>
@@ -290,13 +289,13 @@
           </configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
         <!-- Bound to no phase: only ./dev package runs it. -->
         <plugin>
           <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
