@@ -162,7 +162,7 @@
       <!-- Stemmers and ASCII folding for text indexes. -->
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>10.6.0</version></dependency>
       <!-- Dictionary-based word segmentation for scripts without spaces. -->
-      <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>78.3</version></dependency>
+      <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>79.1</version></dependency>
       <!-- Verifies JWTs. Its only dependency is Jackson. -->
       <dependency><groupId>com.auth0</groupId><artifactId>java-jwt</artifactId><version>4.6.2</version></dependency>
       <!-- Parses DER-encoded private keys. The version matches that of pekko-pki. -->
