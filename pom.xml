@@ -36,7 +36,7 @@
     <grpc.version>1.82.0</grpc.version>
     <protobuf.version>3.25.9</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <microraft.version>0.7</microraft.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <s3proxy.version>2.6.0</s3proxy.version>
