@@ -31,7 +31,7 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <pekko-grpc.version>1.1.1</pekko-grpc.version>
-    <jackson.version>2.21.9</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <qdrant-client.version>1.18.3</qdrant-client.version>
     <grpc.version>1.82.0</grpc.version>
     <protobuf.version>3.25.9</protobuf.version>
