@@ -32,8 +32,8 @@
     <pekko-http.version>1.3.0</pekko-http.version>
     <pekko-grpc.version>1.1.1</pekko-grpc.version>
     <jackson.version>2.23.0</jackson.version>
-    <qdrant-client.version>1.18.3</qdrant-client.version>
-    <grpc.version>1.82.0</grpc.version>
+    <qdrant-client.version>1.19.0</qdrant-client.version>
+    <grpc.version>1.85.1</grpc.version>
     <protobuf.version>3.25.9</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
@@ -78,6 +78,7 @@
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http-bom_2.13</artifactId><version>${pekko-http.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws-sdk.version}</version><type>pom</type><scope>import</scope></dependency>
 
@@ -124,18 +125,6 @@
       </dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><version>${qdrant-client.version}</version></dependency>
-      <!-- Pinned individually: this gRPC version has no BOM, and Pekko gRPC would select older ones. -->
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><version>${grpc.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-core</artifactId><version>${grpc.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-context</artifactId><version>${grpc.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-util</artifactId><version>${grpc.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>${grpc.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId><version>${grpc.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf-lite</artifactId><version>${grpc.version}</version></dependency>
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>${grpc.version}</version></dependency>
-
-      <!-- Reflection messages, and the health client of the tests; 1.82.0 itself was not published. -->
-      <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId><version>1.82.2</version></dependency>
 
       <!-- Validates responses against the OpenAPI description in tests. Later versions need another Jackson. -->
       <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>2.0.8</version></dependency>
