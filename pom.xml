@@ -39,7 +39,7 @@
     <logback.version>1.6.8</logback.version>
     <microraft.version>0.7</microraft.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
-    <s3proxy.version>2.6.0</s3proxy.version>
+    <s3proxy.version>2.9.0</s3proxy.version>
     <netty.version>4.2.21.Final</netty.version>
     <kamon.version>2.7.7</kamon.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
