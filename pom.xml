@@ -29,7 +29,7 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <pekko.version>1.7.0</pekko.version>
-    <pekko-http.version>1.3.0</pekko-http.version>
+    <pekko-http.version>1.4.2</pekko-http.version>
     <pekko-grpc.version>1.1.1</pekko-grpc.version>
     <jackson.version>2.23.0</jackson.version>
     <qdrant-client.version>1.19.0</qdrant-client.version>
@@ -75,7 +75,6 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-bom_2.13</artifactId><version>${pekko.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http-bom_2.13</artifactId><version>${pekko-http.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -113,6 +112,10 @@
       <!-- Annotations that MicroRaft's classes carry, for the compiler only. -->
       <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>3.0.2</version></dependency>
 
+      <!-- Pinned, as Pekko gRPC would select older versions. -->
+      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_2.13</artifactId><version>${pekko-http.version}</version></dependency>
+      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http-core_2.13</artifactId><version>${pekko-http.version}</version></dependency>
+      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-parsing_2.13</artifactId><version>${pekko-http.version}</version></dependency>
       <!-- Pekko gRPC depends on two artifacts that are not published for this version. Its server needs neither. -->
       <dependency>
         <groupId>org.apache.pekko</groupId><artifactId>pekko-grpc-runtime_2.13</artifactId><version>${pekko-grpc.version}</version>

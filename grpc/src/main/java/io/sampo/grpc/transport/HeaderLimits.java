@@ -5,7 +5,6 @@ import java.util.concurrent.Semaphore;
 import org.apache.pekko.http.impl.engine.http2.FrameEvent.ParsedHeadersFrame;
 import org.apache.pekko.http.impl.engine.http2.FrameEvent.Setting;
 import org.apache.pekko.http.impl.engine.http2.FrameEvent.SettingsFrame;
-import org.apache.pekko.http.impl.engine.http2.Http2Protocol;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -24,7 +23,6 @@ final class HeaderLimits {
   private static final int MAX_TABLE_BYTES = 4096;
 
   private static final int SETTINGS_HEADER_TABLE_SIZE = 1;
-  private static final int SETTINGS_MAX_HEADER_LIST_SIZE = 6;
 
   private final Semaphore freeBytes;
 
@@ -52,18 +50,6 @@ final class HeaderLimits {
     if (bytes > MAX_UNTRACKED_BYTES) {
       freeBytes.release(bytes);
     }
-  }
-
-  /**
-   * Adds the limit to the server's settings, so that a client can fail an oversized call itself.
-   */
-  static SettingsFrame announce(SettingsFrame frame) {
-    var settings = new ArrayList<>(CollectionConverters.asJava(frame.settings()));
-    settings.add(
-        new Setting(
-            Http2Protocol.SettingIdentifier$.MODULE$.byId(SETTINGS_MAX_HEADER_LIST_SIZE),
-            MAX_BYTES));
-    return new SettingsFrame(CollectionConverters.asScala(settings).toList());
   }
 
   /** Caps the table of response headers, which Pekko lets grow as far as the client allows. */

@@ -96,8 +96,10 @@ public final class Http2Transport {
             .addAttributes(QUIET)
             .asJava();
     var parser = settings.parserSettings();
+    // Pekko's limit would close the connection, where HeaderLimits resets only the call.
+    int maxHeaderListBytes = Integer.MAX_VALUE;
     frameLayer =
-        Http2Blueprint.hpackCoding(HttpHeaderParser.apply(parser, log), parser)
+        Http2Blueprint.hpackCoding(HttpHeaderParser.apply(parser, log), parser, maxHeaderListBytes)
             .atop(Http2Blueprint.framing(log))
             .addAttributes(QUIET)
             .asJava();
@@ -175,6 +177,9 @@ public final class Http2Transport {
             .withBacklog(MAX_CONNECTIONS) // a full accept queue delays a client by a second
             .withSocketOptions(List.of(new TcpKeepAlive()))
             .withRemoteAddressAttribute(remoteAddress)
+            // Only announced, so that a client can fail an oversized call itself.
+            .withHttp2Settings(
+                defaults.getHttp2Settings().withMaxHeaderListSize(HeaderLimits.MAX_BYTES))
             .withParserSettings(
                 defaults
                     .getParserSettings()

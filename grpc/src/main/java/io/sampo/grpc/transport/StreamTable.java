@@ -66,7 +66,7 @@ final class StreamTable {
 
   /** Queues a frame of Pekko for the client. */
   void send(FrameEvent frame) {
-    output.add(frame instanceof SettingsFrame settings ? HeaderLimits.announce(settings) : frame);
+    output.add(frame);
     switch (frame) {
       case ParsedHeadersFrame headers when headers.endStream() -> finish(headers.streamId());
       case DataFrame data when data.endStream() -> finish(data.streamId());
