@@ -44,8 +44,8 @@
     <kamon.version>2.7.7</kamon.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <error-prone.version>2.50.0</error-prone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <error-prone.version>2.53.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>1.36.1</google-java-format.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
