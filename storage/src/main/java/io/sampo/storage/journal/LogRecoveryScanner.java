@@ -120,7 +120,7 @@ final class LogRecoveryScanner {
   private void bad(ByteBuffer file, int segment, int at, String problem, boolean last) {
     atomic.clear();
     int durable =
-        switch (Integer.compare(proven.segment(), segment)) {
+        switch (Integer.signum(Integer.compare(proven.segment(), segment))) {
           case -1 -> 0;
           case 0 -> proven.offset();
           default -> Integer.MAX_VALUE;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,14 +13,15 @@ class HugePageAllocatorTest {
   @ParameterizedTest
   @ValueSource(longs = {100, HugePageAllocator.SIZE, 3 * HugePageAllocator.SIZE + 100})
   void memoryIsZeroAndGoneWithItsArena(long bytes) {
-    var arena = Arena.ofShared();
-    var memory = HugePageAllocator.allocate(bytes, arena);
+    MemorySegment memory;
+    try (var arena = Arena.ofShared()) {
+      memory = HugePageAllocator.allocate(bytes, arena);
 
-    assertThat(memory.byteSize()).isEqualTo(bytes);
-    assertThat(memory.mismatch(arena.allocate(bytes))).as("first non-zero byte").isEqualTo(-1);
-    memory.set(ValueLayout.JAVA_BYTE, bytes - 1, (byte) 7);
-    assertThat(memory.get(ValueLayout.JAVA_BYTE, bytes - 1)).isEqualTo((byte) 7);
-    arena.close();
+      assertThat(memory.byteSize()).isEqualTo(bytes);
+      assertThat(memory.mismatch(arena.allocate(bytes))).as("first non-zero byte").isEqualTo(-1);
+      memory.set(ValueLayout.JAVA_BYTE, bytes - 1, (byte) 7);
+      assertThat(memory.get(ValueLayout.JAVA_BYTE, bytes - 1)).isEqualTo((byte) 7);
+    }
     assertThatThrownBy(() -> memory.get(ValueLayout.JAVA_BYTE, 0))
         .isInstanceOf(IllegalStateException.class);
   }

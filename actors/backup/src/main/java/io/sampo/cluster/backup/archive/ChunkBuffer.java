@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 final class ChunkBuffer implements AutoCloseable {
   private static final int MIN_BYTES = 4096;
 
+  @SuppressWarnings("MustBeClosedChecker") // closed with the buffer
   private Arena arena = Arena.ofConfined();
+
   private ByteBuffer buffer = ByteBuffer.allocate(0);
 
   /** Returns the stored form of a chunk, which is valid until the next call. */
