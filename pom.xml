@@ -37,7 +37,7 @@
     <protobuf.version>3.25.9</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
-    <microraft.version>0.7</microraft.version>
+    <microraft.version>0.9</microraft.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <s3proxy.version>2.9.0</s3proxy.version>
     <netty.version>4.2.21.Final</netty.version>
@@ -102,13 +102,7 @@
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-node</artifactId><version>${project.version}</version></dependency>
 
-      <!-- Besides SLF4J, MicroRaft depends only on a build plug-in, which would pull in an old Maven. -->
-      <dependency>
-        <groupId>io.microraft</groupId><artifactId>microraft</artifactId><version>${microraft.version}</version>
-        <exclusions>
-          <exclusion><groupId>net.ju-n.maven.plugins</groupId><artifactId>checksum-maven-plugin</artifactId></exclusion>
-        </exclusions>
-      </dependency>
+      <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId><version>${microraft.version}</version></dependency>
       <!-- Annotations that MicroRaft's classes carry, for the compiler only. -->
       <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>3.0.2</version></dependency>
 

@@ -6,13 +6,10 @@ import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
 import io.microraft.exception.IndeterminateStateException;
 import io.microraft.impl.RaftNodeImpl;
-import io.microraft.impl.log.RaftLog;
 import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.RaftState;
 import io.microraft.model.groupop.RaftGroupOp;
-import io.microraft.model.log.BaseLogEntry;
 import io.microraft.model.log.LogEntry;
-import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
@@ -21,8 +18,6 @@ import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
-import java.io.IOException;
-import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,28 +31,20 @@ final class InboundRaftMessageFilter {
 
   private final RaftNodeImpl node;
   private final RaftState state;
-  private final MicroRaftStore store;
   private final Set<MicroRaftWorkaroundFlag> guards;
   private final RaftCounters counters;
   private final MajorityQuorumEnforcer quorumEnforcer;
 
-  /** Term of the leader whose snapshot chunks are being received. */
-  private int snapshotLeaderTerm;
-
   InboundRaftMessageFilter(
-      RaftNodeImpl node,
-      MicroRaftStore store,
-      Set<MicroRaftWorkaroundFlag> guards,
-      RaftCounters counters) {
+      RaftNodeImpl node, Set<MicroRaftWorkaroundFlag> guards, RaftCounters counters) {
     this.node = node;
     this.state = node.state();
-    this.store = store;
     this.guards = guards;
     this.counters = counters;
     this.quorumEnforcer = new MajorityQuorumEnforcer(node);
   }
 
-  void handle(RaftMessage message) throws IOException {
+  void handle(RaftMessage message) {
     if (RaftNodeStatus.isTerminal(node.getStatus())) {
       return;
     }
@@ -79,7 +66,6 @@ final class InboundRaftMessageFilter {
 
   /** Returns true if this member has no vote although MicroRaft still treats it as a follower. */
   static boolean isDemoted(RaftState state) {
-
     return state.role() == RaftRole.FOLLOWER && !state.isVotingMember(state.localEndpoint());
   }
 
@@ -92,9 +78,6 @@ final class InboundRaftMessageFilter {
   }
 
   private void respond(RaftMessage response) {
-    if (needed(MicroRaftWorkaroundFlag.STALE_ANSWER, response.getTerm() < state.term())) {
-      return;
-    }
     if (guards.contains(MicroRaftWorkaroundFlag.MAJORITY)
         && response instanceof AppendEntriesSuccessResponse appended) {
       if (quorumEnforcer.pass(appended)) {
@@ -207,29 +190,7 @@ final class InboundRaftMessageFilter {
   // --- appends
 
   private void append(AppendEntriesRequest request) {
-    if (request.getTerm() < state.term()) {
-      node.handle(request);
-      return;
-    }
-    var latest = withMonotonicCommitIndex(withMembersCommitted(request));
-    if (needed(MicroRaftWorkaroundFlag.STUCK_FOLLOWER, isPreviousEntryCompacted(latest))) {
-      appendAboveSnapshot(latest);
-    } else {
-      node.handle(latest);
-    }
-  }
-
-  /**
-   * Adjusts an AppendEntries request so that it cannot move the local commit index backwards. That
-   * could happen if the request's last entry precedes the commit index.
-   */
-  private AppendEntriesRequest withMonotonicCommitIndex(AppendEntriesRequest request) {
-    var end = request.getPreviousLogIndex() + request.getLogEntries().size();
-    return needed(
-            MicroRaftWorkaroundFlag.COMMIT_GOES_BACK,
-            end < state.commitIndex() && request.getCommitIndex() > state.commitIndex())
-        ? copy(request, state.commitIndex())
-        : request;
+    node.handle(request.getTerm() < state.term() ? request : withMembersCommitted(request));
   }
 
   /**
@@ -255,111 +216,47 @@ final class InboundRaftMessageFilter {
     return needed(
             MicroRaftWorkaroundFlag.LATEST_MEMBERS,
             committed > state.commitIndex() && committed > request.getCommitIndex())
-        ? copy(request, committed)
+        ? withCommitIndex(request, committed)
         : request;
   }
 
-  private static AppendEntriesRequest copy(AppendEntriesRequest request, long commitIndex) {
-    return copy(
-        request,
-        request.getPreviousLogIndex(),
-        request.getPreviousLogTerm(),
-        request.getLogEntries(),
-        commitIndex);
-  }
-
-  private static AppendEntriesRequest copy(
-      AppendEntriesRequest request,
-      long previousIndex,
-      int previousTerm,
-      List<LogEntry> entries,
-      long commitIndex) {
+  private static AppendEntriesRequest withCommitIndex(
+      AppendEntriesRequest request, long commitIndex) {
     return MODELS
         .createAppendEntriesRequestBuilder()
         .setGroupId(request.getGroupId())
         .setSender(request.getSender())
         .setTerm(request.getTerm())
-        .setPreviousLogIndex(previousIndex)
-        .setPreviousLogTerm(previousTerm)
-        .setLogEntries(entries)
+        .setPreviousLogIndex(request.getPreviousLogIndex())
+        .setPreviousLogTerm(request.getPreviousLogTerm())
+        .setLogEntries(request.getLogEntries())
         .setCommitIndex(commitIndex)
         .setQuerySequenceNumber(request.getQuerySequenceNumber())
         .setFlowControlSequenceNumber(request.getFlowControlSequenceNumber())
         .build();
   }
 
-  /**
-   * Returns true if the request's previous entry is compacted into the snapshot, where MicroRaft
-   * cannot compare it.
-   */
-  private boolean isPreviousEntryCompacted(AppendEntriesRequest request) {
-    var log = state.log();
-    var previous = request.getPreviousLogIndex();
-    return previous < log.snapshotIndex()
-        ? !log.containsLogEntry(previous)
-        : previous == log.snapshotIndex()
-            && log.lastLogOrSnapshotIndex() > previous
-            && !log.containsLogEntry(previous)
-            && request.getPreviousLogTerm() == log.snapshotEntry().getTerm();
-  }
+  // --- snapshots
 
-  /**
-   * Rewrites the append to start after the local snapshot and after any entries already stored.
-   * This is safe because the leader has every committed entry, including those in the snapshot.
-   */
-  private void appendAboveSnapshot(AppendEntriesRequest request) {
-    var log = state.log();
-    var entries = request.getLogEntries();
-    BaseLogEntry matched = log.snapshotEntry();
-    var next = 0;
-    while (next < entries.size() && isHeld(log, entries.get(next))) {
-      if (entries.get(next).getIndex() > matched.getIndex()) {
-        matched = entries.get(next);
-      }
-      next++;
+  private void snapshot(InstallSnapshotRequest request) {
+    if (needed(MicroRaftWorkaroundFlag.MIXED_SNAPSHOT, !request.isSenderLeader())) {
+      return; // the sender is no longer the leader
     }
-    if (next == entries.size() && matched.getIndex() == log.snapshotIndex()) {
+    if (needed(MicroRaftWorkaroundFlag.CONTRADICTED_SUFFIX, contradictsLog(request))) {
       acceptLeader(request);
-      if (log.lastLogOrSnapshotIndex() > matched.getIndex()) {
-        // MicroRaft cannot match against the snapshot's last entry, so respond directly.
-        respondAppended(request, matched.getIndex());
-        return;
-      }
-    } else if (next < entries.size()
-        && matched.getIndex() == log.snapshotIndex()
-        && log.lastLogOrSnapshotIndex() > matched.getIndex()) {
-      acceptLeader(request);
-      truncate(matched.getIndex() + 1);
+      truncate(request.getSnapshotIndex());
     }
-    node.handle(
-        copy(
-            request,
-            matched.getIndex(),
-            matched.getTerm(),
-            entries.subList(next, entries.size()),
-            request.getCommitIndex()));
+    node.handle(request);
   }
 
-  private static boolean isHeld(RaftLog log, LogEntry entry) {
-    if (entry.getIndex() <= log.snapshotIndex()) {
-      return true;
-    }
-    var own = log.getLogEntry(entry.getIndex());
-    return own != null && own.getTerm() == entry.getTerm();
-  }
-
-  private void respondAppended(AppendEntriesRequest request, long lastIndex) {
-    node.send(
-        request.getSender(),
-        MODELS
-            .createAppendEntriesSuccessResponseBuilder()
-            .setGroupId(node.getGroupId())
-            .setSender(node.getLocalEndpoint())
-            .setTerm(state.term())
-            .setLastLogIndex(lastIndex)
-            .setQuerySequenceNumber(request.getQuerySequenceNumber())
-            .setFlowControlSequenceNumber(request.getFlowControlSequenceNumber())
-            .build());
+  /** Returns true if the current leader's snapshot ends in another entry than the log has there. */
+  private boolean contradictsLog(InstallSnapshotRequest request) {
+    var index = request.getSnapshotIndex();
+    return request.isSenderLeader()
+        && request.getTerm() >= state.term()
+        && index > state.commitIndex()
+        && state.log().containsLogEntry(index)
+        && !node.isSnapshotMatchingLog(index, request.getSnapshotTerm());
   }
 
   /** Accepts the sender as leader, as MicroRaft does for any leader message with a current term. */
@@ -376,97 +273,9 @@ final class InboundRaftMessageFilter {
 
   /** Durably truncates the entries that conflict with the leader's log (Raft §5.3). */
   private void truncate(long from) {
-    if (from <= state.commitIndex()) {
-      throw new IllegalStateException(
-          "entry %d contradicts the leader and is committed here".formatted(from));
-    }
     var dropped = state.log().truncateEntriesFrom(from);
     state.invalidateFuturesFrom(from, new IndeterminateStateException());
-    if (dropped.stream().anyMatch(entry -> entry.getOperation() instanceof RaftGroupOp)
-        && state.effectiveGroupMembers() != state.committedGroupMembers()) {
-      node.setStatus(RaftNodeStatus.ACTIVE);
-      node.revertGroupMembers();
-    }
+    node.revertPreparedGroupOp(dropped);
     state.log().flush();
-  }
-
-  // --- snapshots
-
-  private void snapshot(InstallSnapshotRequest request) throws IOException {
-    if (needed(MicroRaftWorkaroundFlag.MIXED_SNAPSHOT, !request.isSenderLeader())) {
-      return; // the sender is no longer the leader
-    }
-    if (request.getTerm() < state.term()
-        || !request.isSenderLeader()
-        || request.getSnapshotIndex() <= state.commitIndex()) {
-      node.handle(request);
-      return;
-    }
-    if (needed(MicroRaftWorkaroundFlag.CONTRADICTED_SUFFIX, holdsLastEntry(request))) {
-      node.handle(asAppend(request));
-      return;
-    }
-    acceptLeader(request);
-    var contradicted =
-        firstConflictingIndex(request.getSnapshotIndex(), request.getGroupMembersView());
-    if (needed(
-        MicroRaftWorkaroundFlag.CONTRADICTED_SUFFIX,
-        contradicted <= state.log().lastLogOrSnapshotIndex())) {
-      truncate(contradicted);
-    }
-    startOverAfterAnotherLeader(request);
-    node.handle(request);
-  }
-
-  /**
-   * Returns true if the log contains the snapshot's last entry. All earlier entries then match too
-   * (Raft §5.3) and are committed.
-   */
-  private boolean holdsLastEntry(InstallSnapshotRequest request) {
-    var own = state.log().getLogEntry(request.getSnapshotIndex());
-    return own != null && own.getTerm() == request.getSnapshotTerm();
-  }
-
-  private static AppendEntriesRequest asAppend(InstallSnapshotRequest request) {
-    return MODELS
-        .createAppendEntriesRequestBuilder()
-        .setGroupId(request.getGroupId())
-        .setSender(request.getSender())
-        .setTerm(request.getTerm())
-        .setPreviousLogIndex(request.getSnapshotIndex())
-        .setPreviousLogTerm(request.getSnapshotTerm())
-        .setLogEntries(List.of())
-        .setCommitIndex(request.getSnapshotIndex())
-        .setQuerySequenceNumber(request.getQuerySequenceNumber())
-        .setFlowControlSequenceNumber(request.getFlowControlSequenceNumber())
-        .build();
-  }
-
-  /**
-   * Returns the index of the first local entry that conflicts with the leader's snapshot. An entry
-   * conflicts if it has the snapshot's last index but a different term, or if it is a membership
-   * change that the snapshot lacks.
-   */
-  private long firstConflictingIndex(long snapshotIndex, RaftGroupMembersView members) {
-    var from =
-        state.log().containsLogEntry(snapshotIndex)
-            ? snapshotIndex
-            : state.log().lastLogOrSnapshotIndex() + 1;
-    var prepared = state.effectiveGroupMembers();
-    return prepared != state.committedGroupMembers()
-            && prepared.getLogIndex() > members.getLogIndex()
-        ? Math.min(from, prepared.getLogIndex())
-        : from;
-  }
-
-  private void startOverAfterAnotherLeader(InstallSnapshotRequest request) throws IOException {
-    var collector = state.snapshotChunkCollector();
-    if (collector != null
-        && needed(
-            MicroRaftWorkaroundFlag.MIXED_SNAPSHOT, snapshotLeaderTerm != request.getTerm())) {
-      store.deleteSnapshotChunks(collector.getSnapshotIndex(), collector.getChunkCount());
-      state.snapshotChunkCollector(null);
-    }
-    snapshotLeaderTerm = request.getTerm();
   }
 }

@@ -52,7 +52,9 @@ final class MajorityQuorumEnforcer {
    * reached. Returns true if it was capped.
    */
   boolean pass(AppendEntriesSuccessResponse response) {
-    if (state.leaderState() == null || !state.isVotingMember(response.getSender())) {
+    if (state.leaderState() == null
+        || response.getTerm() != state.term()
+        || !state.isVotingMember(response.getSender())) {
       node.handle(response);
       return false;
     }

@@ -9,16 +9,14 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Works around three MicroRaft election bugs: a follower that never starts an election, a candidate
- * that never gives up, and a leader that does not step down after losing its quorum. Confined to
- * the Raft thread.
+ * Works around two MicroRaft election bugs: a candidate that never gives up, and a leader that does
+ * not step down after losing its quorum. Confined to the Raft thread.
  */
 final class MicroRaftElectionBugWorkarounds {
   /** The elections that a candidate may lose in a row before it needs a new pre-vote. */
   private static final int MAX_LOST_ELECTIONS = 3;
 
   private final RaftNodeImpl node;
-  private final MicroRaftMemberId self;
   private final FollowerProgress followers;
   private final Set<MicroRaftWorkaroundFlag> guards;
   private final RaftCounters counters;
@@ -27,12 +25,10 @@ final class MicroRaftElectionBugWorkarounds {
 
   MicroRaftElectionBugWorkarounds(
       RaftNodeImpl node,
-      MicroRaftMemberId self,
       FollowerProgress followers,
       Set<MicroRaftWorkaroundFlag> guards,
       RaftCounters counters) {
     this.node = node;
-    this.self = self;
     this.followers = followers;
     this.guards = guards;
     this.counters = counters;
@@ -41,15 +37,10 @@ final class MicroRaftElectionBugWorkarounds {
   }
 
   /**
-   * Runs once per heartbeat. Restarts the election if it is stuck, and makes a leader step down if
+   * Runs once per heartbeat. Ends a candidacy that keeps failing, and makes a leader step down if
    * it has lost its quorum.
    */
   void beat() {
-    if (guards.contains(MicroRaftWorkaroundFlag.LOST_CANDIDACY)
-        && (state.role() == RaftRole.FOLLOWER || state.role() == RaftRole.LEARNER)
-        && state.preCandidateState() != null) {
-      restartElection();
-    }
     if (guards.contains(MicroRaftWorkaroundFlag.LEFT_BY_VOTERS) && hasLostQuorum()) {
       counters.hit(MicroRaftWorkaroundFlag.LEFT_BY_VOTERS);
       node.toFollower(state.term());
@@ -95,28 +86,5 @@ final class MicroRaftElectionBugWorkarounds {
             .skip(others - 1L)
             .findFirst();
     return heard.isEmpty() || followers.isSilentSince(heard.get());
-  }
-
-  /**
-   * Starts a pre-vote if the leader has timed out. MicroRaft skips this step while it believes that
-   * an earlier pre-vote is still running. A learner only forgets the leader.
-   */
-  private void restartElection() {
-    var leader = state.leader();
-    if (leader != null
-        && (node.isLeaderHeartbeatTimeoutElapsed()
-            || !state.committedGroupMembers().isKnownMember(leader))) {
-      counters.hit(MicroRaftWorkaroundFlag.LOST_CANDIDACY);
-      node.leader(null);
-      if (state.role() == RaftRole.FOLLOWER && !state.remoteVotingMembers().isEmpty()) {
-        node.runPreVote();
-      }
-    }
-    if (state.leader() == null
-        && state.remoteVotingMembers().isEmpty()
-        && state.effectiveGroupMembers().isVotingMember(self)) {
-      counters.hit(MicroRaftWorkaroundFlag.LOST_CANDIDACY);
-      node.toSingletonLeader();
-    }
   }
 }

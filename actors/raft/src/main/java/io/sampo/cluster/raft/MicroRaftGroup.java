@@ -59,7 +59,6 @@ public final class MicroRaftGroup implements RaftGroup {
   private RaftStartMode start;
   private @Nullable MicroRaftNodeRunner run;
   private final TreeMap<Long, List<PendingRequest<?>>> awaiting = new TreeMap<>();
-  private ReadIndexBatcher<PendingRequest<Long>> confirmations;
   private int attempts;
   private long startedNanos;
 
@@ -74,7 +73,6 @@ public final class MicroRaftGroup implements RaftGroup {
     this.thread = environment.thread();
     this.guards = guards;
     this.codec = new RaftCodec(start.cluster(), start.self());
-    this.confirmations = new ReadIndexBatcher<>(this::confirm);
     this.published =
         new RaftStatusPublisher(before(start, thread.nanoTime()), counters, environment.listener());
   }
@@ -203,7 +201,6 @@ public final class MicroRaftGroup implements RaftGroup {
     if (left != null) {
       left.end();
     }
-    confirmations = new ReadIndexBatcher<>(this::confirm);
     requests.failStarted();
   }
 
@@ -349,38 +346,19 @@ public final class MicroRaftGroup implements RaftGroup {
         (run, request) -> {
           request.begun().set(true);
           limit(request, limit, "no majority answered");
-          if (guards.contains(MicroRaftWorkaroundFlag.OWN_CONFIRMATION)) {
-            if (confirmations.add(request)) {
-              counters.hit(MicroRaftWorkaroundFlag.OWN_CONFIRMATION);
-            }
-          } else {
-            confirm(List.of(request));
-          }
+          run.confirmLeadership()
+              .whenComplete((index, e) -> run.afterwards(() -> confirmed(request, index, e)));
         });
   }
 
-  private void confirm(List<PendingRequest<Long>> together) {
-    var now = run;
-    if (now == null) {
-      return;
+  private void confirmed(
+      PendingRequest<Long> request, @Nullable Long index, @Nullable Throwable e) {
+    if (e == null) {
+      requests.complete(request, index);
+    } else {
+      // A leadership check has no side effects, so its failure never has an unknown outcome.
+      requests.fail(request, PendingRaftRequests.failure(e, true));
     }
-    var future = now.confirmLeadership();
-    var asked = confirmations;
-    future.whenComplete(
-        (index, e) ->
-            now.afterwards(
-                () -> {
-                  for (var request : together) {
-                    if (e == null) {
-                      requests.complete(request, index);
-                    } else {
-                      // A leadership check has no side effects, so its failure never has an unknown
-                      // outcome.
-                      requests.fail(request, PendingRaftRequests.failure(e, true));
-                    }
-                  }
-                  thread.execute(() -> turn(_ -> asked.roundCompleted()));
-                }));
   }
 
   private void limit(PendingRequest<?> request, Duration limit, String otherwise) {

@@ -19,10 +19,11 @@ import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.log.SnapshotEntry;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.persistence.RestoredRaftState;
+import io.microraft.report.RaftNodeReport;
+import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.microraft.transport.Transport;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.storage.keyvalue.KeyValueStore;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -135,12 +136,13 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
                 .setStateMachine(bridge)
                 .setStore(store)
                 .setModelFactory(MODELS)
+                .setRaftNodeReportListener(this::onReport)
                 .build();
     this.state = node.state();
-    this.ingress = new InboundRaftMessageFilter(node, store, guards, counters);
+    this.ingress = new InboundRaftMessageFilter(node, guards, counters);
     this.self = new MicroRaftMemberId(start.self());
     this.followers = new FollowerProgress(node, clock);
-    this.elections = new MicroRaftElectionBugWorkarounds(node, self, followers, guards, counters);
+    this.elections = new MicroRaftElectionBugWorkarounds(node, followers, guards, counters);
     this.changes = new MembershipChanger(node, self, followers, guards, counters);
   }
 
@@ -229,6 +231,13 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     }
   }
 
+  /** MicroRaft terminates after a fatal error as after a removal; only its report differs. */
+  private void onReport(RaftNodeReport report) {
+    if (failure == null && report.getReason() == RaftNodeReportReason.FATAL_FAILURE) {
+      failure = new IllegalStateException("MicroRaft has stopped after the error that it logged");
+    }
+  }
+
   /** Returns the fatal error that stopped the node, or null. */
   @Nullable Throwable failure() {
     return failure;
@@ -273,11 +282,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   }
 
   void handle(RaftMessage message) {
-    try {
-      ingress.handle(message);
-    } catch (IOException e) {
-      fail(new IllegalStateException("Failed to write the log: " + e, e));
-    }
+    ingress.handle(message);
   }
 
   /** Runs the periodic follower and election checks, once per heartbeat interval. */

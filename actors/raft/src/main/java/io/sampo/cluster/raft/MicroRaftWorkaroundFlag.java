@@ -4,40 +4,21 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The workarounds for bugs and gaps in MicroRaft 0.7. Each constant describes the problem and links
- * to its fix. Tests disable one workaround at a time to prove that it is needed.
+ * The workarounds for bugs and gaps in MicroRaft. Each constant describes the problem and links to
+ * its fix. Tests disable one workaround at a time to prove that it is needed.
  */
 enum MicroRaftWorkaroundFlag {
   /**
-   * MicroRaft bug (PR 54): a follower can get stuck rejecting AppendEntries. This happens if the
-   * request's previous entry is compacted into the follower's snapshot and the follower has later
-   * entries. Fixed in {@link InboundRaftMessageFilter}.
-   */
-  STUCK_FOLLOWER,
-
-  /**
-   * MicroRaft bug: the leader counts responses from an older term, although the follower's log may
-   * have been truncated since. This can commit an entry that only one member stores. Fixed in
-   * {@link InboundRaftMessageFilter}.
-   */
-  STALE_ANSWER,
-
-  /**
-   * MicroRaft bug: a delayed AppendEntries request that ends before the follower's commit index
-   * moves that index backwards. Fixed in {@link InboundRaftMessageFilter}.
-   */
-  COMMIT_GOES_BACK,
-
-  /**
-   * MicroRaft bug: entries that conflict with an installed snapshot stay in the log (Raft §7
-   * discards them), and a membership change among them takes effect again after a restart. Fixed in
-   * {@link InboundRaftMessageFilter}.
+   * MicroRaft bug: a snapshot becomes durable before the entries that conflict with it are
+   * discarded (Raft §7), so a crash in between keeps them. Fixed in {@link
+   * InboundRaftMessageFilter}.
    */
   CONTRADICTED_SUFFIX,
 
   /**
-   * MicroRaft bug: a follower combines snapshot chunks from two different leaders, although each
-   * leader splits its snapshot differently. Fixed in {@link InboundRaftMessageFilter}.
+   * MicroRaft bug: a follower combines the leader's snapshot chunks with those that a former leader
+   * still sends, although each splits its snapshot differently. Fixed in {@link
+   * InboundRaftMessageFilter}.
    */
   MIXED_SNAPSHOT,
 
@@ -47,12 +28,6 @@ enum MicroRaftWorkaroundFlag {
    * InboundRaftMessageFilter}.
    */
   LATEST_MEMBERS,
-
-  /**
-   * MicroRaft bug: a follower that starts a pre-vote and then finds a leader of the same term never
-   * starts another election in that term. Fixed in {@link MicroRaftElectionBugWorkarounds}.
-   */
-  LOST_CANDIDACY,
 
   /**
    * MicroRaft bug: elections can deadlock between two members. One loses every pre-vote because its
@@ -81,8 +56,8 @@ enum MicroRaftWorkaroundFlag {
   SLOW_BACKTRACKING,
 
   /**
-   * MicroRaft bug: a failure of the log store or the state machine is only logged, and the entry
-   * counts as stored or applied. Fixed in {@link MicroRaftNodeRunner}.
+   * MicroRaft bug: a failure of the state machine is only logged, and the entry counts as applied.
+   * Fixed in {@link MicroRaftNodeRunner}.
    */
   FAIL_STOP,
 
@@ -100,17 +75,10 @@ enum MicroRaftWorkaroundFlag {
   CLOSE_SNAPSHOTS,
 
   /**
-   * MicroRaft bug: a leader that removes itself from the group still counts its own vote. It can
-   * also hang if it is re-elected after the removal entry and a snapshot is due at that entry.
-   * {@link MembershipChanger} avoids both by transferring leadership first.
+   * A leader that removes itself goes on leading without a vote, but {@link MajorityQuorumEnforcer}
+   * counts the leader as a voter. {@link MembershipChanger} transfers leadership first.
    */
   LEAVING_LEADER,
-
-  /**
-   * MicroRaft bug: a leadership check reuses the acknowledgements of the previous check, which may
-   * be stale. Fixed in {@link ReadIndexBatcher}.
-   */
-  OWN_CONFIRMATION,
 
   /**
    * MicroRaft bug: the node cannot restart if it crashed after installing a snapshot that makes it
@@ -130,6 +98,7 @@ enum MicroRaftWorkaroundFlag {
    * in {@link MicroRaftElectionBugWorkarounds}.
    */
   ENDLESS_CANDIDACY,
+
   /**
    * The leader never lowers a match index, so a follower that restarts from an old copy of its disk
    * is not sent the entries that it lost. Fixed in {@link InboundRaftMessageFilter}.

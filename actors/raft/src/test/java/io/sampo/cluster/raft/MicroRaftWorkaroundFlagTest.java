@@ -15,8 +15,10 @@ import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.CrashingDisk.InjectedWriteResult;
 import io.sampo.storage.keyvalue.KeyValueBatch;
 import io.sampo.storage.model.PeerId;
 import java.nio.ByteBuffer;
@@ -29,6 +31,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +41,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Shows that each MicroRaft workaround is needed: a member behaves correctly with all of them, and
- * incorrectly without the one under test. One member is real; the test scripts the others.
+ * incorrectly without the one under test. Cases without a flag cover bugs that MicroRaft has fixed
+ * itself. One member is real; the test scripts the others.
  */
 class MicroRaftWorkaroundFlagTest {
   private static final UUID CLUSTER = new UUID(1, 2);
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final long MILLI = 1_000_000;
-  private static final int ENOUGH_SEEDS = 5000;
+  private static final int ENOUGH_SEEDS = 300;
 
   private final EventScheduler scheduler = new EventScheduler();
   private final CrashingDisk disk = new CrashingDisk();
@@ -163,7 +167,7 @@ class MicroRaftWorkaroundFlagTest {
     return group().view().term();
   }
 
-  private void respondVotes(int... voters) {
+  private void grantPreVotes(int... voters) {
     var term = last(PreVoteRequest.class).getTerm();
     for (var voter : voters) {
       receive(
@@ -175,6 +179,10 @@ class MicroRaftWorkaroundFlagTest {
               .setGranted(true)
               .build());
     }
+  }
+
+  private void respondVotes(int... voters) {
+    grantPreVotes(voters);
     for (var voter : voters) {
       receive(
           MODELS
@@ -281,17 +289,27 @@ class MicroRaftWorkaroundFlagTest {
 
   private static RaftMessage snapshot(
       int leader, int term, long index, int snapshotTerm, @Nullable SnapshotChunk chunk) {
+    return snapshot(leader, true, term, index, snapshotTerm, chunk);
+  }
+
+  private static RaftMessage snapshot(
+      int sender,
+      boolean leads,
+      int term,
+      long index,
+      int snapshotTerm,
+      @Nullable SnapshotChunk chunk) {
     return MODELS
         .createInstallSnapshotRequestBuilder()
         .setGroupId(RaftCodec.GROUP)
-        .setSender(endpoint(leader))
+        .setSender(endpoint(sender))
         .setTerm(term)
-        .setSenderLeader(true)
+        .setSenderLeader(leads)
         .setSnapshotTerm(snapshotTerm)
         .setSnapshotIndex(index)
         .setTotalSnapshotChunkCount(2)
         .setSnapshotChunk(chunk)
-        .setSnapshottedMembers(endpoints(leader))
+        .setSnapshottedMembers(endpoints(sender))
         .setGroupMembersView(RaftStoreCodec.view(endpoints(1, 2, 3), endpoints(1, 2, 3)))
         .setQuerySequenceNumber(0)
         .setFlowControlSequenceNumber(1)
@@ -306,25 +324,22 @@ class MicroRaftWorkaroundFlagTest {
     return stage.toCompletableFuture();
   }
 
-  @ParameterizedTest
-  @CsvSource({",false", "STALE_ANSWER,true"})
-  void aResponseOfAnOlderTermCommitsNothing(@Nullable MicroRaftWorkaroundFlag off, boolean wrong) {
+  @Test
+  void aResponseOfAnOlderTermCommitsNothing() {
     store(endpoints(1, 2, 3));
-    start(off);
+    start(null);
     var term = elect();
     pass(10);
 
     receive(appended(2, term - 1, 7, last(AppendEntriesRequest.class)));
 
-    assertThat(group().view().commit()).isEqualTo(wrong ? 1 : 0);
+    assertThat(group().view().commit()).isZero();
   }
 
-  @ParameterizedTest
-  @CsvSource({",false", "OWN_CONFIRMATION,true"})
-  void aResponseToAnEarlierRequestIsNoneToALaterOne(
-      @Nullable MicroRaftWorkaroundFlag off, boolean wrong) {
+  @Test
+  void aResponseToAnEarlierRequestIsNoneToALaterOne() {
     store(endpoints(1, 2, 3));
-    start(off);
+    start(null);
     var term = elect();
     receive(appended(2, term, 1, last(AppendEntriesRequest.class)));
     var first = group().confirmLeadership(LIMIT);
@@ -336,7 +351,7 @@ class MicroRaftWorkaroundFlagTest {
     receive(appended(2, term, 1, request));
 
     assertThat(isDone(first)).isTrue();
-    assertThat(isDone(second)).isEqualTo(wrong);
+    assertThat(isDone(second)).isFalse();
     receive(appended(2, term, 1, last(AppendEntriesRequest.class)));
     assertThat(isDone(second)).isTrue();
   }
@@ -378,6 +393,24 @@ class MicroRaftWorkaroundFlagTest {
     receive(appended(4, term, 1, request));
 
     assertThat(isDone(confirmed)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({",0", "LEAVING_LEADER,1"})
+  void theLeaderOfTwoVotersBeginsToLeaveWithoutAFailure(
+      @Nullable MicroRaftWorkaroundFlag off, long restarts) {
+    store(endpoints(1, 2));
+    start(off);
+    var term = elect();
+    receive(appended(2, term, 1, last(AppendEntriesRequest.class)));
+
+    group().change(new MembershipChange.Remove(MicroRaftMemberId.member(endpoint(1))));
+    pass(1);
+    receive(appended(2, term, group().view().last(), last(AppendEntriesRequest.class)));
+
+    assertThat(group().stats().restarts()).isEqualTo(restarts);
+    assertThat(all(TriggerLeaderElectionRequest.class).findAny().isPresent())
+        .isEqualTo(restarts == 0);
   }
 
   @ParameterizedTest
@@ -466,30 +499,28 @@ class MicroRaftWorkaroundFlagTest {
     assertThat(group().view().votes()).isEqualTo(works);
   }
 
-  @ParameterizedTest
-  @CsvSource({",true", "STUCK_FOLLOWER,false"})
-  void appendsBeneathTheSnapshotAreTaken(@Nullable MicroRaftWorkaroundFlag off, boolean taken) {
+  @Test
+  void anAppendBeneathTheSnapshotLeadsTheLeaderToItsEnd() {
     var voters = endpoints(1, 2, 3);
     store(voters, part(20, 1, 0, voters), part(20, 1, 1, voters));
-    start(off);
+    start(null);
     // Append a log suffix that the next leader does not have.
     receive(append(2, 20, 1, 20, entry(21, 2), entry(22, 2)));
     assertThat(group().view().last()).isEqualTo(22);
 
     receive(append(3, 20, 1, 20));
-    assertThat(!all(AppendEntriesFailureResponse.class).toList().isEmpty()).isNotEqualTo(taken);
+    assertThat(all(AppendEntriesFailureResponse.class)).isEmpty();
     receive(append(3, 18, 1, 21, entry(19, 1), entry(20, 1), entry(21, 3)));
+    assertThat(last(AppendEntriesSuccessResponse.class).getLastLogIndex()).isEqualTo(20);
+    receive(append(3, 20, 1, 21, entry(21, 3)));
 
-    assertThat(group().view().last()).isEqualTo(taken ? 21 : 22);
-    assertThat(group().view().commit()).isEqualTo(taken ? 21 : 20);
-    if (taken) {
-      assertThat(last(AppendEntriesSuccessResponse.class).getLastLogIndex()).isEqualTo(21);
-      assertThat(entries()).containsExactly("snapshot in 1", "op21in3");
-      // A shorter duplicate append from before the start of the log changes nothing.
-      receive(append(3, 0, 0, 21, entry(1, 1)));
-      assertThat(last(AppendEntriesSuccessResponse.class).getLastLogIndex()).isEqualTo(20);
-      assertThat(group().view().last()).isEqualTo(21);
-    }
+    assertThat(group().view().last()).isEqualTo(21);
+    assertThat(group().view().commit()).isEqualTo(21);
+    assertThat(entries()).containsExactly("snapshot in 1", "op21in3");
+    // A shorter duplicate append from before the start of the log changes nothing.
+    receive(append(3, 0, 0, 21, entry(1, 1)));
+    assertThat(last(AppendEntriesSuccessResponse.class).getLastLogIndex()).isEqualTo(21);
+    assertThat(group().view().last()).isEqualTo(21);
   }
 
   private List<String> entries() {
@@ -498,43 +529,83 @@ class MicroRaftWorkaroundFlagTest {
         .toList();
   }
 
-  @ParameterizedTest
-  @CsvSource({",5", "COMMIT_GOES_BACK,2"})
-  void aShortAppendThatComesLateTakesNothingBack(
-      @Nullable MicroRaftWorkaroundFlag off, long responded) {
+  @Test
+  void aShortAppendThatComesLateTakesNothingBack() {
     store(endpoints(1, 2, 3));
-    start(off);
+    start(null);
     receive(append(2, 0, 0, 5, entry(1, 2), entry(2, 2), entry(3, 2), entry(4, 2), entry(5, 2)));
     assertThat(group().view().commit()).isEqualTo(5);
     sent.clear();
 
     receive(append(2, 0, 0, 6, entry(1, 2), entry(2, 2)));
 
-    // Without the workaround, MicroRaft fails an internal assertion and sends no response.
-    assertThat(sent.isEmpty()).isEqualTo(responded != 5);
+    assertThat(last(AppendEntriesSuccessResponse.class).getLastLogIndex()).isEqualTo(5);
+    assertThat(group().view().commit()).isEqualTo(5);
+  }
+
+  @Test
+  void entriesThatContradictASnapshotDoNotOutliveIt() {
+    store(endpoints(1, 2, 3));
+    start(null);
+    beginContradictingSnapshot();
+
+    receive(snapshot(3, 3, 20, 3, part(20, 3, 1, endpoints(1, 2, 3))));
+
+    assertThat(group().view().commit()).isEqualTo(20);
+    assertThat(group().view().last()).isEqualTo(20);
+    assertThat(entries()).containsExactly("snapshot in 3");
   }
 
   @ParameterizedTest
   @CsvSource({",20", "CONTRADICTED_SUFFIX,25"})
-  void entriesThatContradictASnapshotDoNotOutliveIt(
+  void entriesThatContradictASnapshotDoNotOutliveACrashInItsInstallation(
       @Nullable MicroRaftWorkaroundFlag off, long last) {
     store(endpoints(1, 2, 3));
     start(off);
-    var suffix = new LogEntry[25];
-    for (var i = 0; i < suffix.length; i++) {
-      suffix[i] = entry(i + 1, 2);
-    }
-    receive(append(2, 0, 0, 0, suffix));
-    assertThat(group().view().last()).isEqualTo(25);
+    beginContradictingSnapshot();
 
+    // The first write stores the snapshot.
+    failWrite(2);
+    receive(snapshot(3, 3, 20, 3, part(20, 3, 1, endpoints(1, 2, 3))));
+    pass(2000);
+
+    assertThat(group().stats().restarts()).isEqualTo(1);
+    assertThat(entries()).containsExactly("snapshot in 3");
+    assertThat(group().view().last()).isEqualTo(last);
+  }
+
+  /** Appends 25 entries of term 2, then sends half of a snapshot whose entry 20 is of term 3. */
+  private void beginContradictingSnapshot() {
+    var entries = LongStream.rangeClosed(1, 25).mapToObj(index -> entry(index, 2));
+    receive(append(2, 0, 0, 0, entries.toArray(LogEntry[]::new)));
+    assertThat(group().view().last()).isEqualTo(25);
     receive(snapshot(3, 3, 20, 3, null));
     assertThat(all(InstallSnapshotResponse.class)).isNotEmpty();
     receive(snapshot(3, 3, 20, 3, part(20, 3, 0, endpoints(1, 2, 3))));
-    receive(snapshot(3, 3, 20, 3, part(20, 3, 1, endpoints(1, 2, 3))));
+  }
 
-    assertThat(group().view().commit()).isEqualTo(20);
-    assertThat(group().view().last()).isEqualTo(last);
-    assertThat(entries()).containsExactly("snapshot in 3");
+  /** Fails one of the next writes, counted from 1. */
+  private void failWrite(int number) {
+    var writes = new AtomicInteger();
+    disk.fateOfWrites(
+        () ->
+            writes.incrementAndGet() == number
+                ? InjectedWriteResult.FAILED
+                : InjectedWriteResult.WRITTEN);
+  }
+
+  @Test
+  void aMemberThatMicroRaftTerminatesAfterAFailedWriteRestarts() {
+    store(endpoints(1, 2, 3));
+    start(MicroRaftWorkaroundFlag.FAIL_STOP);
+
+    failWrite(1);
+    receive(append(1, 0, 0, 1, entry(1, 1)));
+    assertThat(group().view().condition()).isInstanceOf(RaftMemberStatus.Condition.Failed.class);
+    pass(2000);
+    receive(append(1, 0, 0, 1, entry(1, 1)));
+
+    assertThat(entries()).containsExactly("op1in1");
   }
 
   @Test
@@ -552,27 +623,37 @@ class MicroRaftWorkaroundFlagTest {
     assertThat(entries()).containsExactly("op1in2", "op2in2");
   }
 
-  @ParameterizedTest
-  @CsvSource({",snapshot in 3", "MIXED_SNAPSHOT,"})
-  void partsOfTwoLeadersMakeNoSnapshot(
-      @Nullable MicroRaftWorkaroundFlag off, @Nullable String state) {
+  @Test
+  void partsOfTwoLeadersMakeNoSnapshot() {
     store(endpoints(1, 2, 3));
-    start(off);
+    start(null);
     var voters = endpoints(1, 2, 3);
     receive(snapshot(2, 2, 30, 2, part(30, 2, 0, voters)));
     // The next leader has only an older snapshot.
     receive(snapshot(3, 3, 20, 3, part(20, 3, 1, voters)));
     receive(snapshot(3, 3, 20, 3, part(20, 3, 0, voters)));
 
-    assertThat(entries()).isEqualTo(state == null ? List.of() : List.of(state));
+    assertThat(entries()).containsExactly("snapshot in 3");
   }
 
   @ParameterizedTest
-  @CsvSource({",true", "LOST_CANDIDACY,false"})
-  void aFormerCandidateRunsAgainWhenTheLeaderIsGone(
-      @Nullable MicroRaftWorkaroundFlag off, boolean stands) {
+  @CsvSource({",0", "MIXED_SNAPSHOT,20"})
+  void aPartFromAFormerLeaderCompletesNoSnapshot(
+      @Nullable MicroRaftWorkaroundFlag off, long commit) {
     store(endpoints(1, 2, 3));
     start(off);
+    var voters = endpoints(1, 2, 3);
+    receive(snapshot(3, 3, 20, 2, part(20, 2, 0, voters)));
+
+    receive(snapshot(2, false, 3, 20, 2, part(20, 2, 1, voters)));
+
+    assertThat(group().view().commit()).isEqualTo(commit);
+  }
+
+  @Test
+  void aFormerCandidateRunsAgainWhenTheLeaderIsGone() {
+    store(endpoints(1, 2, 3));
+    start(null);
     receive(append(1, 0, 0, 0));
     assertThat(group().view().leader()).contains(MicroRaftMemberId.member(endpoint(2)));
     pass(900);
@@ -580,7 +661,23 @@ class MicroRaftWorkaroundFlagTest {
 
     pass(3000);
 
-    assertThat(all(PreVoteRequest.class).toList().isEmpty()).isNotEqualTo(stands);
+    assertThat(all(PreVoteRequest.class)).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({",false", "ENDLESS_CANDIDACY,true"})
+  void aCandidateThatKeepsLosingStopsRaisingItsTerm(
+      @Nullable MicroRaftWorkaroundFlag off, boolean raises) {
+    store(endpoints(1, 2, 3));
+    start(off);
+    grantPreVotes(2);
+    pass(20_000);
+    var term = group().view().term();
+    assertThat(term).isGreaterThan(2);
+
+    pass(20_000);
+
+    assertThat(group().view().term() > term).isEqualTo(raises);
   }
 
   @ParameterizedTest
@@ -696,26 +793,19 @@ class MicroRaftWorkaroundFlagTest {
     assertThat(RaftSnapshotIntervalPolicy.allows(128, 50, 120)).isFalse();
   }
 
-  /**
-   * For rare violations, the search starts at the seed that {@code ./dev sim --without GUARD}
-   * finds. Check the other workarounds with that command too.
-   */
+  /** {@code ./dev sim --without GUARD} searches more seeds, which other workarounds need. */
   @ParameterizedTest
   @CsvSource({
-    "FAIL_STOP,1",
-    "STUCK_FOLLOWER,1",
-    "CONTRADICTED_SUFFIX,1",
-    "CLOSE_SNAPSHOTS,1",
-    "LOST_CANDIDACY,81",
-    "DEMOTED_CANDIDATE,1",
-    "ROLLED_BACK_FOLLOWER,1",
-    "ENDLESS_CANDIDACY,5072",
-    "FORCED_VOTES,1674"
+    "FAIL_STOP",
+    "CLOSE_SNAPSHOTS",
+    "DEMOTED_CANDIDATE",
+    "ROLLED_BACK_FOLLOWER",
+    "FORCED_VOTES"
   })
-  void theSimulationDetectsADisabledWorkaround(String what, long firstSeed) {
+  void theSimulationDetectsADisabledWorkaround(String what) {
     var faulty = RaftSimulation.InjectedBug.without(what);
 
-    assertThat(LongStream.range(firstSeed, firstSeed + ENOUGH_SEEDS))
+    assertThat(LongStream.rangeClosed(1, ENOUGH_SEEDS))
         .anyMatch(
             seed ->
                 new RaftSimulation(seed, RaftSimulation.STEPS, faulty, null)

@@ -464,9 +464,7 @@ final class RaftSimulation {
         .forEach(SimMember::crash);
     var copy = pick(usable).orElseThrow();
     trace.add("roll back", copy.member().id());
-    copy.member().crash();
-    copy.member().disk().restore(copy.data());
-    copy.member().start();
+    copy.member().rollBack(copy.data());
     converge(CATCH_UP_NANOS);
   }
 

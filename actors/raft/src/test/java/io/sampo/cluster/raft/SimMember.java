@@ -3,6 +3,7 @@ package io.sampo.cluster.raft;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ final class SimMember {
   private final List<MicroRaftGroup> all = new ArrayList<>();
   private long failingUntilNanos;
   private int writesToPowerCut = -1;
+  private int highestTerm;
 
   SimMember(
       RaftStartMode start,
@@ -129,6 +131,7 @@ final class SimMember {
     running.listen(
         view -> {
           trace.add("view", id, view.role(), view.term(), view.commit());
+          checkTerm(view.term());
           if (view.leads()) {
             history.leads(view.term(), id);
             if (!view.votes() && view.members().contains(id)) {
@@ -138,6 +141,22 @@ final class SimMember {
         });
     group = running;
     all.add(running);
+  }
+
+  /** A member that forgets a term could vote twice in it. The term is 0 until the store is open. */
+  private void checkTerm(int term) {
+    if (term > 0 && term < highestTerm) {
+      history.violated("TermsOnlyGrow: %s is in term %d after %d".formatted(id, term, highestTerm));
+    }
+    highestTerm = Math.max(highestTerm, term);
+  }
+
+  /** Restarts the member from an old copy of its disk. */
+  void rollBack(Map<byte[], byte[]> copy) {
+    crash();
+    disk.restore(copy);
+    highestTerm = 0;
+    start();
   }
 
   /** Crashes the process. Writes that were not fsynced may be lost. */
