@@ -27,12 +27,6 @@ class S3ContractTest extends BucketContract {
         bucket, prefix, valid.region(), valid.credentials(), valid.endpoint());
   }
 
-  /** This server ignores {@code If-Match}. {@link S3SnapshotStoreTest} covers that header. */
-  @Override
-  boolean ignoresConditions() {
-    return true;
-  }
-
   @Test
   void invalidCredentialsAreReportedWithTheReason() {
     assertThatThrownBy(() -> open(server.settings("wrong", "")).list(""))

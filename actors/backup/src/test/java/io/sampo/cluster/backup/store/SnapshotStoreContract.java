@@ -117,17 +117,12 @@ abstract class SnapshotStoreContract {
     assertThat(store.replace(seen, bytes("22"))).isTrue();
     assertThat(store.replace(store.list("c").getFirst(), bytes("333"))).isTrue();
 
-    assertThat(store.replace(seen, bytes("late"))).isEqualTo(ignoresConditions());
-    assertThat(content(store, "c/a")).isEqualTo(bytes(ignoresConditions() ? "late" : "333"));
+    assertThat(store.replace(seen, bytes("late"))).isFalse();
+    assertThat(content(store, "c/a")).isEqualTo(bytes("333"));
     var last = store.find("c/a").orElseThrow();
     store.remove("c/a");
-    assertThat(store.replace(last, bytes("back"))).isEqualTo(ignoresConditions());
-    assertThat(store.find("c/a").isPresent()).isEqualTo(ignoresConditions());
-  }
-
-  /** Returns true for a server without conditional writes, where a replacement always succeeds. */
-  boolean ignoresConditions() {
-    return false;
+    assertThat(store.replace(last, bytes("back"))).isFalse();
+    assertThat(store.find("c/a")).isEmpty();
   }
 
   static byte[] random(int size) {
