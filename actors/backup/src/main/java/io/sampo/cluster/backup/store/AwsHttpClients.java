@@ -4,6 +4,9 @@ import io.sampo.runtime.http.HttpConnector;
 import java.io.IOException;
 import java.time.Duration;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
@@ -13,7 +16,12 @@ final class AwsHttpClients {
 
   private AwsHttpClients() {}
 
-  static SdkHttpClient create(HttpConnector connector, Duration readTimeout) {
+  /** {@code timeout} is how long a server may neither read nor send. */
+  static SdkHttpClient create(HttpConnector connector, Duration timeout) {
+    return new WatchedClient(createUnwatched(connector, timeout), timeout);
+  }
+
+  private static SdkHttpClient createUnwatched(HttpConnector connector, Duration readTimeout) {
     return UrlConnectionHttpClient.create(
         url -> {
           try {
@@ -26,5 +34,44 @@ final class AwsHttpClients {
             throw SdkClientException.create(e.getMessage());
           }
         });
+  }
+
+  /** Sends each request that has a body under an {@link UploadWatchdog}. */
+  private record WatchedClient(SdkHttpClient client, Duration timeout) implements SdkHttpClient {
+    @Override
+    public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+      var body = request.contentStreamProvider();
+      if (body.isEmpty()) {
+        return client.prepareRequest(request);
+      }
+      var watchdog = new UploadWatchdog(timeout);
+      var upload =
+          client.prepareRequest(
+              HttpExecuteRequest.builder()
+                  .request(request.httpRequest())
+                  .contentStreamProvider(() -> watchdog.watch(body.get().newStream()))
+                  .build());
+      return new ExecutableHttpRequest() {
+        @Override
+        public HttpExecuteResponse call() throws IOException {
+          return watchdog.run(upload);
+        }
+
+        @Override
+        public void abort() {
+          upload.abort();
+        }
+      };
+    }
+
+    @Override
+    public String clientName() {
+      return client.clientName();
+    }
+
+    @Override
+    public void close() {
+      client.close();
+    }
   }
 }

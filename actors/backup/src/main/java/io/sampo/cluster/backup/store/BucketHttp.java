@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.store;
 
+import com.google.common.io.ByteStreams;
 import io.sampo.runtime.http.HttpConnector;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +10,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the requests of Google's and Microsoft's libraries, with the node's proxy and certificates.
  * It follows no redirect, and drops the headers in which the libraries report their usage.
+ *
+ * @param timeout how long a server may neither read nor send
  */
-record BucketHttp(HttpConnector connector) {
+record BucketHttp(HttpConnector connector, Duration timeout) {
   /** Only the machine itself can reach its metadata service, so proxy variables do not apply. */
   static final HttpConnector METADATA = HttpConnector.DEFAULT;
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   /** A smaller body is buffered: after a streamed one, the JDK discards the text of status 401. */
   private static final int MIN_STREAMED_BYTES = 64 << 10;
@@ -31,6 +33,16 @@ record BucketHttp(HttpConnector connector) {
   /** Compression would hide the length of a download, so it is not offered either. */
   private static final Pattern DROPPED_HEADERS =
       Pattern.compile("(?i)user-agent|x-goog-api-client|x-client-.*|x-app-.*|accept-encoding");
+
+  /** Microsoft's libraries would sleep for as long as these headers of a response say. */
+  private static final Pattern RETRY_HEADERS = Pattern.compile("(?i)(x-ms-)?retry-after(-ms)?");
+
+  /** Google's libraries read the whole text of an error into memory. */
+  private static final int MAX_ERROR_BYTES = 64 << 10;
+
+  BucketHttp(HttpConnector connector) {
+    this(connector, IDLE_TIMEOUT);
+  }
 
   /** Writes the body of a request. */
   @FunctionalInterface
@@ -50,6 +62,17 @@ record BucketHttp(HttpConnector connector) {
       int status, @Nullable String reason, Map<String, String> headers, InputStream content) {}
 
   Response send(
+      String method, URI url, List<Map.Entry<String, String>> headers, @Nullable Body body)
+      throws IOException {
+    if (body == null) {
+      return exchange(method, url, headers, null);
+    }
+    var watchdog = new UploadWatchdog(timeout);
+    var watched = new Body(body.lengthBytes(), out -> body.writer().writeTo(watchdog.watch(out)));
+    return watchdog.run(() -> exchange(method, url, headers, watched));
+  }
+
+  private Response exchange(
       String method, URI url, List<Map.Entry<String, String>> headers, @Nullable Body body)
       throws IOException {
     var connection = open(url);
@@ -80,7 +103,7 @@ record BucketHttp(HttpConnector connector) {
       var connection = connector.open(url);
       connection.setInstanceFollowRedirects(false);
       connection.setConnectTimeout(Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
-      connection.setReadTimeout(Math.toIntExact(READ_TIMEOUT.toMillis()));
+      connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));
       return connection;
     } catch (IOException e) {
       throw BucketException.ofSettings(String.valueOf(e.getMessage()));
@@ -107,15 +130,20 @@ record BucketHttp(HttpConnector connector) {
         .getHeaderFields()
         .forEach(
             (name, values) -> {
-              if (name != null) {
+              if (name != null && !RETRY_HEADERS.matcher(name).matches()) {
                 headers.put(name, String.join(",", values));
               }
             });
     // The exception of getInputStream for an error would show the URL, which may hold a signature.
     var content =
         status >= HttpURLConnection.HTTP_BAD_REQUEST
-            ? Objects.requireNonNullElse(connection.getErrorStream(), InputStream.nullInputStream())
+            ? errorText(connection)
             : connection.getInputStream();
     return new Response(status, connection.getResponseMessage(), headers, content);
+  }
+
+  private static InputStream errorText(HttpURLConnection connection) {
+    var text = connection.getErrorStream();
+    return text == null ? InputStream.nullInputStream() : ByteStreams.limit(text, MAX_ERROR_BYTES);
   }
 }

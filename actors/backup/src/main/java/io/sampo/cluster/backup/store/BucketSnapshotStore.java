@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -51,12 +52,16 @@ final class BucketSnapshotStore implements SnapshotStore {
 
   private <T> List<T> listAll(String prefix, Function<BucketClient.Page, List<T>> items) {
     var all = new ArrayList<T>();
+    var tokens = new HashSet<String>();
     String next = null;
     do {
       var current = next;
       var page = retrier.call(() -> client.list(prefix, current));
       all.addAll(items.apply(page));
       next = page.next();
+      if (next != null && !tokens.add(next)) {
+        throw retrier.toRejection(BucketException.ofSettings("its listing repeats a page"));
+      }
     } while (next != null && !next.isEmpty());
     return all;
   }

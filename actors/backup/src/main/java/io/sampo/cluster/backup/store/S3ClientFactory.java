@@ -27,7 +27,7 @@ final class S3ClientFactory {
   static final int MAX_ATTEMPTS = 13;
 
   private static final int MAX_BACKOFF_FACTOR = 120;
-  private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   private S3ClientFactory() {}
 
@@ -44,7 +44,7 @@ final class S3ClientFactory {
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .overrideConfiguration(config -> config.retryStrategy(retries(firstBackoff)))
-            .httpClient(AwsHttpClients.create(connector, READ_TIMEOUT));
+            .httpClient(AwsHttpClients.create(connector, IDLE_TIMEOUT));
     settings.endpoint().ifPresent(endpoint -> sendTo(endpoint, client));
     return client.build();
   }

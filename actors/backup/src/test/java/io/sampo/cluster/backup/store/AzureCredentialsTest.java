@@ -91,6 +91,16 @@ class AzureCredentialsTest {
   }
 
   @Test
+  void aThrottledLoginDoesNotWaitAsLongAsTheServerAsks() throws IOException {
+    var throttled = reply(429, "", "Retry-After", "86400", "x-ms-retry-after-ms", "86400000");
+    try (var mock = new ScriptedServer(throttled, token("t1", 3600), DELETED)) {
+      store(new AzureCredentials.ClientSecret(APPLICATION, "hidden"), mock).remove("a");
+
+      assertThat(mock.headers("Authorization")).containsExactly("null", "null", "Bearer t1");
+    }
+  }
+
+  @Test
   void aWorkloadIdentityIsExchangedAgainBeforeItsTokenExpires() throws IOException {
     var file = Files.writeString(folder.resolve("token"), "first");
     try (var mock = new ScriptedServer(token("old", 60), DELETED, token("new", 3600), DELETED)) {

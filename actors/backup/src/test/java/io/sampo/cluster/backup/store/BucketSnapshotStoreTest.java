@@ -201,6 +201,28 @@ class BucketSnapshotStoreTest {
 
   @ParameterizedTest
   @EnumSource
+  void aListingThatRepeatsAPageEnds(Cloud cloud) throws IOException {
+    var first = listing(cloud, page(cloud, "p2", "c/a"));
+    var second = listing(cloud, page(cloud, "p3", "c/b"));
+    try (var server = new ScriptedServer(first, second, first, reply(400, ""))) {
+      assertThatThrownBy(() -> store(cloud, server).list("c"))
+          .hasMessageContaining("its listing repeats a page");
+    }
+  }
+
+  @Test
+  void readsOnlyTheStartOfAnError() throws IOException {
+    try (var server = new ScriptedServer(reply(400, "x".repeat(100_000)));
+        var text =
+            new BucketHttp(HttpConnector.DEFAULT)
+                .send("GET", server.url(), List.of(), null)
+                .content()) {
+      assertThat(text.readAllBytes().length).isEqualTo(64 << 10);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void aBrokenDownloadContinuesInTheSameObject(Cloud cloud) throws IOException {
     try (var server =
             new ScriptedServer(
@@ -282,19 +304,28 @@ class BucketSnapshotStoreTest {
     var download = reply(200, "x".repeat(PART));
     HttpHandler either =
         call -> (call.getRequestMethod().equals("GET") ? download : CREATED).handle(call);
-    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     try (var server = new ScriptedServer(either)) {
       var store = store(cloud, server);
       store.write("a", CONTENT); // loads the libraries
-      long before = threads.getCurrentThreadAllocatedBytes();
+      long before = allocatedBytes();
 
       store.add(file, "a");
       try (var in = store.read("a")) {
         assertThat(in.transferTo(OutputStream.nullOutputStream())).isEqualTo(PART);
       }
 
-      assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(PART / 2);
+      assertThat(allocatedBytes() - before).isLessThan(PART / 2);
     }
+  }
+
+  /** Counts this thread, and the carriers of the virtual threads that send its uploads. */
+  private static long allocatedBytes() {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    return threads.getCurrentThreadAllocatedBytes()
+        + Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> thread.getClass().getSimpleName().equals("CarrierThread"))
+            .mapToLong(thread -> threads.getThreadAllocatedBytes(thread.threadId()))
+            .sum();
   }
 
   @Test
