@@ -104,7 +104,8 @@ public final class LogbackRuntimeConfigurator implements RuntimeLoggingConfigura
     }
     root.setLevel(logback(levels.min(Comparator.naturalOrder()).orElseThrow()));
     // Below INFO these libraries log every frame, which would bury Sampo's own debug output.
-    for (var library : List.of("org.apache.pekko", "io.grpc")) {
+    // The AWS SDK also logs the requests that it signs, with their session token.
+    for (var library : List.of("org.apache.pekko", "io.grpc", "software.amazon.awssdk")) {
       context.getLogger(library).setLevel(root.isDebugEnabled() ? Level.INFO : null);
     }
     settings = next;

@@ -65,6 +65,18 @@ class LogbackRuntimeConfiguratorTest {
   }
 
   @Test
+  void debugOutputOmitsTheRequestsThatAwsSigns(@TempDir Path folder) throws IOException {
+    var control = start(folder.resolve("log"));
+    var signer = context.getLogger("software.amazon.awssdk.http.auth.aws.internal.signer");
+
+    control.update(toFile("debug"));
+    signer.debug("token");
+    signer.info("notice");
+
+    assertThat(control.file()).content().contains("notice").doesNotContain("token");
+  }
+
+  @Test
   void aFileThatCannotBeOpenedChangesNothing(@TempDir Path folder) {
     var control = start(folder);
     var before = control.settings();
