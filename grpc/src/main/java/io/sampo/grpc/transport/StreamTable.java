@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The open streams of a connection, with their request bodies and receive windows.
  *
- * <p>Pekko never returns the unread bytes of a reset stream to the connection's window. It is
- * therefore told that each request ends with its headers, and DATA frames stay here. Every received
- * byte is released once: when it is read, when its stream closes, or on arrival if it has no
- * reader. Not thread-safe.
+ * <p>Pekko never returns padding, or data that arrives after a reset, to the connection's window.
+ * It is therefore told that each request ends with its headers, and DATA frames stay here. Every
+ * received byte is released once: when it is read, when its stream closes, or on arrival if it has
+ * no reader. Not thread-safe.
  */
 final class StreamTable {
   /** The most request data that a connection buffers. */
