@@ -26,6 +26,7 @@ final class AwsHttpClients {
         url -> {
           try {
             var connection = connector.open(url);
+            LayeredSocketFactory.install(connection);
             connection.setConnectTimeout(Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
             connection.setReadTimeout(Math.toIntExact(readTimeout.toMillis()));
             return connection;

@@ -101,6 +101,7 @@ record BucketHttp(HttpConnector connector, Duration timeout) {
   private HttpURLConnection open(URI url) throws BucketException {
     try {
       var connection = connector.open(url);
+      LayeredSocketFactory.install(connection);
       connection.setInstanceFollowRedirects(false);
       connection.setConnectTimeout(Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
       connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));

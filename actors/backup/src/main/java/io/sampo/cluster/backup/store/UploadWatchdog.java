@@ -12,6 +12,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -59,7 +60,12 @@ final class UploadWatchdog {
     try {
       while (!sender.join(timeout)) {
         if (!progressed.getAndSet(false)) {
-          throw new SocketTimeoutException("Write timed out");
+          stop(sender);
+          var stall = new SocketTimeoutException("Write timed out");
+          if (task.state() == Future.State.FAILED) {
+            stall.addSuppressed(task.exceptionNow());
+          }
+          throw stall;
         }
       }
       return task.get();
@@ -68,11 +74,15 @@ final class UploadWatchdog {
       Throwables.throwIfUnchecked(cause);
       throw cause instanceof IOException failure ? failure : new IOException(cause);
     } catch (InterruptedException _) {
+      stop(sender);
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the upload was interrupted");
-    } finally {
-      sender.interrupt();
-      Uninterruptibles.joinUninterruptibly(sender, timeout); // a retry may read the same stream
     }
+  }
+
+  /** Waits for the thread to end, because a retry may read the same stream. */
+  private void stop(Thread sender) {
+    sender.interrupt();
+    Uninterruptibles.joinUninterruptibly(sender, timeout);
   }
 }

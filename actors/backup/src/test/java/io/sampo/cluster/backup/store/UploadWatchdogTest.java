@@ -85,7 +85,9 @@ class UploadWatchdogTest {
               .isInstanceOf(TimeoutException.class);
         }
 
-        assertThatThrownBy(upload::get).hasRootCauseMessage("Write timed out");
+        var stall = assertThatThrownBy(upload::get).cause().actual();
+        assertThat(stall).hasMessage("Write timed out");
+        assertThat(stall.getSuppressed()).singleElement().isInstanceOf(IOException.class);
         assertThatThrownBy(() -> socket.getInputStream().skipNBytes(BODY_BYTES))
             .as("the client has closed the connection")
             .isInstanceOf(IOException.class);
