@@ -213,10 +213,9 @@ class GrpcLoadTest {
 
     for (var encoding : List.of("identity", "gzip")) {
       var options = CallOptions.DEFAULT.withCompression(encoding);
-      assertThatThrownBy(
-              () ->
-                  ClientCalls.blockingUnaryCall(
-                      channel, QdrantGrpc.getHealthCheckMethod(), options, check))
+      assertThatThrownBy(() ->
+              ClientCalls.blockingUnaryCall(
+                  channel, QdrantGrpc.getHealthCheckMethod(), options, check))
           .hasMessageContainingAll("RESOURCE_EXHAUSTED", "4096 bytes");
     }
   }

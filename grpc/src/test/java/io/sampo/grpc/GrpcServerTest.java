@@ -570,10 +570,9 @@ class GrpcServerTest {
   void rejectsWithCodeTextAndMetadata() {
     POINTS.rejection = new Rejection.RateLimited("Wörte √ 100 %", Duration.ofMillis(1_200));
     var failure =
-        failure(
-            () ->
-                PointsGrpc.newBlockingStub(channel)
-                    .count(Points.CountPoints.newBuilder().setCollectionName("c").build()));
+        failure(() ->
+            PointsGrpc.newBlockingStub(channel)
+                .count(Points.CountPoints.newBuilder().setCollectionName("c").build()));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(failure.getStatus().getDescription())
         .isEqualTo("Rate limiting exceeded: Wörte √ 100 %");
@@ -628,14 +627,13 @@ class GrpcServerTest {
     var files = StorageReadGrpc.newBlockingStub(channel);
     var list = ListFilesRequest.getDefaultInstance();
     assertThat(failure(() -> files.listFiles(list)).getStatus())
-        .satisfies(
-            status -> {
-              assertThat(status.getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
-              assertThat(status.getDescription())
-                  .isEqualTo(
-                      "Not implemented: qdrant.StorageRead/ListFiles is not available in this"
-                          + " version of Sampo");
-            });
+        .satisfies(status -> {
+          assertThat(status.getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
+          assertThat(status.getDescription())
+              .isEqualTo(
+                  "Not implemented: qdrant.StorageRead/ListFiles is not available in this"
+                      + " version of Sampo");
+        });
     var shardKey = DeleteShardKeyRequest.newBuilder().setCollectionName("c").build();
     assertThat(failure(() -> collections.deleteShardKey(shardKey)).getStatus().getDescription())
         .isEqualTo("Qdrant is running in standalone mode");
@@ -685,13 +683,9 @@ class GrpcServerTest {
             .setType(MethodDescriptor.MethodType.UNARY)
             .build();
     var failure =
-        failure(
-            () ->
-                ClientCalls.blockingUnaryCall(
-                    channel,
-                    unknown,
-                    CallOptions.DEFAULT,
-                    Points.CountPoints.getDefaultInstance()));
+        failure(() ->
+            ClientCalls.blockingUnaryCall(
+                channel, unknown, CallOptions.DEFAULT, Points.CountPoints.getDefaultInstance()));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
     assertThat(failure.getStatus().getDescription()).contains("/qdrant.Points/Guess");
   }

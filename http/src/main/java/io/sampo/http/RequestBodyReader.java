@@ -66,11 +66,10 @@ final class RequestBodyReader {
             ? CompletableFuture.completedFuture(strict.getData().toArrayUnsafe())
             : stream(request, memory);
     var encoding = request.getHeader("content-encoding").map(HttpHeader::value).orElse("");
-    return raw.thenApply(
-        bytes ->
-            ContentEncoding.ofRequest(encoding)
-                .map(codec -> codec.decode(bytes, new BodyBuffer(0, maxBytes, memory)))
-                .orElse(bytes));
+    return raw.thenApply(bytes ->
+        ContentEncoding.ofRequest(encoding)
+            .map(codec -> codec.decode(bytes, new BodyBuffer(0, maxBytes, memory)))
+            .orElse(bytes));
   }
 
   private CompletionStage<byte[]> stream(HttpRequest request, Reservation memory) {

@@ -117,27 +117,26 @@ final class RequestHandler {
           start);
     }
     return authenticate(request)
-        .thenCompose(
-            result -> {
-              var audit = beginAudit(request, name, result);
-              if (result instanceof AuthResult.Authenticated(var rights, var subject)
-                  && match.isPresent()) {
-                var usage = settings.clientSecurity().newAccount();
-                var memory = reservation();
-                var inference =
-                    InferenceContext.of(
-                        subject,
-                        request.getHeaders(),
-                        HttpHeader::lowercaseName,
-                        HttpHeader::value,
-                        memory);
-                return respond(
-                    new AuthenticatedRequest(
-                        request, target, match.get(), rights, usage, memory, audit, inference),
-                    start);
-              }
-              return done(request, name, null, audit, earlyError(request, result, start), start);
-            });
+        .thenCompose(result -> {
+          var audit = beginAudit(request, name, result);
+          if (result instanceof AuthResult.Authenticated(var rights, var subject)
+              && match.isPresent()) {
+            var usage = settings.clientSecurity().newAccount();
+            var memory = reservation();
+            var inference =
+                InferenceContext.of(
+                    subject,
+                    request.getHeaders(),
+                    HttpHeader::lowercaseName,
+                    HttpHeader::value,
+                    memory);
+            return respond(
+                new AuthenticatedRequest(
+                    request, target, match.get(), rights, usage, memory, audit, inference),
+                start);
+          }
+          return done(request, name, null, audit, earlyError(request, result, start), start);
+        });
   }
 
   /** Returns the response to a request that failed authentication or has no route. */
@@ -201,19 +200,17 @@ final class RequestHandler {
           start);
     }
     return serve(call)
-        .thenApply(
-            reply ->
-                new ResponseBuilder(settings.nanoClock(), call.usage(), call.inference())
-                    .success(request, reply, start))
+        .thenApply(reply ->
+            new ResponseBuilder(settings.nanoClock(), call.usage(), call.inference())
+                .success(request, reply, start))
         .exceptionally(failure -> error(call, failure, start))
         .thenApply(
             response -> ResponseBuilder.framedFor(request, releasing(response, call.memory())))
-        .thenApply(
-            response -> {
-              record(route.name(), call.collection(), response, start);
-              call.audit().finish(call.collection(), response.status().intValue());
-              return cors.allow(request, response);
-            });
+        .thenApply(response -> {
+          record(route.name(), call.collection(), response, start);
+          call.audit().finish(call.collection(), response.status().intValue());
+          return cors.allow(request, response);
+        });
   }
 
   private HttpResponse error(AuthenticatedRequest call, Throwable failure, long start) {
@@ -341,10 +338,9 @@ final class RequestHandler {
                 call::header);
     var response =
         call.answer(body, MultipartUpload.NONE, profile.root())
-            .whenComplete(
-                (_, failure) ->
-                    profile.finish(
-                        clock.getAsLong() - start, failure, body, JsonRequestLogAbbreviator::of));
+            .whenComplete((_, failure) ->
+                profile.finish(
+                    clock.getAsLong() - start, failure, body, JsonRequestLogAbbreviator::of));
     return profile.isExplained()
         ? response.thenApply(result -> explain(result, profile))
         : response;
@@ -361,11 +357,10 @@ final class RequestHandler {
       return new RestResponse.Pages(first.then(JsonFragmentWriter.of(field)), memory, missing);
     }
     return response instanceof RestResponse.Result(var result)
-        ? new RestResponse.Result(
-            out -> {
-              result.write(out);
-              field.write(out);
-            })
+        ? new RestResponse.Result(out -> {
+          result.write(out);
+          field.write(out);
+        })
         : response;
   }
 

@@ -89,11 +89,10 @@ record ResponseBuilder(
   private HttpResponse paged(
       HttpRequest request, JsonFragmentWriter result, Reservation memory, long start) {
     var begin =
-        JsonFragmentWriter.of(
-            out -> {
-              out.writeStartObject();
-              out.writeFieldName("result");
-            });
+        JsonFragmentWriter.of(out -> {
+          out.writeStartObject();
+          out.writeFieldName("result");
+        });
     var json =
         new ChunkedJsonResponseSerializer(
             begin.then(result).then(JsonFragmentWriter.of(out -> end(start, out))), memory);

@@ -146,12 +146,11 @@ final class StaticAssetResponder {
   private Source<ByteString, NotUsed> stream(StaticAssetProvider.Asset asset) {
     return StreamConverters.fromInputStream(asset.content()::call, CHUNK_BYTES)
         .backpressureTimeout(STALL_TIMEOUT)
-        .watchTermination(
-            (_, done) -> {
-              downloads.incrementAndGet();
-              done.whenComplete((_, _) -> downloads.decrementAndGet());
-              return NotUsed.getInstance();
-            });
+        .watchTermination((_, done) -> {
+          downloads.incrementAndGet();
+          done.whenComplete((_, _) -> downloads.decrementAndGet());
+          return NotUsed.getInstance();
+        });
   }
 
   private static ContentType contentType(String name) {

@@ -36,14 +36,13 @@ record StreamingMultipartUpload(HttpRequest request, Duration silence, Materiali
     return Unmarshaller.entityToMultipartFormData()
         .unmarshal(limitPreamble(partCount), materializer)
         .thenCompose(form -> save(form, field, file, partCount))
-        .thenApply(
-            found -> {
-              if (found == 0) {
-                throw new RejectedException(
-                    new Rejection.BadRequest("the form has no field `" + field + "`"));
-              }
-              return found;
-            });
+        .thenApply(found -> {
+          if (found == 0) {
+            throw new RejectedException(
+                new Rejection.BadRequest("the form has no field `" + field + "`"));
+          }
+          return found;
+        });
   }
 
   private HttpEntity limitPreamble(AtomicInteger partCount) {
@@ -54,14 +53,13 @@ record StreamingMultipartUpload(HttpRequest request, Duration silence, Materiali
         entity
             .getDataBytes()
             .idleTimeout(silence)
-            .map(
-                data -> {
-                  if (partCount.get() == 0 && bytes.getAndAdd(data.length()) > MAX_PREAMBLE_BYTES) {
-                    throw new RejectedException(
-                        new Rejection.BadRequest("the form does not start with its boundary"));
-                  }
-                  return data;
-                }));
+            .map(data -> {
+              if (partCount.get() == 0 && bytes.getAndAdd(data.length()) > MAX_PREAMBLE_BYTES) {
+                throw new RejectedException(
+                    new Rejection.BadRequest("the form does not start with its boundary"));
+              }
+              return data;
+            }));
   }
 
   private CompletionStage<Integer> save(

@@ -13,12 +13,11 @@ final class PartialNodeApi {
     var constructor = NodeApi.class.getConstructors()[0];
     var arguments =
         Stream.of(constructor.getParameterTypes())
-            .map(
-                type ->
-                    Stream.of(parts)
-                        .filter(type::isInstance)
-                        .findFirst()
-                        .orElseGet(() -> unsupported(type)))
+            .map(type ->
+                Stream.of(parts)
+                    .filter(type::isInstance)
+                    .findFirst()
+                    .orElseGet(() -> unsupported(type)))
             .toArray();
     try {
       return (NodeApi) constructor.newInstance(arguments);

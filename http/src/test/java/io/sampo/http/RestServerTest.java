@@ -364,10 +364,9 @@ class RestServerTest {
     var limited = put("{\"points\":[]}");
     assertThat(limited.statusCode()).isEqualTo(429);
     assertThat(limited.headers().firstValue("retry-after")).contains("2");
-    ON_UPDATE.set(
-        _ -> {
-          throw new IllegalStateException("a bug");
-        });
+    ON_UPDATE.set(_ -> {
+      throw new IllegalStateException("a bug");
+    });
     assertThat(put("{\"points\":[]}").statusCode()).isEqualTo(500);
   }
 
@@ -375,11 +374,10 @@ class RestServerTest {
   void moreRequestsThanItBearsAreTurnedAway() throws Exception {
     var response = new CompletableFuture<UpdateResult>();
     var arrived = new CountDownLatch(MAX_REQUESTS);
-    ON_UPDATE.set(
-        _ -> {
-          arrived.countDown();
-          return response;
-        });
+    ON_UPDATE.set(_ -> {
+      arrived.countDown();
+      return response;
+    });
     var waiting =
         List.of(
             CLIENT.sendAsync(putRequest("{\"points\":[]}"), BodyHandlers.ofString()),

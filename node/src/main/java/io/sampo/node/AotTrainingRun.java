@@ -273,10 +273,9 @@ public final class AotTrainingRun {
         "{\"field_name\": \"word\", \"field_schema\": \"keyword\"}");
     var points =
         IntStream.range(0, INDEXED_POINTS)
-            .mapToObj(
-                id ->
-                    "{\"id\": %d, \"vector\": %s, \"payload\": {\"word\": \"a\"}}"
-                        .formatted(id, vector(id)))
+            .mapToObj(id ->
+                "{\"id\": %d, \"vector\": %s, \"payload\": {\"word\": \"a\"}}"
+                    .formatted(id, vector(id)))
             .collect(Collectors.joining(",", "{\"points\": [", "]}"));
     request(server, "PUT", INDEXED + "/points?wait=true", points);
     searchIndex(server);
@@ -312,9 +311,9 @@ public final class AotTrainingRun {
         "POST",
         COLLECTION + "/points/query",
         """
-          {"query": [1, 0, 0, 1], "limit": 3, "with_payload": true, "with_vector": true,
-            "filter": {"must": [{"key": "word", "match": {"value": "a"}}]}}
-          """);
+        {"query": [1, 0, 0, 1], "limit": 3, "with_payload": true, "with_vector": true,
+          "filter": {"must": [{"key": "word", "match": {"value": "a"}}]}}
+        """);
   }
 
   private void create(Server server) throws Exception {

@@ -29,12 +29,11 @@ record FolderStaticAssetProvider(Path folder) implements StaticAssetProvider {
     if (folder.filter(Files::isDirectory).isPresent()) {
       return folder.map(FolderStaticAssetProvider::new);
     }
-    folder.ifPresent(
-        missing ->
-            LOG.warn(
-                "{} {} is not a directory; serving the built-in dashboard",
-                ServiceKeys.STATIC_CONTENT_DIR,
-                missing));
+    folder.ifPresent(missing ->
+        LOG.warn(
+            "{} {} is not a directory; serving the built-in dashboard",
+            ServiceKeys.STATIC_CONTENT_DIR,
+            missing));
     return Optional.of(ClasspathStaticAssetProvider.DASHBOARD);
   }
 

@@ -279,10 +279,9 @@ final class ModuleSettingsFactory {
             (collections, anonymity) ->
                 node.health()
                     .probe()
-                    .thenApply(
-                        health ->
-                            metrics.text(process, health, collections, anonymity)
-                                + metrics.text(node.standby().ownStatus(), anonymity))));
+                    .thenApply(health ->
+                        metrics.text(process, health, collections, anonymity)
+                            + metrics.text(node.standby().ownStatus(), anonymity))));
   }
 
   static GrpcSettings grpc(

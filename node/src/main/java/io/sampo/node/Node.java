@@ -375,13 +375,12 @@ final class Node {
   void onUnexpectedTermination(Runnable reaction) {
     system
         .getWhenTerminated()
-        .whenComplete(
-            (_, _) -> {
-              if (!stopping) {
-                LOG.error("The actor system terminated unexpectedly; see above for the reason");
-                reaction.run();
-              }
-            });
+        .whenComplete((_, _) -> {
+          if (!stopping) {
+            LOG.error("The actor system terminated unexpectedly; see above for the reason");
+            reaction.run();
+          }
+        });
   }
 
   /** Lets in-flight requests finish, closes the storage, and returns when the node has stopped. */

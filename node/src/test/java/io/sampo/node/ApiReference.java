@@ -91,10 +91,9 @@ final class ApiReference {
     return object
         .path("properties")
         .propertyStream()
-        .map(
-            field ->
-                (required.contains(field.getKey()) ? "**%s**: %s" : "%s: %s")
-                    .formatted(code(field.getKey()), describedType(field.getValue())));
+        .map(field ->
+            (required.contains(field.getKey()) ? "**%s**: %s" : "%s: %s")
+                .formatted(code(field.getKey()), describedType(field.getValue())));
   }
 
   private String describedType(JsonNode schema) {

@@ -68,20 +68,20 @@ class ChangeStreamTest {
       quoteCharacter = '"',
       textBlock =
           """
-      plain   | {}                       | 400 | has no change stream
-      absent  | {}                       | 404 | doesn't exist
-      strict  | {'cursor': 'nonsense'}   | 400 | the cursor is malformed
-      strict  | {'cursor': ''}           | 400 | the cursor is malformed
-      strict  | {'cursor': 7}            | 400 | expected a string
-      strict  | {'curser': 'x'}          | 400 | unknown field
-      strict  | {'start': 'yesterday'}   | 400 | scan
-      strict  | {'limit': 0}             | 422 | limit
-      strict  | {'limit': 4294967297}    | 422 | limit
-      strict  | {'timeout': 61}          | 422 | timeout
-      strict  | {'shard_key': 'a'}       | 404 | Shard key
-      strict  | {'shard_key': []}        | 400 | names no key
-      strict  | {'with_vector': ['x']}   | 400 | vector name
-      """)
+          plain   | {}                       | 400 | has no change stream
+          absent  | {}                       | 404 | doesn't exist
+          strict  | {'cursor': 'nonsense'}   | 400 | the cursor is malformed
+          strict  | {'cursor': ''}           | 400 | the cursor is malformed
+          strict  | {'cursor': 7}            | 400 | expected a string
+          strict  | {'curser': 'x'}          | 400 | unknown field
+          strict  | {'start': 'yesterday'}   | 400 | scan
+          strict  | {'limit': 0}             | 422 | limit
+          strict  | {'limit': 4294967297}    | 422 | limit
+          strict  | {'timeout': 61}          | 422 | timeout
+          strict  | {'shard_key': 'a'}       | 404 | Shard key
+          strict  | {'shard_key': []}        | 400 | names no key
+          strict  | {'with_vector': ['x']}   | 400 | vector name
+          """)
   void rejectsABadRequest(String collection, String body, int status, String text)
       throws Exception {
     assertThat(

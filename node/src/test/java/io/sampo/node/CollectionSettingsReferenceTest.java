@@ -21,12 +21,12 @@ class CollectionSettingsReferenceTest {
   private static String section(CollectionSetting<?> setting) {
     return """
 
-        ## `%s`
+    ## `%s`
 
-        %s
-        - Value: %s
-        %s- Default: `%s`
-        """
+    %s
+    - Value: %s
+    %s- Default: `%s`
+    """
         .formatted(
             setting.key(),
             setting.documentation(),

@@ -116,11 +116,10 @@ class ControlPortTest {
     var proxies = new ArrayList<ActorRef<String>>();
     for (var name : List.of("coordinator", "balancer")) {
       Behavior<String> telling =
-          Behaviors.receive(
-              (context, _) -> {
-                hosts.add(Cluster.get(context.getSystem()).selfAddress());
-                return Behaviors.same();
-              });
+          Behaviors.receive((context, _) -> {
+            hosts.add(Cluster.get(context.getSystem()).selfAddress());
+            return Behaviors.same();
+          });
       ClusterSingleton.get(first).init(SingletonActor.of(telling, name));
       proxies.add(ClusterSingleton.get(second).init(SingletonActor.of(telling, name)));
     }

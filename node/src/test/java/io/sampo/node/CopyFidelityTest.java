@@ -83,18 +83,15 @@ class CopyFidelityTest {
     assertThat(site.points("imported")).as("imported").isEqualTo(before);
 
     site.call("POST /collections/bits/cluster", "{'start_resharding': {'direction': 'up'}}");
-    TestSite.await(
-        () ->
-            site.call("GET /collections/bits/cluster", "").path("resharding_operations").isEmpty());
+    TestSite.await(() ->
+        site.call("GET /collections/bits/cluster", "").path("resharding_operations").isEmpty());
     assertThat(site.points("bits")).as("resharded").isEqualTo(before);
   }
 
   private static String eachDatatype(UnaryOperator<String> single, UnaryOperator<String> multi) {
     return DATATYPES.stream()
-        .map(
-            type ->
-                "'%s': %s, 'multi_%s': %s"
-                    .formatted(type, single.apply(type), type, multi.apply(type)))
+        .map(type ->
+            "'%s': %s, 'multi_%s': %s".formatted(type, single.apply(type), type, multi.apply(type)))
         .collect(Collectors.joining(", ", "{", "}"));
   }
 

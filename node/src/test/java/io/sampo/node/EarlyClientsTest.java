@@ -136,14 +136,13 @@ class EarlyClientsTest {
 
   private static Socket connect(int port) throws Exception {
     var connected = new ArrayList<Socket>();
-    await(
-        () -> {
-          try {
-            return connected.add(new Socket(InetAddress.ofLiteral(HOST), port));
-          } catch (ConnectException _) {
-            return false;
-          }
-        });
+    await(() -> {
+      try {
+        return connected.add(new Socket(InetAddress.ofLiteral(HOST), port));
+      } catch (ConnectException _) {
+        return false;
+      }
+    });
     connected.getFirst().setSoTimeout(120_000);
     return connected.getFirst();
   }
@@ -192,11 +191,10 @@ class EarlyClientsTest {
 
     FutureTask<?> startInBackground() {
       var task =
-          new FutureTask<>(
-              () -> {
-                start();
-                return true;
-              });
+          new FutureTask<>(() -> {
+            start();
+            return true;
+          });
       Thread.ofPlatform().start(task);
       return task;
     }

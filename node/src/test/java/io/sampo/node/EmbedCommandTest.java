@@ -168,10 +168,8 @@ class EmbedCommandTest {
   private static void assertAllMatch(int count, String more) throws Exception {
     assertThat(points(more))
         .hasSize(count)
-        .allSatisfy(
-            point ->
-                assertThat(point.at("/vector/new"))
-                    .isEqualTo(vector(point.at("/payload/t").asText())));
+        .allSatisfy(point ->
+            assertThat(point.at("/vector/new")).isEqualTo(vector(point.at("/payload/t").asText())));
   }
 
   private static JsonNode config() throws Exception {
@@ -396,7 +394,8 @@ class EmbedCommandTest {
         """
         {'strict_mode_config': {'enabled': true, 'max_query_limit': 5, 'upsert_max_batchsize': 3,
           'unindexed_filtering_retrieve': false, 'unindexed_filtering_update': false,
-          'search_allow_exact': false, 'condition_max_size': 1, 'filter_max_conditions': %d}}"""
+          'search_allow_exact': false, 'condition_max_size': 1, 'filter_max_conditions': %d}}\
+        """
             .formatted(conditions));
     races.put("text 6", () -> edit(0, "{}"));
 

@@ -21,14 +21,13 @@ final class ForwardProxy implements AutoCloseable {
   }
 
   ForwardProxy(int targetPort) throws IOException {
-    start(
-        () -> {
-          while (!server.isClosed()) {
-            var client = server.accept();
-            sockets.add(client);
-            start(() -> serve(client, targetPort));
-          }
-        });
+    start(() -> {
+      while (!server.isClosed()) {
+        var client = server.accept();
+        sockets.add(client);
+        start(() -> serve(client, targetPort));
+      }
+    });
   }
 
   String url() {
@@ -62,14 +61,13 @@ final class ForwardProxy implements AutoCloseable {
   }
 
   private static void start(Task task) {
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            task.run();
-          } catch (IOException _) {
-            // One side has closed its socket.
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        task.run();
+      } catch (IOException _) {
+        // One side has closed its socket.
+      }
+    });
   }
 
   @Override

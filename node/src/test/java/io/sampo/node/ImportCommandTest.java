@@ -371,13 +371,12 @@ class ImportCommandTest {
             .iterator();
 
     var run =
-        runThrough(
-            request -> {
-              if (request.endsWith("/scroll")) {
-                source.upsert(writes.next());
-              }
-              return 200;
-            });
+        runThrough(request -> {
+          if (request.endsWith("/scroll")) {
+            source.upsert(writes.next());
+          }
+          return 200;
+        });
 
     assertThat(counts(run.assertExit(9, "Stop all writes"), "written", "changed"))
         .containsExactly(2L, 1L);
@@ -479,9 +478,8 @@ class ImportCommandTest {
           .isEqualTo(expected.get("sparse_vectors").properties());
       expected
           .get("indexes")
-          .forEachEntry(
-              (field, type) ->
-                  assertThat(info.at("/payload_schema/" + field + "/data_type")).isEqualTo(type));
+          .forEachEntry((field, type) ->
+              assertThat(info.at("/payload_schema/" + field + "/data_type")).isEqualTo(type));
       QdrantFixtures.assertSamePoints(
           target.content("/" + name).getLast().path("points"), expected.get("points"));
     }

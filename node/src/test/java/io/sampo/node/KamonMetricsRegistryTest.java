@@ -135,35 +135,33 @@ class KamonMetricsRegistryTest {
       List<Future<?>> readers = new ArrayList<>();
       for (var n = 0; n < 2; n++) {
         writers.add(
-            threads.submit(
-                () -> {
-                  go.await();
-                  for (var i = 0; i < records; i++) {
-                    counter.increment();
-                    timer.record(1_000_000L + i);
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              go.await();
+              for (var i = 0; i < records; i++) {
+                counter.increment();
+                timer.record(1_000_000L + i);
+              }
+              return null;
+            }));
         readers.add(
-            threads.submit(
-                () -> {
-                  go.await();
-                  double last = 0;
-                  double lastCount = 0;
-                  for (var i = 0; i < texts; i++) {
-                    var text = metrics.text();
-                    assertThat(value(text, "sampo_some_total")).isGreaterThanOrEqualTo(last);
-                    last = value(text, "sampo_some_total");
-                    if (text.contains("sampo_some_seconds_count ")) {
-                      double count = value(text, "sampo_some_seconds_count");
-                      assertThat(count).isGreaterThanOrEqualTo(lastCount);
-                      assertThat(value(text, "sampo_some_seconds_bucket{le=\"+Inf\"}"))
-                          .isEqualTo(count);
-                      lastCount = count;
-                    }
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              go.await();
+              double last = 0;
+              double lastCount = 0;
+              for (var i = 0; i < texts; i++) {
+                var text = metrics.text();
+                assertThat(value(text, "sampo_some_total")).isGreaterThanOrEqualTo(last);
+                last = value(text, "sampo_some_total");
+                if (text.contains("sampo_some_seconds_count ")) {
+                  double count = value(text, "sampo_some_seconds_count");
+                  assertThat(count).isGreaterThanOrEqualTo(lastCount);
+                  assertThat(value(text, "sampo_some_seconds_bucket{le=\"+Inf\"}"))
+                      .isEqualTo(count);
+                  lastCount = count;
+                }
+              }
+              return null;
+            }));
       }
       go.countDown();
       for (var task : writers) {

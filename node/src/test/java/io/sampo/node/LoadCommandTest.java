@@ -231,9 +231,10 @@ class LoadCommandTest {
         .containsExactlyInAnyOrderElementsOf(
             json(
                 """
-        [{'id': 18446744073709551615, 'payload': {'n': 3}, 'vector': {}},
-         {'id': '7af94e2b-4dd9-50f0-9c9a-8a48519bdef0', 'payload': {'ID': 'python.org', 'n': 1}, 'vector': {}},
-         {'id': '2f8a47ca-fdcc-5c8c-8615-5e2b9cc66fe0', 'payload': {'ID': '007', 'n': 2}, 'vector': {}}]"""));
+                [{'id': 18446744073709551615, 'payload': {'n': 3}, 'vector': {}},
+                 {'id': '7af94e2b-4dd9-50f0-9c9a-8a48519bdef0', 'payload': {'ID': 'python.org', 'n': 1}, 'vector': {}},
+                 {'id': '2f8a47ca-fdcc-5c8c-8615-5e2b9cc66fe0', 'payload': {'ID': '007', 'n': 2}, 'vector': {}}]\
+                """));
   }
 
   @Test
@@ -247,11 +248,10 @@ class LoadCommandTest {
 
     assertThat(points("c"))
         .hasSize(30)
-        .allSatisfy(
-            point -> {
-              int id = point.path("id").asInt();
-              assertThat(point.at("/payload/n").asInt()).isEqualTo(id / 2 * 8 + 6 + id % 2);
-            });
+        .allSatisfy(point -> {
+          int id = point.path("id").asInt();
+          assertThat(point.at("/payload/n").asInt()).isEqualTo(id / 2 * 8 + 6 + id % 2);
+        });
   }
 
   @Test
@@ -365,7 +365,8 @@ class LoadCommandTest {
          'vectors': {'': {'size': 2, 'distance': 'Cosine'}, 'a.b': {'size': 2, 'distance': 'Dot', 'datatype': 'float16'},
            'A b': {'size': 2, 'distance': 'Euclid', 'datatype': 'uint8'},
            'many': {'size': 2, 'distance': 'Dot', 'multivector_config': {'comparator': 'max_sim'}}},
-         'sparse_vectors': {'words': {'modifier': 'idf'}}}""");
+         'sparse_vectors': {'words': {'modifier': 'idf'}}}\
+        """);
     for (var key : List.of("7", "'7'", "'empty'")) {
       call("PUT /c/shards", "{'shard_key': " + key + "}");
     }
@@ -378,12 +379,14 @@ class LoadCommandTest {
           {'id': 18446744073709551615, 'vector': {'': [0.3, 0.7], 'a.b': [0.1, 65000], 'A b': [0, 255],
              'many': [[1.0, 2.0], [1e-30, -3e38]], 'words': {'indices': [1, 4294967295], 'values': [0.5, 1]}},
            'payload': {'id': 'x', 'vector': [0.1, 0.2], 'null': null, 'big': 18446744073709551615, 'whole': 2.0,
-             'deep': [{'a': []}, {}], '': 'ü😀\\n\\u0000', 'sampo_export': 'text', 'payload': {'k': 1}}}]}""");
+             'deep': [{'a': []}, {}], '': 'ü😀\\n\\u0000', 'sampo_export': 'text', 'payload': {'k': 1}}}]}\
+        """);
     call(
         "PUT /c/points",
         """
         {'shard_key': '7', 'points': [{'id': '550e8400-e29b-41d4-a716-446655440000',
-          'vector': {'words': {'indices': [], 'values': []}, 'many': [[5.0, 6.0]]}, 'payload': {'whole': 2}}]}""");
+          'vector': {'words': {'indices': [], 'values': []}, 'many': [[5.0, 6.0]]}, 'payload': {'whole': 2}}]}\
+        """);
 
     assertThat(run("export c @" + file).assertExit(0).out()).startsWith("Exported 3 points");
     assertThat(run("load @" + file + " --collection d").assertExit(0).err())

@@ -140,16 +140,15 @@ class LoadPropertyTest {
     assertThat(payload.fieldNames())
         .toIterable()
         .containsExactlyInAnyOrderElementsOf(expected.keySet());
-    expected.forEach(
-        (key, value) -> {
-          var actual = payload.path(key);
-          switch (value) {
-            case Double number -> assertThat(actual.doubleValue()).as(key).isEqualTo(number);
-            case String zip when key.equals("zip") && zipMayBeNumber ->
-                assertThat(actual.asText()).isEqualTo(zip);
-            default -> assertThat(actual.toString()).as(key).isEqualTo(JsonValues.toText(value));
-          }
-        });
+    expected.forEach((key, value) -> {
+      var actual = payload.path(key);
+      switch (value) {
+        case Double number -> assertThat(actual.doubleValue()).as(key).isEqualTo(number);
+        case String zip when key.equals("zip") && zipMayBeNumber ->
+            assertThat(actual.asText()).isEqualTo(zip);
+        default -> assertThat(actual.toString()).as(key).isEqualTo(JsonValues.toText(value));
+      }
+    });
   }
 
   private static List<Map<String, Object>> table(Random random) {
@@ -160,12 +159,11 @@ class LoadPropertyTest {
       var row = new LinkedHashMap<String, Object>();
       id += random.nextInt(1, 9);
       row.put("id", id);
-      COLUMNS.forEach(
-          (name, value) -> {
-            if (random.nextDouble() < filled) {
-              row.put(name, value.apply(random));
-            }
-          });
+      COLUMNS.forEach((name, value) -> {
+        if (random.nextDouble() < filled) {
+          row.put(name, value.apply(random));
+        }
+      });
       row.put("embedding", random.ints(3, -99, 99).mapToObj(number -> number / 8.0).toList());
       table.add(row);
     }

@@ -69,7 +69,8 @@ class QdrantRecoveryTest {
         "open-1",
         """
         {'upsert_points': {'batch': {
-          'ids': [4, 5, 9], 'vectors': {'v': [[4], [5], [9]]}, 'payloads': [null, {'in': 'w'}, {}]}}}""",
+          'ids': [4, 5, 9], 'vectors': {'v': [[4], [5], [9]]}, 'payloads': [null, {'in': 'w'}, {}]}}}\
+        """,
         "{'sync_points': {'from_id': 1, 'to_id': 3, 'points': [{'id': 2, 'vector': {}}]}}",
         Map.of("upsert_points_raw", List.of(raw)),
         "{'sync_points_raw': {'from_id': 7, 'to_id': null, 'points': []}}");

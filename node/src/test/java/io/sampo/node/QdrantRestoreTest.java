@@ -146,7 +146,8 @@ class QdrantRestoreTest {
                         'sharding_method': 'custom', 'read_fan_out_factor': 2},
              'hnsw_config': {'m': 5}, 'optimizer_config': {'indexing_threshold': 7},
              'strict_mode_config': {'enabled': true, 'upsert_max_batchsize': 1},
-             'metadata': {'owner': 'me'}, 'rescoring_strategy': 'by_segment'}"""));
+             'metadata': {'owner': 'me'}, 'rescoring_strategy': 'by_segment'}\
+            """));
 
     restore("moved", tar(files, ""));
 

@@ -267,10 +267,9 @@ class RepeatedIdsTest {
   private static void upsert(String collection, String key, int first, int last) throws Exception {
     var points =
         IntStream.rangeClosed(first, last)
-            .mapToObj(
-                id ->
-                    "{'id': %1$d, 'vector': [%2$d, 0], 'payload': {'n': %1$d, 'name': '%3$s%1$d'}}"
-                        .formatted(id, key.equals("b") ? id + 10 : id, key))
+            .mapToObj(id ->
+                "{'id': %1$d, 'vector': [%2$d, 0], 'payload': {'n': %1$d, 'name': '%3$s%1$d'}}"
+                    .formatted(id, key.equals("b") ? id + 10 : id, key))
             .toList();
     ok(
         "PUT /collections/" + collection + "/points?wait=true",

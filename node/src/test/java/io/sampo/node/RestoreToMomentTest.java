@@ -303,10 +303,8 @@ class RestoreToMomentTest {
   private void awaitRange(String collection) throws Exception {
     while (call("GET /archives", "")
         .valueStream()
-        .noneMatch(
-            one ->
-                one.path("collection").asText().equals(collection)
-                    && !one.path("ranges").isEmpty())) {
+        .noneMatch(one ->
+            one.path("collection").asText().equals(collection) && !one.path("ranges").isEmpty())) {
       LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
     }
   }

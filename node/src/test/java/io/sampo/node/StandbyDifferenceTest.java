@@ -216,12 +216,11 @@ class StandbyDifferenceTest {
     loseOnStandby(
         "POST /collections/c/points/payload?wait=true", "{'points': [250], 'payload': {'n': 0}}");
 
-    await(
-        () -> {
-          east.call("POST /collections/c/points/delete", "{'points': [1, 249]}");
-          east.call("PUT /collections/c/points", points(0, 250, ""));
-          return !differences(west).isEmpty();
-        });
+    await(() -> {
+      east.call("POST /collections/c/points/delete", "{'points': [1, 249]}");
+      east.call("PUT /collections/c/points", points(0, 250, ""));
+      return !differences(west).isEmpty();
+    });
 
     assertThat(west.sampo("status").assertExit(7).out()).contains("in point 250");
     assertOverwriteRepairs("in point 250");

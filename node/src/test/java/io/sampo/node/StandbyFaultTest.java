@@ -133,11 +133,10 @@ class StandbyFaultTest {
 
       int follower = west.call("GET /standby", "").path("peer_id").asInt();
       west.stop(2);
-      await(
-          () -> {
-            var status = west.call("GET /standby", "");
-            return !status.has("error") && (follower != 3 || status.path("peer_id").asInt() != 3);
-          });
+      await(() -> {
+        var status = west.call("GET /standby", "");
+        return !status.has("error") && (follower != 3 || status.path("peer_id").asInt() != 3);
+      });
       east.call("POST /collections/c/points/delete?wait=true", "{'points': [1]}");
       west.awaitEqual("c");
       var changes =
@@ -147,13 +146,12 @@ class StandbyFaultTest {
       west.expect(410, "POST /collections/c/changes", changes);
       west.start(2);
 
-      await(
-          () ->
-              west.call("GET /collections/c/cluster", "")
-                      .at("/local_shards/0/state")
-                      .asText()
-                      .equals("Active")
-                  && hasIncarnation(shard));
+      await(() ->
+          west.call("GET /collections/c/cluster", "")
+                  .at("/local_shards/0/state")
+                  .asText()
+                  .equals("Active")
+              && hasIncarnation(shard));
       west.awaitEqual("c");
       assertThat(west.points("c")).isEqualTo(east.points("c")).hasSize(9);
     }

@@ -54,10 +54,8 @@ class StandbyTest {
 
   static String points(int from, int to, String more) {
     return IntStream.range(from, to)
-        .mapToObj(
-            id ->
-                "{'id': %d, 'vector': {'v': [%d, 7]}, 'payload': {'n': %d}}"
-                    .formatted(id, id + 1, id))
+        .mapToObj(id ->
+            "{'id': %d, 'vector': {'v': [%d, 7]}, 'payload': {'n': %d}}".formatted(id, id + 1, id))
         .collect(Collectors.joining(", ", "{'points': [", "]" + more + "}"));
   }
 
@@ -98,7 +96,8 @@ class StandbyTest {
           {'delete_payload': {'points': [8], 'keys': ['n']}},
           {'clear_payload': {'points': [9]}},
           {'update_vectors': {'points': [{'id': 10, 'vector': {'v': [0.1, 0.7]}}]}},
-          {'delete_vectors': {'points': [11], 'vector': ['v']}}]}""");
+          {'delete_vectors': {'points': [11], 'vector': ['v']}}]}\
+        """);
     awaitSame(west, "c");
     assertThat(copied(west)).as("only the first points are copied").isEqualTo(40);
 
@@ -199,11 +198,10 @@ class StandbyTest {
     awaitSame(west, "c");
     awaitSame(west, "later");
     await(() -> west.call("GET /aliases", "").equals(east.call("GET /aliases", "")));
-    await(
-        () ->
-            west.call("GET /collections/a", "")
-                .path("config")
-                .equals(east.call("GET /collections/a", "").path("config")));
+    await(() ->
+        west.call("GET /collections/a", "")
+            .path("config")
+            .equals(east.call("GET /collections/a", "").path("config")));
     assertThat(west.call("GET /collections/c", "").at("/payload_schema/n/points").asInt())
         .isEqualTo(10);
 
@@ -544,12 +542,11 @@ class StandbyTest {
   }
 
   private TestSite awaitOnePrimary() {
-    await(
-        () -> {
-          var states = Stream.of(east, west).map(site -> site.call("GET /standby", "")).toList();
-          return states.stream().noneMatch(state -> state.path("switching").asBoolean())
-              && states.stream().filter(state -> state.has("remote")).count() == 1;
-        });
+    await(() -> {
+      var states = Stream.of(east, west).map(site -> site.call("GET /standby", "")).toList();
+      return states.stream().noneMatch(state -> state.path("switching").asBoolean())
+          && states.stream().filter(state -> state.has("remote")).count() == 1;
+    });
     return east.call("GET /standby", "").has("remote") ? west : east;
   }
 

@@ -38,7 +38,8 @@ final class SyntheticShard {
         at + "segment.json",
         """
         {'version': 0, 'config': {'payload_storage_type': {'type': 'mmap'}, 'vector_data': {'v': {
-          'size': 1, 'distance': 'Dot', 'storage_type': 'Empty', 'index': {'type': 'plain'}}}}}""");
+          'size': 1, 'distance': 'Dot', 'storage_type': 'Empty', 'index': {'type': 'plain'}}}}}\
+        """);
     text(
         at + "payload_storage/config.json",
         "{'page_size_bytes': " + PAGE_BYTES + ", 'block_size_bytes': 4, 'compression': 'None'}");

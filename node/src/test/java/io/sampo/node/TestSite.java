@@ -192,12 +192,10 @@ final class TestSite implements AutoCloseable {
   /** Waits until a followed collection has the content of its source. */
   void awaitEqual(String collection) {
     awaitState(collection, "following");
-    await(
-        () ->
-            new String(
-                    send("GET /collections/" + collection + "/standby/digests", "", KEY).body(),
-                    UTF_8)
-                .contains("\"equal\":true"));
+    await(() ->
+        new String(
+                send("GET /collections/" + collection + "/standby/digests", "", KEY).body(), UTF_8)
+            .contains("\"equal\":true"));
   }
 
   /** Returns all points with their vectors, as clients see them. */

@@ -74,10 +74,9 @@ class WarmupTest {
         """);
     var points =
         IntStream.range(0, 2_000)
-            .mapToObj(
-                id ->
-                    "{\"id\": %d, \"vector\": {\"text\": [1, %d, %d, %d]}}"
-                        .formatted(id, id % 11, id % 13, id % 17))
+            .mapToObj(id ->
+                "{\"id\": %d, \"vector\": {\"text\": [1, %d, %d, %d]}}"
+                    .formatted(id, id % 11, id % 13, id % 17))
             .collect(Collectors.joining(",", "{\"points\": [", "]}"));
     send(server, "PUT", COLLECTION + "/points?wait=true", points);
   }

@@ -54,13 +54,11 @@ class ChainedExecutorTest {
   @Test
   void aBlockedFollowUpTakesNothingFromTheExecutorWhoseThreadItHas() {
     var blocked = new CompletableFuture<Thread>();
-    first.execute(
-        () ->
-            second.execute(
-                () -> {
-                  blocked.complete(Thread.currentThread());
-                  gate.join();
-                }));
+    first.execute(() ->
+        second.execute(() -> {
+          blocked.complete(Thread.currentThread());
+          gate.join();
+        }));
 
     assertThat(blocked.join().getName()).startsWith("first-");
     assertThat(threadOf(first).join()).isNotSameAs(blocked.join());
@@ -69,11 +67,10 @@ class ChainedExecutorTest {
   @Test
   void aWaitingTaskDoesNotWaitForTheFollowUpOfItsPredecessor() {
     var queued = new CompletableFuture<Void>();
-    first.execute(
-        () -> {
-          queued.join();
-          second.execute(gate::join);
-        });
+    first.execute(() -> {
+      queued.join();
+      second.execute(gate::join);
+    });
     var waiting = threadOf(first);
     queued.complete(null);
 
@@ -129,12 +126,11 @@ class ChainedExecutorTest {
   void aFailedTaskIsReportedAndItsFollowUpStillRuns() {
     var bug = new IllegalStateException("a bug");
     var interrupted = new CompletableFuture<Boolean>();
-    second.execute(
-        () -> {
-          first.execute(() -> interrupted.complete(Thread.currentThread().isInterrupted()));
-          Thread.currentThread().interrupt();
-          throw bug;
-        });
+    second.execute(() -> {
+      first.execute(() -> interrupted.complete(Thread.currentThread().isInterrupted()));
+      Thread.currentThread().interrupt();
+      throw bug;
+    });
 
     assertThat(failure.join()).isSameAs(bug);
     assertThat(interrupted.join()).isFalse();

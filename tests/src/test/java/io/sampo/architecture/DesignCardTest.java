@@ -32,11 +32,10 @@ class DesignCardTest {
         .skip(2)
         .takeWhile(line -> line.startsWith("|"))
         .map(line -> line.split("\\|"))
-        .forEach(
-            cells ->
-                rows.put(
-                    cells[1].strip(),
-                    CLASS_NAME.matcher(cells[2]).results().map(it -> find(it.group(1))).toList()));
+        .forEach(cells ->
+            rows.put(
+                cells[1].strip(),
+                CLASS_NAME.matcher(cells[2]).results().map(it -> find(it.group(1))).toList()));
     return rows;
   }
 

@@ -48,12 +48,8 @@ class LibraryTelemetryTest {
         .contains("HAYSTACK_TELEMETRY_ENABLED=\"false\"");
     assertThat(Sources.files(CLIENTS))
         .filteredOn(file -> file.toString().endsWith(".py"))
-        .map(
-            file ->
-                Sources.read(file)
-                    .lines()
-                    .filter(line -> line.matches("(import|from) .*"))
-                    .toList())
+        .map(file ->
+            Sources.read(file).lines().filter(line -> line.matches("(import|from) .*")).toList())
         .filteredOn(imports -> imports.toString().contains("qdrant"))
         .isNotEmpty()
         .allSatisfy(imports -> assertThat(imports.getFirst()).startsWith("import no_telemetry"));

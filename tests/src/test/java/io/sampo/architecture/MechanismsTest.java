@@ -85,10 +85,9 @@ class MechanismsTest {
   void theBalancerIsTheOnlyActorOfAFeature() {
     assertThat(ProductClasses.ALL)
         .filteredOn(type -> FEATURES.contains(partOf(type)))
-        .filteredOn(
-            type ->
-                type.getDirectDependenciesFromSelf().stream()
-                    .anyMatch(it -> it.getTargetClass().getSimpleName().matches(".*Behaviors?")))
+        .filteredOn(type ->
+            type.getDirectDependenciesFromSelf().stream()
+                .anyMatch(it -> it.getTargetClass().getSimpleName().matches(".*Behaviors?")))
         .extracting(JavaClass::getSimpleName)
         .containsExactly("BalancerActor");
   }
@@ -116,17 +115,14 @@ class MechanismsTest {
         .filteredOn(access -> access.getAccessType() == AccessType.SET)
         .filteredOn(access -> access.getOrigin() instanceof JavaMethod)
         .filteredOn(access -> access.getOrigin().getModifiers().contains(PUBLIC))
-        .filteredOn(
-            access ->
-                access.getOrigin().getRawParameterTypes().stream()
-                    .anyMatch(MechanismsTest::isFunction))
+        .filteredOn(access ->
+            access.getOrigin().getRawParameterTypes().stream().anyMatch(MechanismsTest::isFunction))
         .isEmpty();
     assertThat(fields)
         .filteredOn(field -> field.getRawType().isEquivalentTo(AtomicReference.class))
-        .noneMatch(
-            field ->
-                field.getType() instanceof JavaParameterizedType holder
-                    && isFunction(holder.getActualTypeArguments().getFirst().toErasure()));
+        .noneMatch(field ->
+            field.getType() instanceof JavaParameterizedType holder
+                && isFunction(holder.getActualTypeArguments().getFirst().toErasure()));
   }
 
   @Test
@@ -135,13 +131,12 @@ class MechanismsTest {
         .filteredOn(type -> type.getPackageName().equals("io.sampo.shard.handle"))
         .filteredOn(JavaClass::isInterface)
         .isNotEmpty()
-        .allSatisfy(
-            type ->
-                assertThat(type.getAllMethods())
-                    .as(type.getName())
-                    .filteredOn(method -> method.getOwner().isInterface())
-                    .filteredOn(method -> !method.getModifiers().contains(STATIC))
-                    .hasSizeLessThanOrEqualTo(MAX_REPLICA_METHODS));
+        .allSatisfy(type ->
+            assertThat(type.getAllMethods())
+                .as(type.getName())
+                .filteredOn(method -> method.getOwner().isInterface())
+                .filteredOn(method -> !method.getModifiers().contains(STATIC))
+                .hasSizeLessThanOrEqualTo(MAX_REPLICA_METHODS));
   }
 
   private static boolean isFunction(JavaClass type) {

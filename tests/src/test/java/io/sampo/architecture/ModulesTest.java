@@ -129,10 +129,9 @@ class ModulesTest {
   })
   void aConfinedLibraryHasOneUser(String library, Part user) {
     assertThat(ProductClasses.ALL)
-        .filteredOn(
-            type ->
-                type.getDirectDependenciesFromSelf().stream()
-                    .anyMatch(dependency -> target(dependency).getName().startsWith(library)))
+        .filteredOn(type ->
+            type.getDirectDependenciesFromSelf().stream()
+                .anyMatch(dependency -> target(dependency).getName().startsWith(library)))
         .extracting(ModulesTest::partOf)
         .containsOnly(user);
   }

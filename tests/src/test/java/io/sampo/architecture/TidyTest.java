@@ -45,12 +45,10 @@ class TidyTest {
   void whatIsLeftToDoNamesItsIssue() {
     assertThat(Sources.all())
         .filteredOn(file -> !file.endsWith("TidyTest.java"))
-        .allSatisfy(
-            file ->
-                assertThat(Sources.read(file).lines())
-                    .as("%s", file)
-                    .noneMatch(
-                        line -> LEFT_TO_DO.matcher(line).find() && !ISSUE.matcher(line).find()));
+        .allSatisfy(file ->
+            assertThat(Sources.read(file).lines())
+                .as("%s", file)
+                .noneMatch(line -> LEFT_TO_DO.matcher(line).find() && !ISSUE.matcher(line).find()));
   }
 
   /** Comments must not cite sections of documents that the reader does not have. */
@@ -58,11 +56,10 @@ class TidyTest {
   void commentsSayFactsInsteadOfCitingSections() {
     assertThat(Sources.all())
         .filteredOn(file -> !file.endsWith("TidyTest.java"))
-        .allSatisfy(
-            file ->
-                assertThat(Sources.read(file).replaceAll("\\s+[*]?\\s*", " "))
-                    .as("%s", file)
-                    .doesNotContainPattern(SECTION));
+        .allSatisfy(file ->
+            assertThat(Sources.read(file).replaceAll("\\s+[*]?\\s*", " "))
+                .as("%s", file)
+                .doesNotContainPattern(SECTION));
   }
 
   /** The reason must be on the same line as the suppression or on the line above. */
@@ -86,12 +83,11 @@ class TidyTest {
     assertThat(Sources.all())
         .filteredOn(file -> !file.endsWith("TidyTest.java"))
         .filteredOn(file -> Sources.read(file).contains("Assumptions"))
-        .allSatisfy(
-            file ->
-                assertThat(Sources.read(file))
-                    .as("%s", file)
-                    .contains("println(\"SKIPPED: ")
-                    .doesNotContainPattern("assume(True|False|That)"));
+        .allSatisfy(file ->
+            assertThat(Sources.read(file))
+                .as("%s", file)
+                .contains("println(\"SKIPPED: ")
+                .doesNotContainPattern("assume(True|False|That)"));
   }
 
   @Test

@@ -71,11 +71,10 @@ final class BrokenBodies {
     if (node instanceof ObjectNode object) {
       object
           .properties()
-          .forEach(
-              member -> {
-                places.add(() -> object.set(member.getKey(), odd()));
-                collect(member.getValue(), places);
-              });
+          .forEach(member -> {
+            places.add(() -> object.set(member.getKey(), odd()));
+            collect(member.getValue(), places);
+          });
     } else if (node instanceof ArrayNode array) {
       for (int i = 0; i < array.size(); i++) {
         int place = i;

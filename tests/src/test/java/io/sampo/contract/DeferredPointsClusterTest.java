@@ -77,13 +77,12 @@ class DeferredPointsClusterTest {
 
     var waiting = CompletableFuture.supplyAsync(() -> upsert(100, 400, "wait=true"));
     var partly =
-        CompletableFuture.supplyAsync(
-            () ->
-                send(
-                    0,
-                    "PUT",
-                    "/points/vectors?wait=true",
-                    "{'points':[{'id':1,'vector':[7,7,7,7]},{'id':999,'vector':[7,7,7,7]}]}"));
+        CompletableFuture.supplyAsync(() ->
+            send(
+                0,
+                "PUT",
+                "/points/vectors?wait=true",
+                "{'points':[{'id':1,'vector':[7,7,7,7]},{'id':999,'vector':[7,7,7,7]}]}"));
     assertThat(send(0, "POST", "/points/delete?wait=true", "{'points':[0]}")).contains("completed");
     assertThat(upsert(99, 100, "wait=true&timeout=1")).contains("wait_timeout");
     assertThat(waiting).isNotDone();

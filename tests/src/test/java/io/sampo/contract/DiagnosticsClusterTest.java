@@ -81,10 +81,9 @@ class DiagnosticsClusterTest {
   private static String points(int dimension) {
     var random = new Random(1);
     return IntStream.range(0, POINTS)
-        .mapToObj(
-            id ->
-                "{'id':%d,'vector':%s,'payload':{'k':'private'}}"
-                    .formatted(id, random.ints(dimension, 0, 10).boxed().toList()))
+        .mapToObj(id ->
+            "{'id':%d,'vector':%s,'payload':{'k':'private'}}"
+                .formatted(id, random.ints(dimension, 0, 10).boxed().toList()))
         .collect(Collectors.joining(",", "{'points':[", "]}"));
   }
 
@@ -231,12 +230,11 @@ class DiagnosticsClusterTest {
     assertThat(ok("GET", "/profiler/slow_requests?request=query&limit=100", "").path("requests"))
         .filteredOn(entry -> entry.path("request_body").path("limit").asInt() == 7)
         .hasSize(2)
-        .allSatisfy(
-            entry -> {
-              assertThat(entry.path("approx_count").asInt()).isEqualTo(2);
-              assertThat(entry.path("request_body").toString()).contains("<2 numbers>");
-              assertThat(peersOf(entry.path("explain"), "segment")).hasSize(2);
-            });
+        .allSatisfy(entry -> {
+          assertThat(entry.path("approx_count").asInt()).isEqualTo(2);
+          assertThat(entry.path("request_body").toString()).contains("<2 numbers>");
+          assertThat(peersOf(entry.path("explain"), "segment")).hasSize(2);
+        });
     assertThat(ok("GET", "/profiler/slow_requests?request=update", "").toString())
         .contains("<292 more>", "<1 points>")
         .doesNotContain("private");
@@ -301,17 +299,17 @@ class DiagnosticsClusterTest {
       quoteCharacter = '"',
       textBlock =
           """
-      /points/search | {'vector':[1,2],'limit':3} | replica
-      /points/query/batch | {'searches':[{'query':[1,2]},{'query':{'sample':'random'}}]} | segment
-      /points/query/groups | {'query':[1,2],'group_by':'k','limit':1} | segment
-      /points/query | {'query':{'recommend':{'positive':[1],'strategy':'best_score'}}} | segment
-      /points/search/matrix/pairs | {'sample':20} | replica
-      /points/scroll | {'limit':2000,'with_vector':true} | segment
-      /points/count | {} | segment
-      /facet | {'key':'k'} | segment
-      /points | {'ids':[1,2,3,4,5,6,7,8,9]} | replica
-      /points/payload/delete | {'keys':['absent'],'filter':{}} | store
-      """)
+          /points/search | {'vector':[1,2],'limit':3} | replica
+          /points/query/batch | {'searches':[{'query':[1,2]},{'query':{'sample':'random'}}]} | segment
+          /points/query/groups | {'query':[1,2],'group_by':'k','limit':1} | segment
+          /points/query | {'query':{'recommend':{'positive':[1],'strategy':'best_score'}}} | segment
+          /points/search/matrix/pairs | {'sample':20} | replica
+          /points/scroll | {'limit':2000,'with_vector':true} | segment
+          /points/count | {} | segment
+          /facet | {'key':'k'} | segment
+          /points | {'ids':[1,2,3,4,5,6,7,8,9]} | replica
+          /points/payload/delete | {'keys':['absent'],'filter':{}} | store
+          """)
   void explainsEveryKindOfRequestOnBothPeers(String path, String body, String step)
       throws IOException {
     assertThat(peersOf(explain(path, body), step)).hasSize(2);

@@ -35,10 +35,9 @@ class InferenceClusterTest {
       send(receiver, "PUT", "", "{'vectors': {'size': 3, 'distance': 'Dot'}, 'shard_number': 2}");
       var points =
           IntStream.range(0, COUNT)
-              .mapToObj(
-                  id ->
-                      "{'id': %d, 'vector': {'text': '%s', 'model': 'mock/m'}, 'payload': {'a.b c': '%s'}}"
-                          .formatted(id, "a".repeat(id + 1), "!".repeat(COUNT - id)))
+              .mapToObj(id ->
+                  "{'id': %d, 'vector': {'text': '%s', 'model': 'mock/m'}, 'payload': {'a.b c': '%s'}}"
+                      .formatted(id, "a".repeat(id + 1), "!".repeat(COUNT - id)))
               .collect(Collectors.joining(",", "{'points': [", "]}"));
 
       send(receiver, "PUT", "/points?wait=true", points);
@@ -48,8 +47,9 @@ class InferenceClusterTest {
               "POST",
               "/points/query",
               """
-          {'prefetch': {'query': {'text': 'a', 'model': 'mock/m'}, 'limit': 8},
-           'query': {'text': 'q', 'model': 'mock/ranker', 'options': {'field': '\\'a.b c\\''}}}""");
+              {'prefetch': {'query': {'text': 'a', 'model': 'mock/m'}, 'limit': 8},
+               'query': {'text': 'q', 'model': 'mock/ranker', 'options': {'field': '\\'a.b c\\''}}}\
+              """);
 
       assertThat(reranked.findValues("id"))
           .map(JsonNode::asInt)

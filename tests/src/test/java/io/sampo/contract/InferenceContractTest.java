@@ -136,7 +136,8 @@ class InferenceContractTest {
         """
         {'operations': [{'upsert': {'points': [{'id': 2, 'vector': %s}, {'id': 3, 'vector': {}}]}},
           {'set_payload': {'points': [2], 'payload': {'k': 1}}},
-          {'update_vectors': {'points': [{'id': 3, 'vector': %s}]}}]}"""
+          {'update_vectors': {'points': [{'id': 3, 'vector': %s}]}}]}\
+        """
             .formatted(text("c"), text("abc")));
 
     assertThat(IntStream.range(0, 4).mapToObj(InferenceContractTest::vector))
@@ -149,16 +150,16 @@ class InferenceContractTest {
       quoteCharacter = '"',
       textBlock =
           """
-      ""      | {'query': $}
-      ""      | {'query': {'nearest': $, 'mmr': {}}}
-      ""      | {'query': {'recommend': {'positive': [$, 0], 'negative': [[0, 0, 1]]}}}
-      ""      | {'query': {'discover': {'target': $, 'context': {'positive': $, 'negative': 0}}}}
-      ""      | {'query': {'context': {'positive': 0, 'negative': $}}}
-      ""      | {'query': {'relevance_feedback': {'target': $, 'feedback': [{'example': $, 'score': 1}, {'example': 0, 'score': 0}], 'strategy': {'naive': {'a': 1, 'b': 1, 'c': 1}}}}}
-      ""      | {'prefetch': {'prefetch': {'query': $, 'limit': 2}, 'query': $}, 'query': {'fusion': 'rrf'}}
-      /batch  | {'searches': [{'query': [1, 0, 0]}, {'query': $}]}
-      /groups | {'query': $, 'group_by': 'text'}
-      """)
+          ""      | {'query': $}
+          ""      | {'query': {'nearest': $, 'mmr': {}}}
+          ""      | {'query': {'recommend': {'positive': [$, 0], 'negative': [[0, 0, 1]]}}}
+          ""      | {'query': {'discover': {'target': $, 'context': {'positive': $, 'negative': 0}}}}
+          ""      | {'query': {'context': {'positive': 0, 'negative': $}}}
+          ""      | {'query': {'relevance_feedback': {'target': $, 'feedback': [{'example': $, 'score': 1}, {'example': 0, 'score': 0}], 'strategy': {'naive': {'a': 1, 'b': 1, 'c': 1}}}}}
+          ""      | {'prefetch': {'prefetch': {'query': $, 'limit': 2}, 'query': $}, 'query': {'fusion': 'rrf'}}
+          /batch  | {'searches': [{'query': [1, 0, 0]}, {'query': $}]}
+          /groups | {'query': $, 'group_by': 'text'}
+          """)
   void aTextQueriesLikeItsVector(String path, String body) {
     upsert("mock/m", "a", "bb", "abbb", "bbbbc");
 
@@ -201,7 +202,8 @@ class InferenceContractTest {
     var points =
         """
         {'points': [{'id': 0, 'vector': {'': {'image': 'bb', 'model': 'clip', 'options': {'k': 1}}}},
-          {'id': 1, 'vector': {'s': {'object': {'x': 'aa'}, 'model': 'sparse'}}}]}""";
+          {'id': 1, 'vector': {'s': {'object': {'x': 'aa'}, 'model': 'sparse'}}}]}\
+        """;
     var token = JWT.create().withSubject("alice").sign(Algorithm.HMAC256(API_KEY));
 
     var written = ok("PUT", C + "/points?wait=true", points);
@@ -220,13 +222,15 @@ class InferenceContractTest {
         .containsExactly(
             parse(
                 """
-            {'inference': 'update', 'token': 'token-secret', 'inputs': [
-              {'data': 'bb', 'data_type': 'image', 'model': 'clip', 'options': {'k': 1}},
-              {'data': {'x': 'aa'}, 'data_type': 'object', 'model': 'sparse', 'options': null}]}"""),
+                {'inference': 'update', 'token': 'token-secret', 'inputs': [
+                  {'data': 'bb', 'data_type': 'image', 'model': 'clip', 'options': {'k': 1}},
+                  {'data': {'x': 'aa'}, 'data_type': 'object', 'model': 'sparse', 'options': null}]}\
+                """),
             parse(
                 """
-            {'inference': 'search', 'token': 'alice', 'inputs': [
-              {'data': 'a', 'data_type': 'text', 'model': 'sparse', 'options': null}]}"""));
+                {'inference': 'search', 'token': 'alice', 'inputs': [
+                  {'data': 'a', 'data_type': 'text', 'model': 'sparse', 'options': null}]}\
+                """));
   }
 
   @ParameterizedTest
@@ -234,22 +238,22 @@ class InferenceContractTest {
       delimiter = '|',
       textBlock =
           """
-      mock/status-429  | 429 | provider `mock` responded with status 429: no luck with Bearer ***
-      mock/status-400  | 400 | provider `mock` responded with status 400: no luck with Bearer ***
-      mock/status-404  | 400 | and the configured URL
-      mock/status-401  | 500 | provider `mock` rejected the credentials with status 401
-      mock/status-503  | 500 | responded with status 503
-      mock/status-307  | 500 | responded with status 307
-      mock/dropped     | 500 | provider `mock` did not respond
-      mock/html        | 500 | it is not JSON
-      mock/short       | 500 | it has 1 results for 2 inputs
-      mock/misnumbered | 500 | the indexes of its results do not match the inputs
-      mock/narrow      | 400 | model mock/narrow does not fit the vector ``: Vector dimension error: expected dim: 3, got 2
-      status-429       | 429 | the inference service responded with status 429
-      status-422       | 400 | the inference service responded with status 422
-      short            | 500 | it has 1 results for 2 inputs
-      sparse           | 400 | model sparse does not fit
-      """)
+          mock/status-429  | 429 | provider `mock` responded with status 429: no luck with Bearer ***
+          mock/status-400  | 400 | provider `mock` responded with status 400: no luck with Bearer ***
+          mock/status-404  | 400 | and the configured URL
+          mock/status-401  | 500 | provider `mock` rejected the credentials with status 401
+          mock/status-503  | 500 | responded with status 503
+          mock/status-307  | 500 | responded with status 307
+          mock/dropped     | 500 | provider `mock` did not respond
+          mock/html        | 500 | it is not JSON
+          mock/short       | 500 | it has 1 results for 2 inputs
+          mock/misnumbered | 500 | the indexes of its results do not match the inputs
+          mock/narrow      | 400 | model mock/narrow does not fit the vector ``: Vector dimension error: expected dim: 3, got 2
+          status-429       | 429 | the inference service responded with status 429
+          status-422       | 400 | the inference service responded with status 422
+          short            | 500 | it has 1 results for 2 inputs
+          sparse           | 400 | model sparse does not fit
+          """)
   void aFaultyServerFailsTheWholeBatch(String model, int status, String error) {
     var batch =
         "{'operations': [{'upsert': {'points': [{'id': 9, 'vector': [1, 1, 1]}]}}, {'upsert': %s}]}"
@@ -303,20 +307,20 @@ class InferenceContractTest {
         {'points': [{'id': 0, 'vector': {'text': 'a', 'model': 'mock/m'}},
           {'id': 1, 'vector': {'text': 'a', 'model': 'org/small'}},
           {'id': 2, 'vector': {'text': 'b', 'model': 'mock/m', 'options': {'mock-api-key': 'own-secret', 'x-api-key': 'x-secret'}}},
-          {'id': 3, 'vector': {'text': 'a', 'model': 'elsewhere', 'options': {'mock-api-key': 'own-secret'}}}]}""";
+          {'id': 3, 'vector': {'text': 'a', 'model': 'elsewhere', 'options': {'mock-api-key': 'own-secret'}}}]}\
+        """;
 
     assertThat(send("PUT", C + "/points?wait=true", headers, points).status()).isEqualTo(200);
 
     var secret = Pattern.compile("\\w+-secret");
     assertThat(models.drainCalls())
-        .map(
-            call ->
-                call.path()
-                    + secret
-                        .matcher(call.headers().values() + " " + call.body())
-                        .results()
-                        .map(MatchResult::group)
-                        .toList())
+        .map(call ->
+            call.path()
+                + secret
+                    .matcher(call.headers().values() + " " + call.body())
+                    .results()
+                    .map(MatchResult::group)
+                    .toList())
         .containsExactlyInAnyOrder(
             "/v1/embeddings[mock-secret]",
             "/v1/embeddings[own-secret]",
@@ -335,14 +339,14 @@ class InferenceContractTest {
       quoteCharacter = '"',
       textBlock =
           """
-      {'text': 'a', 'model': 'listed/large'}                                  | this server has qdrant/bm25, listed/org/small, mock/*, mock/ranker
-      {'text': 'a', 'model': 'mock/ranker'}                                   | reranks and returns no vector
-      {'image': 'a', 'model': 'mock/m'}                                       | Only text input is supported
-      {'text': 'a', 'model': 'org/small', 'options': {'Model': 'large'}}      | is reserved
-      {'text': 'a', 'model': 'mock/m', 'options': {'mrl': 0}}                 | must be a positive integer
-      {'text': 'a', 'model': 'mock/m', 'options': {'mock-api-key': 'a secret'}} | mock-api-key must be a string of visible ASCII
-      {'missing': {'text': 'a', 'model': 'mock/m'}}                           | Not existing vector name
-      """)
+          {'text': 'a', 'model': 'listed/large'}                                  | this server has qdrant/bm25, listed/org/small, mock/*, mock/ranker
+          {'text': 'a', 'model': 'mock/ranker'}                                   | reranks and returns no vector
+          {'image': 'a', 'model': 'mock/m'}                                       | Only text input is supported
+          {'text': 'a', 'model': 'org/small', 'options': {'Model': 'large'}}      | is reserved
+          {'text': 'a', 'model': 'mock/m', 'options': {'mrl': 0}}                 | must be a positive integer
+          {'text': 'a', 'model': 'mock/m', 'options': {'mock-api-key': 'a secret'}} | mock-api-key must be a string of visible ASCII
+          {'missing': {'text': 'a', 'model': 'mock/m'}}                           | Not existing vector name
+          """)
   void anInvalidInputCallsNoServer(String vector, String error) {
     var response =
         send(
@@ -426,11 +430,10 @@ class InferenceContractTest {
     assertThat(all.tokens("mock/ranker")).isEqualTo(4);
     assertThat(models.drainCalls())
         .singleElement()
-        .matches(
-            call ->
-                call.path().equals("/v1/rerank")
-                    && call.body().path("query").asText().equals("q")
-                    && !call.body().has("field"));
+        .matches(call ->
+            call.path().equals("/v1/rerank")
+                && call.body().path("query").asText().equals("q")
+                && !call.body().has("field"));
     assertThat(ok("POST", QUERY, "{%s, 'offset': 2, 'limit': 1}".formatted(prefetch)).ids())
         .containsExactly(3);
     assertThat(
@@ -467,7 +470,8 @@ class InferenceContractTest {
         C + "/points?wait=true",
         """
         {'points': [{'id': 0, 'vector': {}, 'payload': {'a': [{'b': ['!', 4, '!']}, {'b': '!'}]}},
-          {'id': 1, 'vector': {}, 'payload': {'a': [{'b': '!!'}]}}]}""");
+          {'id': 1, 'vector': {}, 'payload': {'a': [{'b': '!!'}]}}]}\
+        """);
     var query = "{'prefetch': {}, %s}".formatted(rerank("a[].b"));
 
     var batch =
@@ -478,9 +482,8 @@ class InferenceContractTest {
 
     assertThat(batch.json().path("result"))
         .hasSize(140)
-        .allSatisfy(
-            result ->
-                assertThat(result.findValues("score")).map(JsonNode::asInt).containsExactly(3, 2));
+        .allSatisfy(result ->
+            assertThat(result.findValues("score")).map(JsonNode::asInt).containsExactly(3, 2));
   }
 
   @ParameterizedTest
@@ -489,13 +492,13 @@ class InferenceContractTest {
       quoteCharacter = '"',
       textBlock =
           """
-      []              | ranker       | {'field': 'text'} | cannot rerank without prefetches
-      {'limit': 1001} | ranker       | {'field': 'text'} | at most 1000 candidates
-      {}              | ranker       | {}                | needs the option `field`
-      {}              | ranker       | {'field': 'a['}   | needs the option `field`
-      {}              | ranker       | {'field': 'txet'} | no candidate has text in the field `txet`
-      {}              | ranker-short | {'field': 'text'} | it has 1 results for 2 inputs
-      """)
+          []              | ranker       | {'field': 'text'} | cannot rerank without prefetches
+          {'limit': 1001} | ranker       | {'field': 'text'} | at most 1000 candidates
+          {}              | ranker       | {}                | needs the option `field`
+          {}              | ranker       | {'field': 'a['}   | needs the option `field`
+          {}              | ranker       | {'field': 'txet'} | no candidate has text in the field `txet`
+          {}              | ranker-short | {'field': 'text'} | it has 1 results for 2 inputs
+          """)
   void explainsWhyItCannotRerank(String prefetch, String model, String options, String error) {
     upsert("mock/m", "a", "b");
 
@@ -631,10 +634,9 @@ class InferenceContractTest {
 
   private static String points(String model, String... texts) {
     return IntStream.range(0, texts.length)
-        .mapToObj(
-            id ->
-                "{'id': %d, 'vector': {'text': '%s', 'model': '%s'}, 'payload': {'text': '%2$s'}}"
-                    .formatted(id, texts[id], model))
+        .mapToObj(id ->
+            "{'id': %d, 'vector': {'text': '%s', 'model': '%s'}, 'payload': {'text': '%2$s'}}"
+                .formatted(id, texts[id], model))
         .collect(Collectors.joining(",", "{'points': [", "]}"));
   }
 

@@ -51,7 +51,8 @@ class MeasuredRecallTest {
         """
         {'vectors':{'size':16,'distance':'Euclid'},'shard_number':2,
          'hnsw_config':{'m':4,'ef_construct':10,'full_scan_threshold':10},
-         'optimizers_config':{'indexing_threshold':10}}""");
+         'optimizers_config':{'indexing_threshold':10}}\
+        """);
     ok(
         "PUT",
         COLLECTION + "/points?wait=true",

@@ -69,12 +69,11 @@ final class OpenApiValidator {
     description
         .path("paths")
         .fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (matches(segments(name), segments)) {
-                matching.add(name);
-              }
-            });
+        .forEachRemaining(name -> {
+          if (matches(segments(name), segments)) {
+            matching.add(name);
+          }
+        });
     return matching.stream()
         .min(
             Comparator.comparingLong(

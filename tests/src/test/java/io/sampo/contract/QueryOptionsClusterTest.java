@@ -49,11 +49,13 @@ class QueryOptionsClusterTest {
         COLLECTION,
         """
         {'vectors':{'size':1,'distance':'Euclid'},'sparse_vectors':{'s':{'modifier':'idf'},'t':{}},
-         'shard_number':3}""");
+         'shard_number':3}\
+        """);
     var point =
         """
         {'id':#,'payload':{'user':'u#'},'vector':{'':[#],
-         's':{'indices':[0,#],'values':[1,1]},'t':{'indices':[0,#],'values':[1,1]}}}""";
+         's':{'indices':[0,#],'values':[1,1]},'t':{'indices':[0,#],'values':[1,1]}}}\
+        """;
     ok(
         "PUT",
         COLLECTION + "/points?wait=true",
@@ -75,7 +77,8 @@ class QueryOptionsClusterTest {
     var request =
         """
         {'prefetch':[{'prefetch':{'limit':2},'query':[0],'limit':1},{'query':[12],'limit':1}],
-         'query':{'dbsf':{'weights':%s}},'with_prefetch_scores':true,'with_payload':true}""";
+         'query':{'dbsf':{'weights':%s}},'with_prefetch_scores':true,'with_payload':true}\
+        """;
     for (int peer = 0; peer < 2; peer++) {
       var hits =
           json(send(peer, "POST", QUERY, request.formatted("[1,4]")).text()).at("/result/points");
@@ -94,8 +97,9 @@ class QueryOptionsClusterTest {
                 "Points",
                 "Query",
                 """
-            'prefetch':[{'limit':1},{'limit':2}],'query':{'dbsf':{'weights':[1,4]}},
-            'with_prefetch_scores':{'enable':true}""")
+                'prefetch':[{'limit':1},{'limit':2}],'query':{'dbsf':{'weights':[1,4]}},
+                'with_prefetch_scores':{'enable':true}\
+                """)
             .at("/result/1");
     assertThat(hit.path("score").asDouble()).isEqualTo(2);
     assertThat(hit.path("prefetch")).isEqualTo(quoted("[{},{'unscored':{}}]"));
@@ -106,7 +110,8 @@ class QueryOptionsClusterTest {
         """
         {'on_error':'%s','searches':[{'query':77},{'query':[1,2]},{'limit':2,'with_payload':true},
          {'query':1,'lookup_from':{'collection':'none'}},
-         {'prefetch':{},'query':{'formula':'user'}}]}""";
+         {'prefetch':{},'query':{'formula':'user'}}]}\
+        """;
     var results = ok("POST", QUERY + "/batch", batch.formatted("fail_query"));
 
     assertThat(results)
@@ -152,7 +157,8 @@ class QueryOptionsClusterTest {
         "Update",
         """
         'rescoring_strategy':'RescoringByShard','hnsw_config':
-        {'indexing_effort':'IndexingEffortHigh','indexing_algorithm':'IndexingAlgorithmHnsw'}""");
+        {'indexing_effort':'IndexingEffortHigh','indexing_algorithm':'IndexingAlgorithmHnsw'}\
+        """);
     var info = ok("GET", COLLECTION, "");
     assertThat(info.at("/config/hnsw_config/ef_construct").asInt()).isEqualTo(200);
     assertThat(info.at("/config/hnsw_config/indexing_algorithm").asText()).isEqualTo("hnsw");

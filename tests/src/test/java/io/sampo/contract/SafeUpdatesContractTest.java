@@ -322,9 +322,8 @@ class SafeUpdatesContractTest {
     long insertOverGrpc(int id, String... headers) {
       var metadata = new Metadata();
       toMap(headers)
-          .forEach(
-              (key, text) ->
-                  metadata.put(Metadata.Key.of(key, Metadata.ASCII_STRING_MARSHALLER), text));
+          .forEach((key, text) ->
+              metadata.put(Metadata.Key.of(key, Metadata.ASCII_STRING_MARSHALLER), text));
       var request =
           UpsertPoints.newBuilder()
               .setCollectionName(name)

@@ -349,12 +349,8 @@ class ShardKeyClusterTest {
   private static void upsert(QdrantClient client, long from, int count, ShardKeySelector selector) {
     var points =
         LongStream.range(from, from + count)
-            .mapToObj(
-                id ->
-                    PointStruct.newBuilder()
-                        .setId(id(id))
-                        .setVectors(vectors(1f, (float) id))
-                        .build())
+            .mapToObj(id ->
+                PointStruct.newBuilder().setId(id(id)).setVectors(vectors(1f, (float) id)).build())
             .toList();
     var written =
         done(

@@ -61,12 +61,11 @@ class StandbyContractTest {
       var before = client.retrieveAsync("c", List.of(id(1)), true, true, null).get();
 
       changes(client)
-          .forEach(
-              (name, change) -> {
-                var status = Status.fromThrowable(catchThrowable(() -> change.get().get()));
-                assertThat(status.getCode()).as(name).isEqualTo(Status.Code.FAILED_PRECONDITION);
-                assertThat(status.getDescription()).as(name).contains("is a standby of `east`");
-              });
+          .forEach((name, change) -> {
+            var status = Status.fromThrowable(catchThrowable(() -> change.get().get()));
+            assertThat(status.getCode()).as(name).isEqualTo(Status.Code.FAILED_PRECONDITION);
+            assertThat(status.getDescription()).as(name).contains("is a standby of `east`");
+          });
 
       assertThat(client.retrieveAsync("c", List.of(id(1)), true, true, null).get())
           .isEqualTo(before)

@@ -268,12 +268,11 @@ class TokenContractTest {
     } while (entries.size() < count && !Thread.currentThread().isInterrupted());
     return entries
         .valueStream()
-        .map(
-            entry ->
-                Stream.of("method", "api", "auth_type", "subject", "result", "error", "status")
-                    .filter(entry::has)
-                    .map(field -> entry.path(field).asText())
-                    .collect(Collectors.joining(" ")))
+        .map(entry ->
+            Stream.of("method", "api", "auth_type", "subject", "result", "error", "status")
+                .filter(entry::has)
+                .map(field -> entry.path(field).asText())
+                .collect(Collectors.joining(" ")))
         .toList()
         .reversed();
   }

@@ -60,10 +60,10 @@ class TracingClusterTest {
         Files.writeString(
             folder.resolve("collector.yaml"),
             """
-      receivers: {otlp: {protocols: {http: {endpoint: "127.0.0.1:%d"}}}}
-      exporters: {file: {path: "%s", flush_interval: 100ms}}
-      service: {pipelines: {traces: {receivers: [otlp], exporters: [file]}}}
-      """
+            receivers: {otlp: {protocols: {http: {endpoint: "127.0.0.1:%d"}}}}
+            exporters: {file: {path: "%s", flush_interval: 100ms}}
+            service: {pipelines: {traces: {receivers: [otlp], exporters: [file]}}}
+            """
                 .formatted(port, folder.resolve("spans.json")));
     collector =
         new ProcessBuilder("sampo-otelcol", "--config", config.toString())
@@ -158,9 +158,8 @@ class TracingClusterTest {
     var read = "2".repeat(32);
     var points =
         IntStream.range(0, 20)
-            .mapToObj(
-                id ->
-                    "{'id':%d,'vector':[1,%d],'payload':{'%3$s':'%3$s'}}".formatted(id, id, SECRET))
+            .mapToObj(id ->
+                "{'id':%d,'vector':[1,%d],'payload':{'%3$s':'%3$s'}}".formatted(id, id, SECRET))
             .collect(Collectors.joining(",", "{'points':[", "]}"));
     var query =
         "{'query':[1,1],'with_payload':true,'filter':{'must':{'key':'%1$s','match':{'value':'%1$s'}}}}"
@@ -177,12 +176,11 @@ class TracingClusterTest {
     assertThat(spans)
         .filteredOn(span -> span.get("parentSpanId").equals(CLIENT_SPAN))
         .singleElement()
-        .satisfies(
-            root -> {
-              assertThat(root.get("name"))
-                  .isEqualTo("POST /collections/{collection_name}/points/query");
-              assertThat(attribute(root.json(), "db.collection.name")).isEqualTo("c");
-            });
+        .satisfies(root -> {
+          assertThat(root.get("name"))
+              .isEqualTo("POST /collections/{collection_name}/points/query");
+          assertThat(attribute(root.json(), "db.collection.name")).isEqualTo("c");
+        });
   }
 
   @Test
@@ -220,11 +218,10 @@ class TracingClusterTest {
 
     assertThat(await(failed))
         .singleElement()
-        .satisfies(
-            span -> {
-              assertThat(span.json().at("/status/code").asInt()).as("unset for a 4xx").isZero();
-              assertThat(attribute(span.json(), "error.type")).isNotEmpty();
-            });
+        .satisfies(span -> {
+          assertThat(span.json().at("/status/code").asInt()).as("unset for a 4xx").isZero();
+          assertThat(attribute(span.json(), "error.type")).isNotEmpty();
+        });
     assertThat(exported()).doesNotContain(unsampled);
   }
 }

@@ -79,16 +79,14 @@ final class Browser implements AutoCloseable {
   /** Confirms the open dialog, and waits until its action has succeeded. */
   void confirm(String verb) {
     dialog().click(verb);
-    await(
-        () -> {
-          // A starved cluster may be holding an election. This error means that nothing has
-          // changed.
-          var retry =
-              "//dialog[contains(., 'leader is not established')]//button[.=\"%s\"]"
-                  .formatted(verb);
-          driver.findElements(By.xpath(retry)).forEach(WebElement::click);
-          assertThat(driver.findElements(By.tagName("dialog"))).isEmpty();
-        });
+    await(() -> {
+      // A starved cluster may be holding an election. This error means that nothing has
+      // changed.
+      var retry =
+          "//dialog[contains(., 'leader is not established')]//button[.=\"%s\"]".formatted(verb);
+      driver.findElements(By.xpath(retry)).forEach(WebElement::click);
+      assertThat(driver.findElements(By.tagName("dialog"))).isEmpty();
+    });
   }
 
   private void clickOn(WebElement element) {

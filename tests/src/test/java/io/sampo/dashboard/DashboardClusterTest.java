@@ -178,21 +178,22 @@ class DashboardClusterTest {
     open("backups").shows("Snapshots").lacks("Restores and forks");
     browser.evaluate(
         """
-      (() => {
-        const real = window.fetch;
-        let running = [{collection: "big", source: "backup", name: "monday", stage: "copying",
-                        shards_done: 3, shards_total: 8, creates_collection: true}];
-        window.fetch = async (target, options) => {
-          if (String(target).endsWith("/collections/big/restore") && options.method === "DELETE") {
-            running = [];
-            window.fetch = real;
-          } else if (!String(target).endsWith("/restores")) {
-            return real(target, options);
-          }
-          return Response.json({result: running});
-        };
-          return true;
-      })()""");
+        (() => {
+          const real = window.fetch;
+          let running = [{collection: "big", source: "backup", name: "monday", stage: "copying",
+                          shards_done: 3, shards_total: 8, creates_collection: true}];
+          window.fetch = async (target, options) => {
+            if (String(target).endsWith("/collections/big/restore") && options.method === "DELETE") {
+              running = [];
+              window.fetch = real;
+            } else if (!String(target).endsWith("/restores")) {
+              return real(target, options);
+            }
+            return Response.json({result: running});
+          };
+            return true;
+        })()\
+        """);
 
     browser.region("Restores and forks").shows("backup monday", "copying", "3 / 8").click("Abort");
     browser.dialog().shows("deletes “big”");

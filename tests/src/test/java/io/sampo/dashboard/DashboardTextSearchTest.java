@@ -107,17 +107,18 @@ class DashboardTextSearchTest {
         collection,
         """
         {'vectors': {'dense': {'size': 3, 'distance': 'Dot'}}, 'sparse_vectors': {'bm25': {'modifier': 'idf'}},
-         'metadata': {'text_search': {'field': 'the text', 'vectors': %s}}}"""
+         'metadata': {'text_search': {'field': 'the text', 'vectors': %s}}}\
+        """
             .formatted(vectors));
     put(
         collection + "/points?wait=true",
         IntStream.range(0, TEXTS.size())
-            .mapToObj(
-                id ->
-                    """
-        {'id': %1$d, 'payload': {'id': %1$d, 'the text': '%2$s'}, 'vector': {
-          'bm25': {'text': '%2$s', 'model': 'qdrant/bm25'}, 'dense': {'text': '%2$s', 'model': 'mock/m'}}}"""
-                        .formatted(id, TEXTS.get(id)))
+            .mapToObj(id ->
+                """
+                {'id': %1$d, 'payload': {'id': %1$d, 'the text': '%2$s'}, 'vector': {
+                  'bm25': {'text': '%2$s', 'model': 'qdrant/bm25'}, 'dense': {'text': '%2$s', 'model': 'mock/m'}}}\
+                """
+                    .formatted(id, TEXTS.get(id)))
             .collect(Collectors.joining(",", "{'points': [", "]}")));
     browser.open(server.url(), "points?collection=" + collection);
     return browser.page().shows("4 points in " + collection, "Point 3");

@@ -92,12 +92,11 @@ final class Fixtures {
     for (var target : all) {
       createWithOddSettings(client, schemas, target);
       Map.of("n", "integer", "word", "keyword", "text", TEXT_INDEX)
-          .forEach(
-              (field, type) ->
-                  client.require(
-                      "PUT",
-                      target.path() + "/index",
-                      Map.of("field_name", field, "field_schema", type)));
+          .forEach((field, type) ->
+              client.require(
+                  "PUT",
+                  target.path() + "/index",
+                  Map.of("field_name", field, "field_schema", type)));
       fill(client, schemas, target);
     }
   }

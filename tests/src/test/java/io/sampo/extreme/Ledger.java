@@ -41,11 +41,10 @@ final class Ledger {
     boolean waits = draw.oneIn(4);
     var values = new Values(draw, TARGET, Endpoint.Effect.UPSERT_POINTS);
     var entries =
-        draw.list(
-            () -> {
-              draw.spend(POINT_BYTES);
-              return new Entry(lastId.decrementAndGet(), values.text());
-            });
+        draw.list(() -> {
+          draw.spend(POINT_BYTES);
+          return new Entry(lastId.decrementAndGet(), values.text());
+        });
     if (sender.send(draw.oneIn(2) ? rest(entries, waits) : grpc(entries, waits)).succeeded()) {
       entries.forEach(entry -> acknowledged.put(entry.id(), entry.text().hashCode()));
     }

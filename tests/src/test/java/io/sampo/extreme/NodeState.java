@@ -27,10 +27,9 @@ final class NodeState {
 
   /** Waits until all acknowledged writes are applied; false if that times out. */
   boolean awaitWritesApplied() {
-    return await(
-        () ->
-            collections().stream()
-                .allMatch(name -> info(name).at("/update_queue/length").asLong() == 0));
+    return await(() ->
+        collections().stream()
+            .allMatch(name -> info(name).at("/update_queue/length").asLong() == 0));
   }
 
   /** Waits until no request holds a part of the memory budget; false if that times out. */

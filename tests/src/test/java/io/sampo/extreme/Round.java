@@ -138,14 +138,13 @@ final class Round {
     try (var client = new Client(server)) {
       var state = new NodeState(client);
       var after = settledContents(state);
-      before.forEach(
-          (what, expected) -> {
-            if (!expected.equals(after.get(what))) {
-              report.fault(
-                  "The restart changed the %s from %.2000s to %.2000s"
-                      .formatted(what, expected, after.get(what)));
-            }
-          });
+      before.forEach((what, expected) -> {
+        if (!expected.equals(after.get(what))) {
+          report.fault(
+              "The restart changed the %s from %.2000s to %.2000s"
+                  .formatted(what, expected, after.get(what)));
+        }
+      });
       var lost = ledger.lostPoints(client);
       if (!lost.isEmpty()) {
         report.fault(

@@ -213,9 +213,8 @@ class AcknowledgedWriteClusterTest {
           new PointWrite(Kind.UPSERT, POINTS, 1, 0).request(collection.name(), "wait=true");
 
       // The leader runs the write, but its response is so late that the entry peer tries the other.
-      holders.forEach(
-          holder ->
-              cluster.network().delay(holder.number(), entry.number(), Duration.ofSeconds(3)));
+      holders.forEach(holder ->
+          cluster.network().delay(holder.number(), entry.number(), Duration.ofSeconds(3)));
       var pending = inBackground(() -> upsert.send(entry.process().url(), LIMIT));
       cluster.awaitTrue(
           "upserted points",

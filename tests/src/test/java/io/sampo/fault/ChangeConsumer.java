@@ -140,9 +140,8 @@ final class ChangeConsumer implements AutoCloseable {
         .dropWhile(state -> state.found().isPresent())
         .filter(state -> state.found().isPresent())
         .findFirst()
-        .map(
-            state ->
-                ConsistencyViolation.of(Kind.REGRESSED, "an expired point returned: " + state));
+        .map(state ->
+            ConsistencyViolation.of(Kind.REGRESSED, "an expired point returned: " + state));
   }
 
   private boolean isEqual() {
@@ -171,9 +170,8 @@ final class ChangeConsumer implements AutoCloseable {
     return (int)
         sequences()
             .filter(states -> states.getFirst().point() >= firstId)
-            .filter(
-                states ->
-                    states.getFirst().found().isPresent() && states.getLast().found().isEmpty())
+            .filter(states ->
+                states.getFirst().found().isPresent() && states.getLast().found().isEmpty())
             .count();
   }
 

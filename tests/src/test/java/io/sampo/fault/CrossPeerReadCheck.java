@@ -82,14 +82,13 @@ final class CrossPeerReadCheck {
 
   /** Sends every read to every peer, and fails if their responses differ. */
   void check() {
-    READS.forEach(
-        (path, body) -> {
-          var said = new TreeMap<String, JsonNode>();
-          cluster.running().forEach(peer -> said.put(peer.toString(), ask(peer, path, body)));
-          if (said.values().stream().distinct().count() != 1) {
-            throw new AssertionError(path + " " + body + " is answered differently: " + said);
-          }
-        });
+    READS.forEach((path, body) -> {
+      var said = new TreeMap<String, JsonNode>();
+      cluster.running().forEach(peer -> said.put(peer.toString(), ask(peer, path, body)));
+      if (said.values().stream().distinct().count() != 1) {
+        throw new AssertionError(path + " " + body + " is answered differently: " + said);
+      }
+    });
   }
 
   private JsonNode ask(Peer peer, String path, String body) {

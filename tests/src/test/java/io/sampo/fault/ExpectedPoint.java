@@ -31,12 +31,11 @@ record ExpectedPoint(long vector, Map<String, Long> payload) {
 
   static Change setPayload(String key, long number) {
     return before ->
-        before.map(
-            point -> {
-              var payload = new TreeMap<>(point.payload());
-              payload.put(key, number);
-              return new ExpectedPoint(point.vector(), payload);
-            });
+        before.map(point -> {
+          var payload = new TreeMap<>(point.payload());
+          payload.put(key, number);
+          return new ExpectedPoint(point.vector(), payload);
+        });
   }
 
   static Change overwritePayload(long number) {

@@ -67,23 +67,21 @@ final class History {
     var changes = byPoint();
     var seen = reads.stream().collect(groupingBy(RecordedRead::point));
     List<ConsistencyViolation> all = new ArrayList<>();
-    seen.forEach(
-        (point, ofPoint) -> {
-          var written = changes.getOrDefault(point, List.of());
-          var firstSeen = firstSeen(ofPoint);
-          var withoutVector =
-              written.stream()
-                  .filter(write -> !write.kind().touches(PointField.VECTOR))
-                  .map(RecordedWrite::value)
-                  .collect(Collectors.toSet());
-          var cells = new EnumMap<PointField, PointFieldHistory>(PointField.class);
-          for (var cell : PointField.values()) {
-            cells.put(
-                cell,
-                new PointFieldHistory(cell, written, write -> placedBefore(write, firstSeen)));
-          }
-          ofPoint.forEach(read -> judge(read, cells, withoutVector).ifPresent(all::add));
-        });
+    seen.forEach((point, ofPoint) -> {
+      var written = changes.getOrDefault(point, List.of());
+      var firstSeen = firstSeen(ofPoint);
+      var withoutVector =
+          written.stream()
+              .filter(write -> !write.kind().touches(PointField.VECTOR))
+              .map(RecordedWrite::value)
+              .collect(Collectors.toSet());
+      var cells = new EnumMap<PointField, PointFieldHistory>(PointField.class);
+      for (var cell : PointField.values()) {
+        cells.put(
+            cell, new PointFieldHistory(cell, written, write -> placedBefore(write, firstSeen)));
+      }
+      ofPoint.forEach(read -> judge(read, cells, withoutVector).ifPresent(all::add));
+    });
     all.sort(Comparator.comparingLong(ConsistencyViolation::at));
     return all;
   }
@@ -129,16 +127,14 @@ final class History {
 
   private boolean mayBeDeleted(RecordedWrite upsert, RecordedRead state) {
     return writes.stream()
-        .filter(
-            write ->
-                write.kind() == RecordedWrite.Kind.DELETE
-                    || write.kind() == RecordedWrite.Kind.DELETE_IF)
-        .anyMatch(
-            write ->
-                write.mayTakeEffect()
-                    && write.points().contains(state.point())
-                    && write.placedBefore() >= upsert.begin()
-                    && write.begin() <= state.end());
+        .filter(write ->
+            write.kind() == RecordedWrite.Kind.DELETE
+                || write.kind() == RecordedWrite.Kind.DELETE_IF)
+        .anyMatch(write ->
+            write.mayTakeEffect()
+                && write.points().contains(state.point())
+                && write.placedBefore() >= upsert.begin()
+                && write.begin() <= state.end());
   }
 
   /** Returns, for each value, the earliest end of a read that returned it. */
@@ -224,10 +220,9 @@ final class History {
                 writes.stream()
                     .filter(write -> write.points().contains(point))
                     // A peer that is down would fill the lines with its refused connections.
-                    .filter(
-                        write ->
-                            write.heard() != ObservedOutcome.REJECTED
-                                || seen.containsKey(write.value()))
+                    .filter(write ->
+                        write.heard() != ObservedOutcome.REJECTED
+                            || seen.containsKey(write.value()))
                     .map(write -> new Line(write.begin(), line(write))),
                 reads.stream()
                     .filter(read -> read.point() == point)

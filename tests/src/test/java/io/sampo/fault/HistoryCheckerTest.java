@@ -50,10 +50,9 @@ class HistoryCheckerTest {
   private Optional<ConsistencyViolation> regression(long... versions) {
     return history.findRegression(
         LongStream.of(versions)
-            .mapToObj(
-                version ->
-                    new RecordedRead(
-                        POINT, point(version).filter(_ -> version > 0), 100, 110, false, "test"))
+            .mapToObj(version ->
+                new RecordedRead(
+                    POINT, point(version).filter(_ -> version > 0), 100, 110, false, "test"))
             .toList());
   }
 

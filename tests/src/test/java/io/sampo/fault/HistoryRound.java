@@ -178,17 +178,16 @@ final class HistoryRound {
       throws InterruptedException {
     var clients = HistoryClients.start(asked, collection.name(), settings, history);
     try (clients) {
-      attempt(
-          () -> {
-            if (settings.linearizable()) {
-              nemesis.killShardLeader();
-            }
-            trouble.run();
-            TimeUnit.NANOSECONDS.sleep(CALM.toNanos());
-            long calm = System.nanoTime();
-            cluster.awaitTrue(
-                "writes through every peer", HANG_LIMIT, () -> clients.allWroteSince(calm));
-          });
+      attempt(() -> {
+        if (settings.linearizable()) {
+          nemesis.killShardLeader();
+        }
+        trouble.run();
+        TimeUnit.NANOSECONDS.sleep(CALM.toNanos());
+        long calm = System.nanoTime();
+        cluster.awaitTrue(
+            "writes through every peer", HANG_LIMIT, () -> clients.allWroteSince(calm));
+      });
     }
     var from = System.nanoTime();
     attempt(this::awaitWell);
@@ -304,9 +303,8 @@ final class HistoryRound {
     var equal = new HashMap<Integer, Long>();
     collection
         .digests()
-        .forEach(
-            (shard, digests) ->
-                equal.put(shard, Set.copyOf(digests.values()).size() == 1 ? digests.size() : 0L));
+        .forEach((shard, digests) ->
+            equal.put(shard, Set.copyOf(digests.values()).size() == 1 ? digests.size() : 0L));
     return collection
         .states(cluster.peer(0))
         .filter(states -> states.copies().equals(equal))
@@ -370,16 +368,15 @@ final class HistoryRound {
     long begin = System.nanoTime();
     var found = cluster.await("answer of " + peer, HANG_LIMIT, read);
     long end = System.nanoTime();
-    points.forEach(
-        point ->
-            history.add(
-                new RecordedRead(
-                    point,
-                    Optional.ofNullable(found.get(point)),
-                    begin,
-                    end,
-                    true,
-                    peer + ", " + how)));
+    points.forEach(point ->
+        history.add(
+            new RecordedRead(
+                point,
+                Optional.ofNullable(found.get(point)),
+                begin,
+                end,
+                true,
+                peer + ", " + how)));
   }
 
   private String told(HistoryClients clients) {
@@ -390,13 +387,12 @@ final class HistoryRound {
     wrong.stream()
         .filter(one -> one.point() >= 0)
         .limit(TOLD)
-        .forEach(
-            one ->
-                text.append("---- ")
-                    .append(one)
-                    .append('\n')
-                    .append(history.of(one.point(), one.at()))
-                    .append('\n'));
+        .forEach(one ->
+            text.append("---- ")
+                .append(one)
+                .append('\n')
+                .append(history.of(one.point(), one.at()))
+                .append('\n'));
     return text.toString();
   }
 }

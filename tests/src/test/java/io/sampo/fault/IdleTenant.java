@@ -139,10 +139,8 @@ final class IdleTenant implements AutoCloseable {
     var digests = ReplicaStates.digests(collection.cluster().running(), name);
     return digests.size() == collection.shards()
         && digests.values().stream()
-            .allMatch(
-                ofShard ->
-                    ofShard.size() >= collection.copies()
-                        && Set.copyOf(ofShard.values()).size() == 1);
+            .allMatch(ofShard ->
+                ofShard.size() >= collection.copies() && Set.copyOf(ofShard.values()).size() == 1);
   }
 
   private static String path(String collection) {

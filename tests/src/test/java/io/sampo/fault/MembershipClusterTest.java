@@ -80,11 +80,10 @@ class MembershipClusterTest {
       cluster.awaitHealth();
       assertThat(peer.view().orElseThrow().peerId()).isEqualTo(id);
       assertThat(cluster.peers())
-          .allSatisfy(
-              other ->
-                  assertThat(other.view().orElseThrow().peers())
-                      .hasSize(3)
-                      .containsEntry(id, peer.uri() + "/"));
+          .allSatisfy(other ->
+              assertThat(other.view().orElseThrow().peers())
+                  .hasSize(3)
+                  .containsEntry(id, peer.uri() + "/"));
     }
   }
 

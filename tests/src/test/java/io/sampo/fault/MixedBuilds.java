@@ -149,18 +149,15 @@ public final class MixedBuilds {
 
   private boolean areActive() {
     return cluster.running().stream()
-        .allMatch(
-            peer ->
-                peer.collections()
-                    .filter(
-                        names ->
-                            names.stream()
-                                .allMatch(
-                                    name ->
-                                        ReplicaStates.of(peer, name)
-                                            .filter(ReplicaStates::areActive)
-                                            .isPresent()))
-                    .isPresent());
+        .allMatch(peer ->
+            peer.collections()
+                .filter(names ->
+                    names.stream()
+                        .allMatch(name ->
+                            ReplicaStates.of(peer, name)
+                                .filter(ReplicaStates::areActive)
+                                .isPresent()))
+                .isPresent());
   }
 
   private void told(String what) {

@@ -182,13 +182,12 @@ class MonitoringFaultTest {
   private static List<String> dashboardQueries() throws IOException {
     return new ObjectMapper()
         .readTree(FILES.resolve("dashboard.json").toFile()).findValuesAsText("expr").stream()
-            .map(
-                query ->
-                    query
-                        .replace("$job", "sampo")
-                        .replace("$namespace", "test")
-                        .replace("$instance", ".*")
-                        .replace("$__rate_interval", "1m"))
+            .map(query ->
+                query
+                    .replace("$job", "sampo")
+                    .replace("$namespace", "test")
+                    .replace("$instance", ".*")
+                    .replace("$__rate_interval", "1m"))
             .toList();
   }
 

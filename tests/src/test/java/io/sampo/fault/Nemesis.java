@@ -132,10 +132,9 @@ final class Nemesis {
   private long endOfPartition() {
     views().stream()
         .max(Comparator.comparingLong(ClusterView::commit))
-        .ifPresent(
-            newest ->
-                cluster.awaitTrue(
-                    "current metadata", RESTART_LIMIT, () -> haveReached(newest.commit())));
+        .ifPresent(newest ->
+            cluster.awaitTrue(
+                "current metadata", RESTART_LIMIT, () -> haveReached(newest.commit())));
     return System.nanoTime() + CATCH_UP_TIME.toNanos();
   }
 

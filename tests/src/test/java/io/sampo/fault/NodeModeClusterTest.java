@@ -128,12 +128,11 @@ class NodeModeClusterTest {
         SOON,
         () ->
             cluster.running().stream()
-                .allMatch(
-                    one ->
-                        collection
-                            .states(one)
-                            .flatMap(states -> states.state(0, peer))
-                            .equals(Optional.of(state))));
+                .allMatch(one ->
+                    collection
+                        .states(one)
+                        .flatMap(states -> states.state(0, peer))
+                        .equals(Optional.of(state))));
   }
 
   private static void damage(Peer peer, ReplicatedCollection collection) throws IOException {

@@ -58,10 +58,9 @@ record PointWrite(Kind kind, Set<Long> points, long value, long expected) {
   private String upserted() {
     return points.stream()
         .sorted()
-        .map(
-            id ->
-                "{\"id\": %d, \"vector\": %s, %s}"
-                    .formatted(id, PointReads.vector(value), payload("n")))
+        .map(id ->
+            "{\"id\": %d, \"vector\": %s, %s}"
+                .formatted(id, PointReads.vector(value), payload("n")))
         .collect(Collectors.joining(", ", "\"points\": [", "]"));
   }
 }

@@ -64,10 +64,8 @@ class QdrantSnapshotClusterTest {
               LIMIT,
               () ->
                   Optional.of(cluster.peer(1).send("PUT", path, Optional.of(body), LIMIT))
-                      .filter(
-                          sent ->
-                              sent instanceof RequestOutcome.Responded(int status, _)
-                                  && status < 500));
+                      .filter(sent ->
+                          sent instanceof RequestOutcome.Responded(int status, _) && status < 500));
       assertThat(outcome).matches(RequestOutcome::isOk);
     } finally {
       server.stop(0);
@@ -110,7 +108,8 @@ class QdrantSnapshotClusterTest {
       var config =
           """
           {"collections_mapping": {"plain": "plain-1.snapshot", "keyed": "keyed-1.snapshot"},
-           "collections_aliases": {"today": "plain"}}""";
+           "collections_aliases": {"today": "plain"}}\
+          """;
       add(out, "config.json", config.getBytes(StandardCharsets.UTF_8));
     }
     var named = Files.write(folder.resolve("named.snapshot"), fixture("named.snapshot"));

@@ -48,12 +48,11 @@ final class RandomOperator implements AutoCloseable {
 
   /** Waits until the drained peer has left the cluster, then stops its process. */
   void awaitDrain() {
-    leaving.ifPresent(
-        one -> {
-          collection.cluster().awaitTrue("emptied " + one.peer(), DRAIN_LIMIT, () -> drain(one));
-          collection.cluster().discard(one.peer());
-          accepted.put("drain", 1);
-        });
+    leaving.ifPresent(one -> {
+      collection.cluster().awaitTrue("emptied " + one.peer(), DRAIN_LIMIT, () -> drain(one));
+      collection.cluster().discard(one.peer());
+      accepted.put("drain", 1);
+    });
   }
 
   private boolean drain(Leaving one) {

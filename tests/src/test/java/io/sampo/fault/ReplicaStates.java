@@ -49,11 +49,10 @@ record ReplicaStates(
         .forEach(shard -> local.put(shard.path("shard_id").asInt(), shard.path("state").asText()));
     result
         .path("remote_shards")
-        .forEach(
-            shard ->
-                remote.put(
-                    shard.path("shard_id").asInt() + "@" + shard.path("peer_id").asLong(),
-                    shard.path("state").asText()));
+        .forEach(shard ->
+            remote.put(
+                shard.path("shard_id").asInt() + "@" + shard.path("peer_id").asLong(),
+                shard.path("state").asText()));
     result.path("shard_transfers").forEach(transfer -> transfers.add(transfer.toString()));
     return new ReplicaStates(
         result.path("peer_id").asLong(),
@@ -101,15 +100,14 @@ record ReplicaStates(
         given
             .result()
             .path("shards")
-            .forEach(
-                shard ->
-                    digests
-                        .computeIfAbsent(shard.path("shard_id").asInt(), _ -> new TreeMap<>())
-                        .put(
-                            peer.toString(),
-                            shard.path("points_count").asLong()
-                                + " points "
-                                + shard.path("digest").asText()));
+            .forEach(shard ->
+                digests
+                    .computeIfAbsent(shard.path("shard_id").asInt(), _ -> new TreeMap<>())
+                    .put(
+                        peer.toString(),
+                        shard.path("points_count").asLong()
+                            + " points "
+                            + shard.path("digest").asText()));
       }
     }
     return digests;

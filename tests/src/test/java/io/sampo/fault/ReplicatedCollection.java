@@ -55,10 +55,9 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
    */
   boolean wasCopied() {
     return cluster.peers().stream()
-        .anyMatch(
-            peer ->
-                peer.logs("Starting snapshot transfer")
-                    || peer.logs("Starting stream_records transfer"));
+        .anyMatch(peer ->
+            peer.logs("Starting snapshot transfer")
+                || peer.logs("Starting stream_records transfer"));
   }
 
   /** Sends one create request to a peer, without retries. */

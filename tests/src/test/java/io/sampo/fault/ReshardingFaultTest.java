@@ -112,11 +112,10 @@ class ReshardingFaultTest {
 
   private boolean isOver(ReplicatedCollection collection) {
     return cluster.peers().stream()
-        .allMatch(
-            peer ->
-                info(collection, peer)
-                    .filter(text -> !text.contains("resharding_operations"))
-                    .isPresent());
+        .allMatch(peer ->
+            info(collection, peer)
+                .filter(text -> !text.contains("resharding_operations"))
+                .isPresent());
   }
 
   private RequestOutcome reshard(ReplicatedCollection collection) {

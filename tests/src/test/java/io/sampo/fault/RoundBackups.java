@@ -92,12 +92,11 @@ final class RoundBackups {
     return require(send(cluster.peer(0), "GET", "/backups"))
         .valueStream()
         .filter(backup -> backup.path("schedule").asText().equals(collection.name()))
-        .map(
-            backup ->
-                new Taken(
-                    backup.path("name").asText(),
-                    nanos(backup.path("started_at")) + clockOffset.getMin() - ROUNDING_NANOS,
-                    nanos(backup.path("captured_at")) + clockOffset.getMax() + ROUNDING_NANOS))
+        .map(backup ->
+            new Taken(
+                backup.path("name").asText(),
+                nanos(backup.path("started_at")) + clockOffset.getMin() - ROUNDING_NANOS,
+                nanos(backup.path("captured_at")) + clockOffset.getMax() + ROUNDING_NANOS))
         .toList();
   }
 

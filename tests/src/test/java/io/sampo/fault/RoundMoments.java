@@ -71,11 +71,9 @@ final class RoundMoments {
         random
             .longs(Math.min(ranges.getFirst().fromMillis(), endMillis), endMillis + 1)
             .limit(1000L * MOMENTS)
-            .filter(
-                millis ->
-                    ranges.stream()
-                        .anyMatch(
-                            range -> range.fromMillis() <= millis && millis <= range.toMillis()))
+            .filter(millis ->
+                ranges.stream()
+                    .anyMatch(range -> range.fromMillis() <= millis && millis <= range.toMillis()))
             .limit(MOMENTS)
             .toArray();
     for (long millis : moments) {

@@ -162,9 +162,8 @@ public final class Soak {
         total(report -> report.wrong().size()));
     out.println("Faults: " + Nemesis.names(faults()) + ".");
     var commands = new TreeMap<String, Integer>();
-    reports.forEach(
-        report ->
-            report.commands().forEach((kind, count) -> commands.merge(kind, count, Integer::sum)));
+    reports.forEach(report ->
+        report.commands().forEach((kind, count) -> commands.merge(kind, count, Integer::sum)));
     out.println("Commands: " + commands + ".");
     out.println();
     out.println(
@@ -191,11 +190,10 @@ public final class Soak {
     out.println("- Linearizable, any peer amid other faults: " + failovers(true, false));
     out.println("- Default, any peer amid other faults: " + failovers(false, false));
     slowest()
-        .ifPresent(
-            report ->
-                out.printf(
-                    "%nSlowest recovery: %.1f s, seed %d.%n",
-                    report.recovery().toMillis() / 1e3, report.settings().seed()));
+        .ifPresent(report ->
+            out.printf(
+                "%nSlowest recovery: %.1f s, seed %d.%n",
+                report.recovery().toMillis() / 1e3, report.settings().seed()));
   }
 
   private String failovers(boolean linearizable, boolean ofLeader) {

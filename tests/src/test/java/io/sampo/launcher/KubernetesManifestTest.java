@@ -19,11 +19,10 @@ class KubernetesManifestTest {
   void objectsBelongTogether(String file) {
     var manifest = KubernetesManifest.read(file);
     assertThat(manifest.objects())
-        .allSatisfy(
-            object -> {
-              assertThat(at(object, "apiVersion")).isInstanceOf(String.class);
-              assertThat(at(object, "metadata", "name")).asString().startsWith("sampo");
-            });
+        .allSatisfy(object -> {
+          assertThat(at(object, "apiVersion")).isInstanceOf(String.class);
+          assertThat(at(object, "metadata", "name")).asString().startsWith("sampo");
+        });
     var set = manifest.all("StatefulSet").getFirst();
     var labels = at(set, "spec", "selector", "matchLabels");
     assertThat(labels).as("immutable, so as released").isEqualTo(Map.of(NAME_LABEL, "sampo"));
@@ -32,10 +31,8 @@ class KubernetesManifestTest {
         .allSatisfy(service -> assertThat(at(service, "spec", "selector")).isEqualTo(labels))
         .filteredOn(service -> "None".equals(((Map<?, ?>) at(service, "spec")).get("clusterIP")))
         .singleElement()
-        .satisfies(
-            service ->
-                assertThat(at(service, "metadata", "name"))
-                    .isEqualTo(at(set, "spec", "serviceName")));
+        .satisfies(service ->
+            assertThat(at(service, "metadata", "name")).isEqualTo(at(set, "spec", "serviceName")));
   }
 
   @ParameterizedTest

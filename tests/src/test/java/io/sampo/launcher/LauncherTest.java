@@ -221,17 +221,15 @@ class LauncherTest {
   @Test
   void versionAndHelpSayWhatItIsAndStop() throws IOException {
     assertThat(LauncherRun.of(folder, Map.of(), "--version"))
-        .satisfies(
-            run -> {
-              assertThat(run.exitCode()).isZero();
-              assertThat(run.output()).containsPattern(VERSION);
-            });
+        .satisfies(run -> {
+          assertThat(run.exitCode()).isZero();
+          assertThat(run.output()).containsPattern(VERSION);
+        });
     assertThat(LauncherRun.of(folder, Map.of(), "--help"))
-        .satisfies(
-            run -> {
-              assertThat(run.exitCode()).isZero();
-              assertThat(run.output()).contains("--config-path", "--bootstrap");
-            });
+        .satisfies(run -> {
+          assertThat(run.exitCode()).isZero();
+          assertThat(run.output()).contains("--config-path", "--bootstrap");
+        });
   }
 
   @Test

@@ -81,10 +81,9 @@ record ArchivedMoment(Site site, String collection, Instant time, Model model) {
   private boolean isListed() {
     return named(collection, site.servers.archives.get(() -> site.call("GET", "/archives")))
         .flatMap(archive -> archive.path("ranges").valueStream())
-        .anyMatch(
-            range ->
-                !Instant.parse(range.path("from").asText()).isAfter(time)
-                    && !Instant.parse(range.path("to").asText()).isBefore(time));
+        .anyMatch(range ->
+            !Instant.parse(range.path("from").asText()).isAfter(time)
+                && !Instant.parse(range.path("to").asText()).isBefore(time));
   }
 
   private static Stream<JsonNode> named(String collection, JsonNode all) {

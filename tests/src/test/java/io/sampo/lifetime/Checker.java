@@ -90,20 +90,19 @@ final class Checker {
     outcomes.forEach(outcome -> places.addAll(outcome.points.keySet()));
     return outcomes
         .getLast()
-        .with(
-            result -> {
-              outcomes.forEach(outcome -> result.expired.putAll(outcome.expired));
-              for (var place : places) {
-                var read = found.get(place);
-                var point = outcomeOf(place, read, outcomes).points.get(place);
-                if (point == null || read == null) {
-                  result.points.remove(place);
-                } else {
-                  point.pin(read);
-                  result.put(place, point);
-                }
-              }
-            });
+        .with(result -> {
+          outcomes.forEach(outcome -> result.expired.putAll(outcome.expired));
+          for (var place : places) {
+            var read = found.get(place);
+            var point = outcomeOf(place, read, outcomes).points.get(place);
+            if (point == null || read == null) {
+              result.points.remove(place);
+            } else {
+              point.pin(read);
+              result.put(place, point);
+            }
+          }
+        });
   }
 
   private static Model outcomeOf(Place place, @Nullable JsonNode read, List<Model> outcomes) {

@@ -51,14 +51,13 @@ class CheckerTest {
   }
 
   private Model withPoints(int number, Place... places) {
-    return empty.with(
-        model -> {
-          model.vectors.put("v", COSINE);
-          for (var place : places) {
-            var value = new Value(COSINE, Json.parse("[3, 4]"));
-            model.put(place, new Point(Json.object("n", number), Map.of("v", value)));
-          }
-        });
+    return empty.with(model -> {
+      model.vectors.put("v", COSINE);
+      for (var place : places) {
+        var value = new Value(COSINE, Json.parse("[3, 4]"));
+        model.put(place, new Point(Json.object("n", number), Map.of("v", value)));
+      }
+    });
   }
 
   private static JsonNode read(int number, String vector) {

@@ -54,11 +54,10 @@ final class Copies {
     Commands.run(life, "export", life.collection, file);
     Commands.run(life, "load", file, "--collection", target);
     var loaded =
-        life.model.with(
-            model -> {
-              model.settings.keySet().removeIf(path -> path.startsWith("metadata/sampo_"));
-              model.expired.clear();
-            });
+        life.model.with(model -> {
+          model.settings.keySet().removeIf(path -> path.startsWith("metadata/sampo_"));
+          model.expired.clear();
+        });
     goOnIn(life, target, new Original(life.collection, List.of(loaded), null, null));
   }
 

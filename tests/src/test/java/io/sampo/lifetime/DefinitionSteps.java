@@ -18,12 +18,11 @@ final class DefinitionSteps {
     var model = drawModel(dice.fork(), life.traits);
     var body = Json.object("shard_number", dice.pick(List.of(1, 1, 2, 3)));
     body.put("sharding_method", life.traits.keyed() ? "custom" : "auto");
-    model.vectors.forEach(
-        (name, shape) ->
-            Json.put(
-                body,
-                (shape.isSparse() ? "sparse_vectors/" : "vectors/") + name,
-                shape.isSparse() ? Json.object() : shape.json()));
+    model.vectors.forEach((name, shape) ->
+        Json.put(
+            body,
+            (shape.isSparse() ? "sparse_vectors/" : "vectors/") + name,
+            shape.isSparse() ? Json.object() : shape.json()));
     model.settings.forEach((path, value) -> Json.put(body, path.replace("params/", ""), value));
     life.ensure(
         Route.CREATE_COLLECTION.at(life.collection).patient().body(body),
@@ -162,12 +161,11 @@ final class DefinitionSteps {
 
   /** Creates the vectors that exist, as an application does at each start. Nothing may change. */
   static void repeatVectors(Life life, Dice dice) {
-    life.model.vectors.forEach(
-        (name, shape) -> {
-          if (!name.isEmpty()) {
-            life.define(dice, creation(life, name, shape), _ -> {});
-          }
-        });
+    life.model.vectors.forEach((name, shape) -> {
+      if (!name.isEmpty()) {
+        life.define(dice, creation(life, name, shape), _ -> {});
+      }
+    });
   }
 
   private static List<String> droppable(Life life) {

@@ -49,13 +49,12 @@ final class DiskSteps {
       // The clone finds these archives ahead of it, and can continue the others.
       sites.advance(restoring.where(one -> one.dice.oneIn(3)));
       clone.startOn(volume);
-      restoring.forEach(
-          one -> {
-            var life = one.lifeOn(clone, copied.apply(one));
-            life.writer.write(one.dice.fork(), Route.UPSERT);
-            life.writer.write(one.dice.fork(), Route.DELETE);
-            ArchivedMoment.mark(clone, life);
-          });
+      restoring.forEach(one -> {
+        var life = one.lifeOn(clone, copied.apply(one));
+        life.writer.write(one.dice.fork(), Route.UPSERT);
+        life.writer.write(one.dice.fork(), Route.DELETE);
+        ArchivedMoment.mark(clone, life);
+      });
       restoring.forEach(one -> sites.mark(one).checkClaim(one));
       if (dice.oneIn(2)) {
         sites.advance(restoring);

@@ -97,10 +97,9 @@ public final class LifetimeMain {
     var kinds =
         failures.stream()
             .collect(Collectors.groupingBy(Failure::kind, TreeMap::new, Collectors.toList()));
-    kinds.forEach(
-        (kind, same) ->
-            System.out.println(
-                cut(kind + ": seeds " + same.stream().map(one -> one.plan().seed()).toList())));
+    kinds.forEach((kind, same) ->
+        System.out.println(
+            cut(kind + ": seeds " + same.stream().map(one -> one.plan().seed()).toList())));
     errors.stream()
         .limit(MAX_PRINTED_LINES)
         .forEach(line -> System.out.println("Logged: " + cut(line)));

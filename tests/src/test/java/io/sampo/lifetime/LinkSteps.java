@@ -30,12 +30,11 @@ final class LinkSteps {
     sites
         .lives
         .where(one -> one.life().alias != null)
-        .forEach(
-            one -> {
-              var former = one.moveAlias();
-              sites.standbyOf(one).awaitEqual();
-              one.life().delete(former);
-            });
+        .forEach(one -> {
+          var former = one.moveAlias();
+          sites.standbyOf(one).awaitEqual();
+          one.life().delete(former);
+        });
   }
 
   /** Lets some lives undo a mistake, which leaves the sites different, and swaps the roles. */
@@ -80,22 +79,20 @@ final class LinkSteps {
     }
     var export = sites.operator.exportAndFollow("--overwrite", "--yes");
     lives.forEach(one -> lost.apply(one).requireIn(export));
-    creating.forEach(
-        one -> {
-          LostWrites.all(unseen.apply(one)).requireIn(export);
-          sites.standbyOf(one).requireStopped(unseen.apply(one).collection);
-        });
+    creating.forEach(one -> {
+      LostWrites.all(unseen.apply(one)).requireIn(export);
+      sites.standbyOf(one).requireStopped(unseen.apply(one).collection);
+    });
   }
 
   /** Adds a peer to each site, and replicates shard keys. Then it restores, and swaps the roles. */
   static void addPeers(Sites sites, Dice dice) {
     sites.onBoth(Servers::addPeer);
     var keyed = sites.lives.where(one -> one.life().traits.keyed());
-    keyed.forEach(
-        one -> {
-          one.life().shards.createReplicatedKey(one.dice.fork());
-          sites.standbyOf(one).awaitEqual();
-        });
+    keyed.forEach(one -> {
+      one.life().shards.createReplicatedKey(one.dice.fork());
+      sites.standbyOf(one).awaitEqual();
+    });
     sites.advance();
     keyed.drawRestoring(dice).forEach(one -> sites.mark(one).check(one));
     sites.operator.switchOver();

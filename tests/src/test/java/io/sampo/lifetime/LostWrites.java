@@ -23,10 +23,9 @@ record LostWrites(Life life, List<Place> places) {
     return new LostWrites(
         life,
         life.model.points.keySet().stream()
-            .filter(
-                place ->
-                    !earlier.points.containsKey(place)
-                        || wasWritten(earlier.point(place), life.model.point(place)))
+            .filter(place ->
+                !earlier.points.containsKey(place)
+                    || wasWritten(earlier.point(place), life.model.point(place)))
             .toList());
   }
 

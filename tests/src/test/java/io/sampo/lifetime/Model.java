@@ -112,11 +112,10 @@ final class Model {
 
   /** Deletes parts of expired points, which keep their time. */
   void editExpired(BiPredicate<Place, Point> selected, UnaryOperator<Point> edit) {
-    expired.replaceAll(
-        (place, point) ->
-            selected.test(place, point)
-                ? edit.apply(point).editPayload(all -> all.put(Payloads.TIME, Payloads.LONG_AGO))
-                : point);
+    expired.replaceAll((place, point) ->
+        selected.test(place, point)
+            ? edit.apply(point).editPayload(all -> all.put(Payloads.TIME, Payloads.LONG_AGO))
+            : point);
   }
 
   void dropVector(String name) {
@@ -134,12 +133,11 @@ final class Model {
     expired.putAll(saved.expired);
     keys.addAll(saved.keys);
     indexes.putAll(saved.indexes);
-    saved.vectors.forEach(
-        (name, shape) -> {
-          if (vectors.putIfAbsent(name, shape) == null) {
-            settings.putAll(saved.scoring(name));
-          }
-        });
+    saved.vectors.forEach((name, shape) -> {
+      if (vectors.putIfAbsent(name, shape) == null) {
+        settings.putAll(saved.scoring(name));
+      }
+    });
   }
 
   /** Returns the settings of a sparse vector that a request to create it can have. */

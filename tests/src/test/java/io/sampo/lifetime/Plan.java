@@ -106,11 +106,10 @@ record Plan(long seed, Traits traits, List<Entry> entries) {
   private static List<Step> tell(Dice dice, List<List<List<Step>>> stories, Traits traits) {
     var fitting =
         stories.stream()
-            .map(
-                story ->
-                    story.stream()
-                        .map(place -> place.stream().filter(s -> s.fits(traits)).toList())
-                        .toList())
+            .map(story ->
+                story.stream()
+                    .map(place -> place.stream().filter(s -> s.fits(traits)).toList())
+                    .toList())
             .filter(story -> story.stream().noneMatch(List::isEmpty))
             .toList();
     return dice.pick(fitting).stream().map(dice::pick).toList();

@@ -52,17 +52,16 @@ final class Runner implements AutoCloseable {
       var name = "s" + plan.seed() + "r" + lives.incrementAndGet();
       outages.expect(name, hasKill(plan.entries()));
       results.add(
-          Waits.start(
-              () -> {
-                try {
-                  var failure = live(name, plan);
-                  listener.accept(failure);
-                  return failure;
-                } finally {
-                  outages.expect(name, false);
-                  slots.release();
-                }
-              }));
+          Waits.start(() -> {
+            try {
+              var failure = live(name, plan);
+              listener.accept(failure);
+              return failure;
+            } finally {
+              outages.expect(name, false);
+              slots.release();
+            }
+          }));
     }
     return results.stream().flatMap(result -> Waits.join(result).stream()).toList();
   }

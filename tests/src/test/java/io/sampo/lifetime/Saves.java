@@ -187,9 +187,8 @@ final class Saves {
     if (saved != null && saved.source() instanceof Snapshots(var names)) {
       var collection = saved.original().collection();
       // The API reaches a snapshot only while its collection exists.
-      names.forEach(
-          (peer, name) ->
-              life.insist(Route.DELETE_SNAPSHOT.at(collection, name).on(peer)).require(200, 404));
+      names.forEach((peer, name) ->
+          life.insist(Route.DELETE_SNAPSHOT.at(collection, name).on(peer)).require(200, 404));
     }
     saved = null;
   }

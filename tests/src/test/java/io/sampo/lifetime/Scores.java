@@ -14,13 +14,12 @@ final class Scores {
       var indices = Json.elements(stored.path("indices"));
       return IntStream.range(0, query.path("indices").size())
           .filter(i -> indices.contains(query.path("indices").path(i)))
-          .mapToObj(
-              i ->
-                  query.path("values").path(i).asDouble()
-                      * stored
-                          .path("values")
-                          .path(indices.indexOf(query.path("indices").path(i)))
-                          .asDouble())
+          .mapToObj(i ->
+              query.path("values").path(i).asDouble()
+                  * stored
+                      .path("values")
+                      .path(indices.indexOf(query.path("indices").path(i)))
+                      .asDouble())
           .reduce(Double::sum);
     }
     boolean cosine = shape.distance().equals("Cosine");

@@ -34,7 +34,8 @@ record Setting(String path, List<JsonNode> values) {
       {'binary':{'encoding':'two_bits','query_encoding':'scalar8bits','always_ram':false}},
       {'binary':{'memory':'cached'}},
       {'turbo':{'bits':'bits4','always_ram':false}},
-      {'turbo':{'bits':'bits2','memory':'cold'}}""";
+      {'turbo':{'bits':'bits2','memory':'cold'}}\
+      """;
 
   static final List<Setting> ALL = all();
 

@@ -84,10 +84,8 @@ final class Shards {
     var layout = layout();
     return Waits.unless(
         layout.replicas().stream()
-            .allMatch(
-                replica ->
-                    replica.key().equals(tenant)
-                        || replica.state().matches("Active.*|Resharding.*")),
+            .allMatch(replica ->
+                replica.key().equals(tenant) || replica.state().matches("Active.*|Resharding.*")),
         layout);
   }
 
@@ -116,12 +114,11 @@ final class Shards {
           return Waits.unless(layouts.size() == 1 && isQuiet(layouts.getFirst()), layouts);
         });
     var layout = Objects.requireNonNull(last.get());
-    reshardedTo.forEach(
-        (key, allowed) -> {
-          if (!allowed.contains(layout.shardCounts().getOrDefault(key, 0))) {
-            throw new Violation("the number of shards differs", layout + ", expected " + allowed);
-          }
-        });
+    reshardedTo.forEach((key, allowed) -> {
+      if (!allowed.contains(layout.shardCounts().getOrDefault(key, 0))) {
+        throw new Violation("the number of shards differs", layout + ", expected " + allowed);
+      }
+    });
     reshardedTo.clear();
     shrinking = false;
     if (moving) {
@@ -134,13 +131,12 @@ final class Shards {
   private boolean isQuiet(Layout layout) {
     return !layout.busy()
         && layout.byShard().values().stream()
-            .allMatch(
-                shard ->
-                    (shard.getFirst().key().equals(tenant)
-                            && shard.getFirst().state().equals("Partial"))
-                        || (shard.size() >= minReplicas(shard.getFirst().key())
-                            && (!shrinking || shard.size() <= factor())
-                            && shard.stream().allMatch(Layout.Replica::isActive)));
+            .allMatch(shard ->
+                (shard.getFirst().key().equals(tenant)
+                        && shard.getFirst().state().equals("Partial"))
+                    || (shard.size() >= minReplicas(shard.getFirst().key())
+                        && (!shrinking || shard.size() <= factor())
+                        && shard.stream().allMatch(Layout.Replica::isActive)));
   }
 
   /** A tenant's key is created with one replica, and keeps it until the factor changes. */

@@ -57,10 +57,9 @@ final class Shrinker {
       boolean byKind = dice.oneIn(2);
       variants.add(
           all.stream()
-              .filter(
-                  entry ->
-                      entry.equals(all.getLast())
-                          || (byKind ? kinds.contains(entry.step()) : dice.below(10) < share))
+              .filter(entry ->
+                  entry.equals(all.getLast())
+                      || (byKind ? kinds.contains(entry.step()) : dice.below(10) < share))
               .toList());
     }
     return variants.stream().distinct().filter(one -> !one.equals(all)).map(plan::with).toList();

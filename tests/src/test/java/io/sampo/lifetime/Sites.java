@@ -62,10 +62,9 @@ final class Sites implements AutoCloseable {
 
   void onBoth(Consumer<Servers> action) {
     both().stream()
-        .map(
-            site ->
-                CompletableFuture.runAsync(
-                    () -> action.accept(site.servers), Thread::startVirtualThread))
+        .map(site ->
+            CompletableFuture.runAsync(
+                () -> action.accept(site.servers), Thread::startVirtualThread))
         .toList()
         .forEach(Waits::join);
   }
@@ -96,11 +95,10 @@ final class Sites implements AutoCloseable {
   /** Requires the standby and the readers to catch up. */
   void checkCopies() {
     operator.deleteStopped();
-    lives.forEach(
-        one -> {
-          one.reader.check(primary, one.life(), one.dice);
-          standbyOf(one).awaitEqual();
-        });
+    lives.forEach(one -> {
+      one.reader.check(primary, one.life(), one.dice);
+      standbyOf(one).awaitEqual();
+    });
     operator.awaitNoDifference();
   }
 

@@ -182,9 +182,8 @@ final class Updates {
         Route.UPDATE_VECTORS,
         select(body),
         next ->
-            taken.forEach(
-                (place, values) ->
-                    next.put(place, next.point(place).editVectors(all -> all.putAll(values)))),
+            taken.forEach((place, values) ->
+                next.put(place, next.point(place).editVectors(all -> all.putAll(values)))),
         conditional ? taken.size() : Update.UNCONDITIONAL,
         !model.points.keySet().containsAll(listed));
   }

@@ -86,9 +86,8 @@ class GuideExamplesTest {
           files
               .filter(file -> ExampleRunner.hasExamples(Page.read(file)))
               .map(file -> Page.ROOT.relativize(file).toString())
-              .filter(
-                  page ->
-                      !CURL_GUIDES.contains(page) && !page.equals(MultitenancyExamplesTest.PAGE))
+              .filter(page ->
+                  !CURL_GUIDES.contains(page) && !page.equals(MultitenancyExamplesTest.PAGE))
               .sorted();
       var others = Stream.of("docs/reference/collection-settings.md");
       return Stream.concat(others, guides).toList();

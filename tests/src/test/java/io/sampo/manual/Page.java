@@ -64,9 +64,8 @@ record Page(Path file, Node document) {
   List<Example> examples(String language) {
     return nodes(FencedCodeBlock.class)
         .filter(block -> block.getInfo().equals(language) && !isExcluded(block))
-        .map(
-            block ->
-                new Example(block.getLiteral(), following(block, "json"), following(block, "text")))
+        .map(block ->
+            new Example(block.getLiteral(), following(block, "json"), following(block, "text")))
         .toList();
   }
 

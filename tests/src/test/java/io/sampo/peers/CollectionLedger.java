@@ -82,16 +82,15 @@ public final class CollectionLedger {
    * once.
    */
   public synchronized List<String> settle(Set<String> found) {
-    fates.replaceAll(
-        (name, fate) -> {
-          var is = found.contains(name) ? ExpectedState.PRESENT : ExpectedState.ABSENT;
-          if (fate == ExpectedState.PRESENT && is == ExpectedState.ABSENT) {
-            wrong.add(name + " was acknowledged and is lost");
-          } else if (fate == ExpectedState.ABSENT && is == ExpectedState.PRESENT) {
-            wrong.add(name + " was refused or deleted and is there");
-          }
-          return is;
-        });
+    fates.replaceAll((name, fate) -> {
+      var is = found.contains(name) ? ExpectedState.PRESENT : ExpectedState.ABSENT;
+      if (fate == ExpectedState.PRESENT && is == ExpectedState.ABSENT) {
+        wrong.add(name + " was acknowledged and is lost");
+      } else if (fate == ExpectedState.ABSENT && is == ExpectedState.PRESENT) {
+        wrong.add(name + " was refused or deleted and is there");
+      }
+      return is;
+    });
     var told = List.copyOf(wrong);
     wrong.clear();
     return told;

@@ -93,11 +93,10 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private void serve(Peer peer) {
-    network.ifPresent(
-        cuttable -> {
-          cuttable.serve(peer.number(), peer.p2pPort());
-          cuttable.serve(peer.number(), peer.controlPort());
-        });
+    network.ifPresent(cuttable -> {
+      cuttable.serve(peer.number(), peer.p2pPort());
+      cuttable.serve(peer.number(), peer.controlPort());
+    });
   }
 
   private Path fresh(String name) {

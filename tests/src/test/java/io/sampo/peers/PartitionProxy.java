@@ -184,11 +184,10 @@ public final class PartitionProxy implements AutoCloseable {
 
   /** Removes all cuts and delays, and delivers the traffic that was held back. */
   public void heal() {
-    change(
-        () -> {
-          cuts.clear();
-          delays.clear();
-        });
+    change(() -> {
+      cuts.clear();
+      delays.clear();
+    });
   }
 
   private void change(Runnable change) {

@@ -36,10 +36,9 @@ public final class PeerClock {
           .map(folder -> folder.resolve("faketime/libfaketimeMT.so.1"))
           .filter(Files::exists)
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new IllegalStateException(
-                      "Skewed clocks need Debian's libfaketime. ./dev long installs it, and ./dev soak --without clocks runs without it."));
+          .orElseThrow(() ->
+              new IllegalStateException(
+                  "Skewed clocks need Debian's libfaketime. ./dev long installs it, and ./dev soak --without clocks runs without it."));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -40,34 +40,32 @@ final class GroundTruthCheck {
     for (var place : DataSetCollection.values()) {
       door.create(place.name(door), place.metrics(), data.vectors().columns());
     }
-    inParallel(
-        task -> {
-          for (var from = task * batch; from < data.size(); from += THREADS * batch) {
-            for (var place : DataSetCollection.values()) {
-              door.store(
-                  place.name(door),
-                  place.metrics(),
-                  data,
-                  from,
-                  Math.min(from + batch, data.size()),
-                  place.withPayload());
-            }
-          }
-        });
+    inParallel(task -> {
+      for (var from = task * batch; from < data.size(); from += THREADS * batch) {
+        for (var place : DataSetCollection.values()) {
+          door.store(
+              place.name(door),
+              place.metrics(),
+              data,
+              from,
+              Math.min(from + batch, data.size()),
+              place.withPayload());
+        }
+      }
+    });
   }
 
   /** Runs all queries and returns one result per query group. */
   List<Line> ask(ProtocolClient door) throws IOException {
     var lines = new TreeMap<String, Line>();
-    inParallel(
-        task -> {
-          for (var i = task; i < requests.size(); i += THREADS) {
-            var line = ask(door, requests.get(i));
-            synchronized (lines) {
-              lines.merge(line.group(), line, GroundTruthCheck::together);
-            }
-          }
-        });
+    inParallel(task -> {
+      for (var i = task; i < requests.size(); i += THREADS) {
+        var line = ask(door, requests.get(i));
+        synchronized (lines) {
+          lines.merge(line.group(), line, GroundTruthCheck::together);
+        }
+      }
+    });
     var all = new ArrayList<>(lines.values());
     all.add(counts(door));
     all.add(sample(door));
@@ -179,11 +177,10 @@ final class GroundTruthCheck {
       for (var number = 0; number < THREADS; number++) {
         var own = number;
         futures.add(
-            executor.submit(
-                () -> {
-                  task.run(own);
-                  return null;
-                }));
+            executor.submit(() -> {
+              task.run(own);
+              return null;
+            }));
       }
       for (var future : futures) {
         future.get();

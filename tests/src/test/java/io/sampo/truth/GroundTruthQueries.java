@@ -34,25 +34,24 @@ public final class GroundTruthQueries {
     var requests = new ArrayList<GroundTruthQuery>();
     truth
         .properties()
-        .forEach(
-            named -> {
-              var parts = named.getKey().split("\\.", 2);
-              var metric = Metric.valueOf(parts[0].toUpperCase(Locale.ROOT));
-              var scores = named.getValue().get("scores");
-              for (var query = 0; query < Math.min(perGroup, scores.size()); query++) {
-                var filter =
-                    parts.length == 1
-                        ? Optional.<JsonNode>empty()
-                        : Optional.of(filter(parts[1], truth.at("/cosine/ids"), query));
-                requests.add(
-                    new GroundTruthQuery(
-                        named.getKey(),
-                        metric,
-                        data.queries().row(query),
-                        filter,
-                        numbers(scores.get(query))));
-              }
-            });
+        .forEach(named -> {
+          var parts = named.getKey().split("\\.", 2);
+          var metric = Metric.valueOf(parts[0].toUpperCase(Locale.ROOT));
+          var scores = named.getValue().get("scores");
+          for (var query = 0; query < Math.min(perGroup, scores.size()); query++) {
+            var filter =
+                parts.length == 1
+                    ? Optional.<JsonNode>empty()
+                    : Optional.of(filter(parts[1], truth.at("/cosine/ids"), query));
+            requests.add(
+                new GroundTruthQuery(
+                    named.getKey(),
+                    metric,
+                    data.queries().row(query),
+                    filter,
+                    numbers(scores.get(query))));
+          }
+        });
     return requests;
   }
 

@@ -147,13 +147,12 @@ public final class RestProtocolClient implements ProtocolClient {
 
   @Override
   public void close() {
-    connections.forEach(
-        connection -> {
-          try {
-            connection.close();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    connections.forEach(connection -> {
+      try {
+        connection.close();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 }

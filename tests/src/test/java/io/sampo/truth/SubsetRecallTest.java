@@ -58,11 +58,10 @@ class SubsetRecallTest {
         counts[1] += wanted;
       }
       assertThat(found).hasSizeGreaterThan(10);
-      found.forEach(
-          (group, counts) ->
-              assertThat(counts[0])
-                  .as("of %d the nearest of %s", counts[1], group)
-                  .isGreaterThanOrEqualTo((int) (MIN_RECALL * counts[1])));
+      found.forEach((group, counts) ->
+          assertThat(counts[0])
+              .as("of %d the nearest of %s", counts[1], group)
+              .isGreaterThanOrEqualTo((int) (MIN_RECALL * counts[1])));
     }
   }
 

@@ -41,9 +41,8 @@ final class CallInference {
     var models = Points.InferenceUsage.newBuilder();
     context
         .tokens()
-        .forEach(
-            (model, tokens) ->
-                models.putModels(model, Points.ModelUsage.newBuilder().setTokens(tokens).build()));
+        .forEach((model, tokens) ->
+            models.putModels(model, Points.ModelUsage.newBuilder().setTokens(tokens).build()));
     return known.toBuilder()
         .setField(field, before.toBuilder().setInference(models).build())
         .build();

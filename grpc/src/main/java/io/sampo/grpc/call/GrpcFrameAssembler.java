@@ -63,16 +63,15 @@ final class GrpcFrameAssembler {
     memory.force(buffered);
     return memory
         .growAsync(RESERVED_PER_BYTE * frameBytes - buffered)
-        .handle(
-            (_, failure) -> {
-              if (failure != null) {
-                return reject(failure);
-              }
-              frame = new byte[(int) frameBytes];
-              pending.asByteBuffer().get(frame, 0, Math.min(frame.length, pending.length()));
-              pending = ByteString.emptyByteString();
-              return this;
-            });
+        .handle((_, failure) -> {
+          if (failure != null) {
+            return reject(failure);
+          }
+          frame = new byte[(int) frameBytes];
+          pending.asByteBuffer().get(frame, 0, Math.min(frame.length, pending.length()));
+          pending = ByteString.emptyByteString();
+          return this;
+        });
   }
 
   /** Releases the memory, and makes the call fail once the whole request has been read. */

@@ -28,9 +28,8 @@ public final class HardwareUsageInterceptor {
           return method
               .handler()
               .apply(call.chargedTo(account))
-              .thenApply(
-                  response ->
-                      response instanceof Message known ? with(known, account.report()) : response);
+              .thenApply(response ->
+                  response instanceof Message known ? with(known, account.report()) : response);
         });
   }
 
@@ -40,9 +39,8 @@ public final class HardwareUsageInterceptor {
       return response;
     }
     var hardware = Points.HardwareUsage.newBuilder();
-    sums.forEach(
-        (counter, bytes) ->
-            hardware.setField(hardware.getDescriptorForType().findFieldByName(counter), bytes));
+    sums.forEach((counter, bytes) ->
+        hardware.setField(hardware.getDescriptorForType().findFieldByName(counter), bytes));
     return response.toBuilder()
         .setField(field, Points.Usage.newBuilder().setHardware(hardware).build())
         .build();

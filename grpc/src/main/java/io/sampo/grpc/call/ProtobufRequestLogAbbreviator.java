@@ -33,12 +33,11 @@ final class ProtobufRequestLogAbbreviator {
     var object = NODES.objectNode();
     message
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              if (summary.hasRoom()) {
-                object.set(summary.text(field.getName()), value(field.getName(), value, depth + 1));
-              }
-            });
+        .forEach((field, value) -> {
+          if (summary.hasRoom()) {
+            object.set(summary.text(field.getName()), value(field.getName(), value, depth + 1));
+          }
+        });
     return object;
   }
 

@@ -60,10 +60,9 @@ final class StreamingCallHandler<Q, A extends MessageLite> implements GrpcCallHa
         .recoverWithRetries(
             1,
             new PFBuilder<Throwable, Source<A, NotUsed>>()
-                .matchAny(
-                    failure ->
-                        Source.completionStage(drain.whenDrained())
-                            .flatMapConcat(_ -> Source.<A>failed(failure)))
+                .matchAny(failure ->
+                    Source.completionStage(drain.whenDrained())
+                        .flatMapConcat(_ -> Source.<A>failed(failure)))
                 .build());
   }
 
@@ -72,13 +71,12 @@ final class StreamingCallHandler<Q, A extends MessageLite> implements GrpcCallHa
     boolean gzip = reader.messageEncoding().name().equals("gzip");
     return body.via(Framing.lengthField(Integer.BYTES, 1, MAX_MESSAGE_BYTES, ByteOrder.BIG_ENDIAN))
         .mapError(FramingException.class, _ -> GrpcFrameCodec.tooLarge(MAX_MESSAGE_BYTES))
-        .map(
-            frame ->
-                GrpcFrameCodec.open(
-                    frame.toArray(),
-                    gzip,
-                    MAX_MESSAGE_BYTES,
-                    new AllocationTracker(Reservation.UNLIMITED)))
+        .map(frame ->
+            GrpcFrameCodec.open(
+                frame.toArray(),
+                gzip,
+                MAX_MESSAGE_BYTES,
+                new AllocationTracker(Reservation.UNLIMITED)))
         .map(message -> method.parser().parseFrom(GrpcFrameCodec.reader(message)));
   }
 

@@ -112,14 +112,12 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
     var collection = method.collection().apply(call.message()).orElse(null);
     return CompletableFuture.completedFuture(call)
         .thenCompose(allowed -> serve(allowed, collection))
-        .thenApply(
-            message -> {
-              var response =
-                  response(
-                      CallInference.withUsage(message, call.context().inference()), gzip, call);
-              record(request, Status.Code.OK.value(), call.startedNanos(), collection);
-              return response;
-            })
+        .thenApply(message -> {
+          var response =
+              response(CallInference.withUsage(message, call.context().inference()), gzip, call);
+          record(request, Status.Code.OK.value(), call.startedNanos(), collection);
+          return response;
+        })
         .exceptionally(failure -> failed(request, failure, call.startedNanos(), collection));
   }
 
@@ -133,14 +131,13 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
     return method
         .handler()
         .apply(call)
-        .whenComplete(
-            (_, failure) ->
-                call.profile()
-                    .finish(
-                        context.clock().getAsLong() - start,
-                        failure,
-                        call.message(),
-                        ProtobufRequestLogAbbreviator::of));
+        .whenComplete((_, failure) ->
+            call.profile()
+                .finish(
+                    context.clock().getAsLong() - start,
+                    failure,
+                    call.message(),
+                    ProtobufRequestLogAbbreviator::of));
   }
 
   private HttpResponse failed(

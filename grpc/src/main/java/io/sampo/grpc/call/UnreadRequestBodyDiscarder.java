@@ -59,12 +59,11 @@ final class UnreadRequestBodyDiscarder {
   /** Passes a body through, and discards the rest of it if the consumer cancels. */
   Source<ByteString, NotUsed> attachTo(Source<ByteString, ?> body) {
     return Source.fromGraph(
-        GraphDSL.create(
-            graph -> {
-              var both = graph.add(Broadcast.<ByteString>create(2, /* eagerCancel= */ false));
-              graph.from(graph.add(body)).viaFanOut(both).to(graph.add(sink()));
-              return SourceShape.of(both.out(1));
-            }));
+        GraphDSL.create(graph -> {
+          var both = graph.add(Broadcast.<ByteString>create(2, /* eagerCancel= */ false));
+          graph.from(graph.add(body)).viaFanOut(both).to(graph.add(sink()));
+          return SourceShape.of(both.out(1));
+        }));
   }
 
   /** Completes when the request has ended, or at most {@link #MAX_DELAY} from now. */

@@ -221,10 +221,9 @@ public final class QueryMapper {
 
   private static List<Query.ContextPair> context(Points.ContextInput context) {
     return context.getPairsList().stream()
-        .map(
-            pair ->
-                new Query.ContextPair(
-                    VectorMapper.input(pair.getPositive()), VectorMapper.input(pair.getNegative())))
+        .map(pair ->
+            new Query.ContextPair(
+                VectorMapper.input(pair.getPositive()), VectorMapper.input(pair.getNegative())))
         .toList();
   }
 
@@ -264,10 +263,9 @@ public final class QueryMapper {
       case DATETIME ->
           new OrderValue.Int(
               Datetimes.parseMicros(from.getDatetime())
-                  .orElseThrow(
-                      () ->
-                          new InvalidArgumentException(
-                              "Unable to parse datetime: " + from.getDatetime())));
+                  .orElseThrow(() ->
+                      new InvalidArgumentException(
+                          "Unable to parse datetime: " + from.getDatetime())));
       case VALUE_NOT_SET -> throw new InvalidArgumentException("No value set for start_from");
     };
   }

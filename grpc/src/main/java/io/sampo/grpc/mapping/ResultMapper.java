@@ -62,12 +62,11 @@ public final class ResultMapper {
 
   public static List<Points.BatchResult> batch(List<QueryResult> batch, VectorOutputFormat form) {
     return batch.stream()
-        .map(
-            query -> {
-              var result = Points.BatchResult.newBuilder().addAllResult(hits(query.hits(), form));
-              OptionalProtoFieldMapper.set(query.error(), error -> result.setError(error(error)));
-              return result.build();
-            })
+        .map(query -> {
+          var result = Points.BatchResult.newBuilder().addAllResult(hits(query.hits(), form));
+          OptionalProtoFieldMapper.set(query.error(), error -> result.setError(error(error)));
+          return result.build();
+        })
         .toList();
   }
 

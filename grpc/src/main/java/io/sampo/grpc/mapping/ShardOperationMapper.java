@@ -67,10 +67,9 @@ public final class ShardOperationMapper {
             ShardKeyMapper.key(replicate.getToShardKey()),
             FilterMapper.filter(replicate.getFilter()));
     copy.fault()
-        .ifPresent(
-            fault -> {
-              throw PointRequestValidator.violation("operation.to_shard_key", fault);
-            });
+        .ifPresent(fault -> {
+          throw PointRequestValidator.violation("operation.to_shard_key", fault);
+        });
     return copy;
   }
 
@@ -83,10 +82,9 @@ public final class ShardOperationMapper {
             new PeerId(to));
     route
         .validationError()
-        .ifPresent(
-            fault -> {
-              throw PointRequestValidator.violation("operation.to_peer_id", fault);
-            });
+        .ifPresent(fault -> {
+          throw PointRequestValidator.violation("operation.to_peer_id", fault);
+        });
     return route;
   }
 

@@ -47,12 +47,11 @@ final class StrictModeMapper {
     var result = new LinkedHashMap<String, Long>();
     config
         .getMultivectorConfigMap()
-        .forEach(
-            (name, limit) -> {
-              if (limit.hasMaxVectors()) {
-                result.put(name, OptionalProtoFieldMapper.saturated(limit.getMaxVectors()));
-              }
-            });
+        .forEach((name, limit) -> {
+          if (limit.hasMaxVectors()) {
+            result.put(name, OptionalProtoFieldMapper.saturated(limit.getMaxVectors()));
+          }
+        });
     return result;
   }
 
@@ -60,12 +59,11 @@ final class StrictModeMapper {
     var result = new LinkedHashMap<String, Long>();
     config
         .getSparseConfigMap()
-        .forEach(
-            (name, limit) -> {
-              if (limit.hasMaxLength()) {
-                result.put(name, OptionalProtoFieldMapper.saturated(limit.getMaxLength()));
-              }
-            });
+        .forEach((name, limit) -> {
+          if (limit.hasMaxLength()) {
+            result.put(name, OptionalProtoFieldMapper.saturated(limit.getMaxLength()));
+          }
+        });
     return result;
   }
 
@@ -97,20 +95,18 @@ final class StrictModeMapper {
       var multi = result.getMultivectorConfigBuilder();
       strict
           .multivectorMaxVectors()
-          .forEach(
-              (name, limit) ->
-                  multi.putMultivectorConfig(
-                      name,
-                      Collections.StrictModeMultivector.newBuilder().setMaxVectors(limit).build()));
+          .forEach((name, limit) ->
+              multi.putMultivectorConfig(
+                  name,
+                  Collections.StrictModeMultivector.newBuilder().setMaxVectors(limit).build()));
     }
     if (strict.sparseMaxLength() != null) {
       var sparse = result.getSparseConfigBuilder();
       strict
           .sparseMaxLength()
-          .forEach(
-              (name, limit) ->
-                  sparse.putSparseConfig(
-                      name, Collections.StrictModeSparse.newBuilder().setMaxLength(limit).build()));
+          .forEach((name, limit) ->
+              sparse.putSparseConfig(
+                  name, Collections.StrictModeSparse.newBuilder().setMaxLength(limit).build()));
     }
     return result.build();
   }

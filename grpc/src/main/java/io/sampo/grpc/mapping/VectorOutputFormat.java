@@ -94,11 +94,10 @@ public enum VectorOutputFormat {
   private static long bytes(Stream<@Nullable Map<String, VectorValue>> vectors) {
     return vectors
         .flatMap(named -> named == null ? Stream.empty() : named.values().stream())
-        .mapToLong(
-            vector ->
-                vector instanceof VectorValue.Dense(var values)
-                    ? (long) FLOAT_BYTES * values.length
-                    : 0)
+        .mapToLong(vector ->
+            vector instanceof VectorValue.Dense(var values)
+                ? (long) FLOAT_BYTES * values.length
+                : 0)
         .sum();
   }
 }

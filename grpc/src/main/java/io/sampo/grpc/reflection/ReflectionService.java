@@ -31,13 +31,12 @@ public final class ReflectionService {
   /** Returns the reflection methods that describe these services. */
   public static List<GrpcMethod> methods(List<ServiceDescriptor> services) {
     return Stream.of("v1", "v1alpha")
-        .<GrpcMethod>map(
-            version ->
-                new GrpcMethod.Streaming<>(
-                    "grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo",
-                    RequiredAccess.ANY,
-                    ServerReflectionRequest.parser(),
-                    requests -> requests.map(new ReflectionService(services)::respond)))
+        .<GrpcMethod>map(version ->
+            new GrpcMethod.Streaming<>(
+                "grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo",
+                RequiredAccess.ANY,
+                ServerReflectionRequest.parser(),
+                requests -> requests.map(new ReflectionService(services)::respond)))
         .toList();
   }
 

@@ -86,12 +86,11 @@ public final class CollectionsService {
     PointRequestValidator.collectionName(name);
     var keys = call.rights().shardKeys(name);
     return (keys.isPresent() ? collections.info(name, keys.get()) : collections.info(name))
-        .thenApply(
-            info ->
-                Collections.GetCollectionInfoResponse.newBuilder()
-                    .setResult(CollectionInfoMapper.info(info))
-                    .setTime(call.seconds())
-                    .build());
+        .thenApply(info ->
+            Collections.GetCollectionInfoResponse.newBuilder()
+                .setResult(CollectionInfoMapper.info(info))
+                .setTime(call.seconds())
+                .build());
   }
 
   private CompletionStage<Collections.ListCollectionsResponse> list(
@@ -163,12 +162,8 @@ public final class CollectionsService {
 
   private static CompletionStage<CollectionOperationResponse> done(
       Call<?> call, CompletionStage<Boolean> changed) {
-    return changed.thenApply(
-        result ->
-            CollectionOperationResponse.newBuilder()
-                .setResult(result)
-                .setTime(call.seconds())
-                .build());
+    return changed.thenApply(result ->
+        CollectionOperationResponse.newBuilder().setResult(result).setTime(call.seconds()).build());
   }
 
   private CompletionStage<Collections.ListAliasesResponse> listAliases(
@@ -222,12 +217,11 @@ public final class CollectionsService {
             request.getCollectionName(),
             ShardKeyMapper.newShardKey(request.getRequest()),
             timeout(request.hasTimeout(), request.getTimeout()))
-        .thenApply(
-            result ->
-                Collections.CreateShardKeyResponse.newBuilder()
-                    .setResult(result)
-                    .setTime(call.seconds())
-                    .build());
+        .thenApply(result ->
+            Collections.CreateShardKeyResponse.newBuilder()
+                .setResult(result)
+                .setTime(call.seconds())
+                .build());
   }
 
   private CompletionStage<Collections.DeleteShardKeyResponse> deleteShardKey(
@@ -240,12 +234,11 @@ public final class CollectionsService {
             request.getCollectionName(),
             ShardKeyMapper.key(request.getRequest().getShardKey()),
             timeout(request.hasTimeout(), request.getTimeout()))
-        .thenApply(
-            result ->
-                Collections.DeleteShardKeyResponse.newBuilder()
-                    .setResult(result)
-                    .setTime(call.seconds())
-                    .build());
+        .thenApply(result ->
+            Collections.DeleteShardKeyResponse.newBuilder()
+                .setResult(result)
+                .setTime(call.seconds())
+                .build());
   }
 
   private CompletionStage<Collections.UpdateCollectionClusterSetupResponse> updateShards(
@@ -283,12 +276,11 @@ public final class CollectionsService {
                   name, ShardOperationMapper.copy(request.getReplicatePoints()), timeout);
           case OPERATION_NOT_SET -> throw new InvalidArgumentException("empty operation");
         };
-    return done.thenApply(
-        result ->
-            Collections.UpdateCollectionClusterSetupResponse.newBuilder()
-                .setResult(result)
-                .setTime(call.seconds())
-                .build());
+    return done.thenApply(result ->
+        Collections.UpdateCollectionClusterSetupResponse.newBuilder()
+            .setResult(result)
+            .setTime(call.seconds())
+            .build());
   }
 
   /** Rejects the request if the node runs in standalone mode. */

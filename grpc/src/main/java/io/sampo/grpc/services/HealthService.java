@@ -72,9 +72,8 @@ public final class HealthService {
   private Source<HealthCheckResponse, NotUsed> watch(Source<HealthCheckRequest, NotUsed> requests) {
     return requests
         .take(1)
-        .flatMapConcat(
-            request ->
-                isKnown(request) ? changes() : Source.single(status(ServingStatus.SERVICE_UNKNOWN)))
+        .flatMapConcat(request ->
+            isKnown(request) ? changes() : Source.single(status(ServingStatus.SERVICE_UNKNOWN)))
         .concat(Source.maybe());
   }
 

@@ -161,12 +161,11 @@ public final class PointsService {
     updates.forEach(call.audit()::add);
     return points
         .updateBatch(m.getCollectionName(), updates, RequestOptionsMapper.update(call))
-        .thenApply(
-            results ->
-                Points.UpdateBatchResponse.newBuilder()
-                    .addAllResult(results.stream().map(ResultMapper::update).toList())
-                    .setTime(call.seconds())
-                    .build());
+        .thenApply(results ->
+            Points.UpdateBatchResponse.newBuilder()
+                .addAllResult(results.stream().map(ResultMapper::update).toList())
+                .setTime(call.seconds())
+                .build());
   }
 
   private CompletionStage<PointsOperationResponse> createFieldIndex(
@@ -226,13 +225,12 @@ public final class PointsService {
   /** Builds an update's response. Its {@code usage} is empty unless usage reporting is on. */
   private static CompletionStage<PointsOperationResponse> changed(
       Call<?> call, CompletionStage<UpdateResult> change) {
-    return change.thenApply(
-        result ->
-            PointsOperationResponse.newBuilder()
-                .setResult(ResultMapper.update(result))
-                .setTime(call.seconds())
-                .setUsage(Points.Usage.getDefaultInstance())
-                .build());
+    return change.thenApply(result ->
+        PointsOperationResponse.newBuilder()
+            .setResult(ResultMapper.update(result))
+            .setTime(call.seconds())
+            .setUsage(Points.Usage.getDefaultInstance())
+            .build());
   }
 
   private CompletionStage<Points.GetResponse> get(Call<Points.GetPoints> call) {
@@ -240,16 +238,15 @@ public final class PointsService {
     PointRequestValidator.get(m);
     return points
         .read(m.getCollectionName(), ReadRequestMapper.retrieve(m), RequestOptionsMapper.read(call))
-        .thenApply(
-            records ->
-                VectorOutputFormat.ofRecords(
-                    call,
-                    records,
-                    form ->
-                        Points.GetResponse.newBuilder()
-                            .addAllResult(ResultMapper.records(records, form))
-                            .setTime(call.seconds())
-                            .build()));
+        .thenApply(records ->
+            VectorOutputFormat.ofRecords(
+                call,
+                records,
+                form ->
+                    Points.GetResponse.newBuilder()
+                        .addAllResult(ResultMapper.records(records, form))
+                        .setTime(call.seconds())
+                        .build()));
   }
 
   private CompletionStage<Points.ScrollResponse> scroll(Call<Points.ScrollPoints> call) {
@@ -257,12 +254,11 @@ public final class PointsService {
     PointRequestValidator.scroll(m);
     return points
         .read(m.getCollectionName(), ReadRequestMapper.scroll(m), RequestOptionsMapper.read(call))
-        .thenApply(
-            page ->
-                VectorOutputFormat.ofRecords(
-                    call,
-                    page.points(),
-                    form -> ResultMapper.page(page, form).setTime(call.seconds()).build()));
+        .thenApply(page ->
+            VectorOutputFormat.ofRecords(
+                call,
+                page.points(),
+                form -> ResultMapper.page(page, form).setTime(call.seconds()).build()));
   }
 
   private CompletionStage<Points.CountResponse> count(Call<Points.CountPoints> call) {
@@ -270,11 +266,10 @@ public final class PointsService {
     PointRequestValidator.count(m);
     return points
         .read(m.getCollectionName(), ReadRequestMapper.count(m), RequestOptionsMapper.read(call))
-        .thenApply(
-            count ->
-                Points.CountResponse.newBuilder()
-                    .setResult(Points.CountResult.newBuilder().setCount(count))
-                    .setTime(call.seconds())
-                    .build());
+        .thenApply(count ->
+            Points.CountResponse.newBuilder()
+                .setResult(Points.CountResult.newBuilder().setCount(count))
+                .setTime(call.seconds())
+                .build());
   }
 }

@@ -139,10 +139,9 @@ public final class QueryService {
       Function<List<Points.ScoredPoint>, A> buildResponse) {
     return points
         .read(collection, query, RequestOptionsMapper.read(call))
-        .thenApply(
-            hits ->
-                VectorOutputFormat.ofHits(
-                    call, hits, form -> buildResponse.apply(ResultMapper.hits(hits, form))));
+        .thenApply(hits ->
+            VectorOutputFormat.ofHits(
+                call, hits, form -> buildResponse.apply(ResultMapper.hits(hits, form))));
   }
 
   // Batch queries.
@@ -220,12 +219,11 @@ public final class QueryService {
       Function<List<Points.BatchResult>, A> buildResponse) {
     return points
         .read(collection, queries, RequestOptionsMapper.read(call))
-        .thenApply(
-            batch ->
-                VectorOutputFormat.ofBatch(
-                    call,
-                    batch.items().stream().map(QueryResult::hits).toList(),
-                    form -> buildResponse.apply(ResultMapper.batch(batch.items(), form))));
+        .thenApply(batch ->
+            VectorOutputFormat.ofBatch(
+                call,
+                batch.items().stream().map(QueryResult::hits).toList(),
+                form -> buildResponse.apply(ResultMapper.batch(batch.items(), form))));
   }
 
   // Grouped queries.
@@ -282,15 +280,14 @@ public final class QueryService {
       Function<Points.GroupsResult, A> buildResponse) {
     return points
         .read(collection, request, RequestOptionsMapper.read(call))
-        .thenApply(
-            result -> {
-              var groups = result.items();
-              ResponseHeapEstimator.reserveGroups(call.memory(), groups);
-              return VectorOutputFormat.ofBatch(
-                  call,
-                  groups.stream().map(PointGroup::hits).toList(),
-                  form -> buildResponse.apply(AggregationMapper.groups(groups, form)));
-            });
+        .thenApply(result -> {
+          var groups = result.items();
+          ResponseHeapEstimator.reserveGroups(call.memory(), groups);
+          return VectorOutputFormat.ofBatch(
+              call,
+              groups.stream().map(PointGroup::hits).toList(),
+              form -> buildResponse.apply(AggregationMapper.groups(groups, form)));
+        });
   }
 
   // Facets and distance matrices.
@@ -301,36 +298,33 @@ public final class QueryService {
     return points
         .read(m.getCollectionName(), AggregationMapper.facet(m), RequestOptionsMapper.read(call))
         .thenApply(hits -> ResponseHeapEstimator.reserveFacet(call.memory(), hits))
-        .thenApply(
-            hits ->
-                Points.FacetResponse.newBuilder()
-                    .addAllHits(hits.stream().map(AggregationMapper::facet).toList())
-                    .setTime(call.seconds())
-                    .build());
+        .thenApply(hits ->
+            Points.FacetResponse.newBuilder()
+                .addAllHits(hits.stream().map(AggregationMapper::facet).toList())
+                .setTime(call.seconds())
+                .build());
   }
 
   private CompletionStage<Points.SearchMatrixPairsResponse> pairs(
       Call<Points.SearchMatrixPoints> call) {
     return matrix(call)
         .thenApply(matrix -> ResponseHeapEstimator.reservePairs(call.memory(), matrix))
-        .thenApply(
-            matrix ->
-                Points.SearchMatrixPairsResponse.newBuilder()
-                    .setResult(AggregationMapper.pairs(matrix))
-                    .setTime(call.seconds())
-                    .build());
+        .thenApply(matrix ->
+            Points.SearchMatrixPairsResponse.newBuilder()
+                .setResult(AggregationMapper.pairs(matrix))
+                .setTime(call.seconds())
+                .build());
   }
 
   private CompletionStage<Points.SearchMatrixOffsetsResponse> offsets(
       Call<Points.SearchMatrixPoints> call) {
     return matrix(call)
         .thenApply(matrix -> ResponseHeapEstimator.reserveOffsets(call.memory(), matrix))
-        .thenApply(
-            matrix ->
-                Points.SearchMatrixOffsetsResponse.newBuilder()
-                    .setResult(AggregationMapper.offsets(matrix))
-                    .setTime(call.seconds())
-                    .build());
+        .thenApply(matrix ->
+            Points.SearchMatrixOffsetsResponse.newBuilder()
+                .setResult(AggregationMapper.offsets(matrix))
+                .setTime(call.seconds())
+                .build());
   }
 
   private CompletionStage<DistanceMatrix> matrix(Call<Points.SearchMatrixPoints> call) {

@@ -88,26 +88,22 @@ public final class SnapshotsService {
   private CompletionStage<CreateSnapshotResponse> create(
       Call<? extends Message> call, SnapshotScope scope) {
     return awaited(call, snapshots.create(scope))
-        .thenApply(
-            created -> {
-              var response = CreateSnapshotResponse.newBuilder().setTime(call.seconds());
-              created
-                  .map(SnapshotsService::description)
-                  .ifPresent(response::setSnapshotDescription);
-              return response.build();
-            });
+        .thenApply(created -> {
+          var response = CreateSnapshotResponse.newBuilder().setTime(call.seconds());
+          created.map(SnapshotsService::description).ifPresent(response::setSnapshotDescription);
+          return response.build();
+        });
   }
 
   private CompletionStage<ListSnapshotsResponse> list(Call<?> call, SnapshotScope scope) {
     return snapshots
         .list(scope)
-        .thenApply(
-            all ->
-                ListSnapshotsResponse.newBuilder()
-                    .addAllSnapshotDescriptions(
-                        all.stream().map(SnapshotsService::description).toList())
-                    .setTime(call.seconds())
-                    .build());
+        .thenApply(all ->
+            ListSnapshotsResponse.newBuilder()
+                .addAllSnapshotDescriptions(
+                    all.stream().map(SnapshotsService::description).toList())
+                .setTime(call.seconds())
+                .build());
   }
 
   private CompletionStage<DeleteSnapshotResponse> delete(
@@ -127,13 +123,11 @@ public final class SnapshotsService {
     if (!request.hasField(wait) || (Boolean) request.getField(wait)) {
       return work.thenApply(Optional::of);
     }
-    work.whenComplete(
-        (_, failure) -> {
-          if (failure != null) {
-            LOG.warn(
-                "A background snapshot operation failed: {}", Futures.cause(failure).getMessage());
-          }
-        });
+    work.whenComplete((_, failure) -> {
+      if (failure != null) {
+        LOG.warn("A background snapshot operation failed: {}", Futures.cause(failure).getMessage());
+      }
+    });
     return CompletableFuture.completedStage(Optional.empty());
   }
 

@@ -105,11 +105,10 @@ final class Connection {
     freeSlots--;
     handler
         .apply(attach(call, body).addAttribute(Cancellation.KEY, body))
-        .exceptionally(
-            failure -> {
-              LOG.error("A gRPC handler failed", failure);
-              return HttpResponse.create().withStatus(StatusCodes.INTERNAL_SERVER_ERROR);
-            })
+        .exceptionally(failure -> {
+          LOG.error("A gRPC handler failed", failure);
+          return HttpResponse.create().withStatus(StatusCodes.INTERNAL_SERVER_ERROR);
+        })
         .thenAccept(
             response -> call.result().complete(new Result(call.streamId(), true, response)));
   }

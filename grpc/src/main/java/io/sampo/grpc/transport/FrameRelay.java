@@ -110,11 +110,10 @@ final class FrameRelay
     @Override
     public void preStart() {
       var callback =
-          this.<Runnable>createAsyncCallback(
-              task -> {
-                task.run();
-                pump();
-              });
+          this.<Runnable>createAsyncCallback(task -> {
+            task.run();
+            pump();
+          });
       executor.complete(callback::invoke);
       shutdown.subscribe(onShutdown);
       pull(fromServer);

@@ -55,12 +55,11 @@ final class HeaderLimits {
   /** Caps the table of response headers, which Pekko lets grow as far as the client allows. */
   static SettingsFrame capTable(SettingsFrame frame) {
     var settings = new ArrayList<>(CollectionConverters.asJava(frame.settings()));
-    settings.replaceAll(
-        setting ->
-            setting.identifier().id() == SETTINGS_HEADER_TABLE_SIZE
-                    && Integer.toUnsignedLong(setting.value()) > MAX_TABLE_BYTES
-                ? new Setting(setting.identifier(), MAX_TABLE_BYTES)
-                : setting);
+    settings.replaceAll(setting ->
+        setting.identifier().id() == SETTINGS_HEADER_TABLE_SIZE
+                && Integer.toUnsignedLong(setting.value()) > MAX_TABLE_BYTES
+            ? new Setting(setting.identifier(), MAX_TABLE_BYTES)
+            : setting);
     return new SettingsFrame(CollectionConverters.asScala(settings).toList());
   }
 }

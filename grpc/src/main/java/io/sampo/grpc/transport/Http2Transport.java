@@ -140,9 +140,8 @@ public final class Http2Transport {
     var calls =
         Flow.<org.apache.pekko.http.scaladsl.model.HttpRequest>create()
             .mapAsyncUnordered(Integer.MAX_VALUE, connection::submit)
-            .map(
-                result ->
-                    (org.apache.pekko.http.scaladsl.model.HttpResponse) connection.finish(result));
+            .map(result ->
+                (org.apache.pekko.http.scaladsl.model.HttpResponse) connection.finish(result));
     var byteLayer =
         BidiFlow.fromFlows(
             Flow.<ByteString>create().<SslTlsOutbound>map(SendBytes::new),

@@ -70,14 +70,13 @@ final class RequestBody implements Cancellation {
         this,
         body ->
             body.read()
-                .thenApply(
-                    data -> {
-                      if (data.isEmpty()) {
-                        return Optional.empty();
-                      }
-                      onRead.accept(data.length());
-                      return Optional.of(Pair.create(body, data));
-                    }));
+                .thenApply(data -> {
+                  if (data.isEmpty()) {
+                    return Optional.empty();
+                  }
+                  onRead.accept(data.length());
+                  return Optional.of(Pair.create(body, data));
+                }));
   }
 
   /** Completes with the next bytes, or with none at the end of the body. */

@@ -41,12 +41,11 @@ class GrpcStatusMapperTest {
             Map.entry(new Rejection.InsufficientStorage("x"), Status.Code.RESOURCE_EXHAUSTED),
             Map.entry(new Rejection.NotImplemented("x"), Status.Code.UNIMPLEMENTED));
     assertThat(codes).hasSize(Rejection.class.getPermittedSubclasses().length);
-    codes.forEach(
-        (rejection, code) -> {
-          var status = GrpcStatusMapper.status(rejection);
-          assertThat(status.getCode()).as("%s", rejection).isEqualTo(code);
-          assertThat(status.getDescription()).isEqualTo(rejection.text());
-        });
+    codes.forEach((rejection, code) -> {
+      var status = GrpcStatusMapper.status(rejection);
+      assertThat(status.getCode()).as("%s", rejection).isEqualTo(code);
+      assertThat(status.getDescription()).isEqualTo(rejection.text());
+    });
   }
 
   @Test

@@ -155,14 +155,13 @@ public final class JsonValueConverters {
   public static <T> Map<String, T> map(Json json, Converter<T> reader) {
     var map = new LinkedHashMap<String, T>();
     object(json)
-        .forEach(
-            (name, value) -> {
-              try {
-                map.put(name, reader.read(value));
-              } catch (JsonFormatException e) {
-                throw e.inMember(name);
-              }
-            });
+        .forEach((name, value) -> {
+          try {
+            map.put(name, reader.read(value));
+          } catch (JsonFormatException e) {
+            throw e.inMember(name);
+          }
+        });
     return map;
   }
 

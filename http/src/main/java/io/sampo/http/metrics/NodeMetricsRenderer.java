@@ -64,10 +64,9 @@ public final class NodeMetricsRenderer {
     quota(quotas, "resident_memory", view.quotas().memoryExceeded());
     quota(quotas, "disk_usage", view.quotas().diskExceeded());
     view.auditBytes()
-        .ifPresent(
-            bytes ->
-                out.gauge("audit_log_dir_size_bytes", "Size of the audit log directory.")
-                    .sample(bytes));
+        .ifPresent(bytes ->
+            out.gauge("audit_log_dir_size_bytes", "Size of the audit log directory.")
+                .sample(bytes));
   }
 
   private static void quota(
@@ -92,18 +91,15 @@ public final class NodeMetricsRenderer {
     for (var collection : view.collections()) {
       var id = anonymity.name(collection.name());
       byName(collection, ShardStats::vectorsByName)
-          .forEach(
-              (name, count) ->
-                  byName.sample(
-                      anonymity.count(count), "collection", id, "vector", anonymity.name(name)));
+          .forEach((name, count) ->
+              byName.sample(
+                  anonymity.count(count), "collection", id, "vector", anonymity.name(name)));
     }
     for (var collection : view.collections()) {
       var id = anonymity.name(collection.name());
       byName(collection, ShardStats::leftOutByName)
-          .forEach(
-              (name, count) ->
-                  excluded.sample(
-                      anonymity.count(count), "id", id, "vector", anonymity.name(name)));
+          .forEach((name, count) ->
+              excluded.sample(anonymity.count(count), "id", id, "vector", anonymity.name(name)));
     }
     ofEach("collection_points", "Points on this peer.", local -> local.info().points());
   }

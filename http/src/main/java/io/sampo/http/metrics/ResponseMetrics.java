@@ -17,28 +17,22 @@ final class ResponseMetrics {
 
   /** Adds the statistics of REST endpoints, with {@code more} as additional labels. */
   void addRest(SortedMap<String, SortedMap<Integer, LatencyStats>> byEndpoint, List<String> more) {
-    byEndpoint.forEach(
-        (endpoint, byStatus) -> {
-          int space = endpoint.indexOf(' ');
-          var path = endpoint.substring(space + 1);
-          if (isPointEndpoint(path)) {
-            add(
-                List.of("method", endpoint.substring(0, space), "endpoint", path),
-                byStatus,
-                200,
-                more);
-          }
-        });
+    byEndpoint.forEach((endpoint, byStatus) -> {
+      int space = endpoint.indexOf(' ');
+      var path = endpoint.substring(space + 1);
+      if (isPointEndpoint(path)) {
+        add(List.of("method", endpoint.substring(0, space), "endpoint", path), byStatus, 200, more);
+      }
+    });
   }
 
   /** Adds the statistics of gRPC methods. */
   void addGrpc(SortedMap<String, SortedMap<Integer, LatencyStats>> byEndpoint, List<String> more) {
-    byEndpoint.forEach(
-        (endpoint, byStatus) -> {
-          if (endpoint.startsWith("/qdrant.Points/")) {
-            add(List.of("endpoint", endpoint), byStatus, 0, more);
-          }
-        });
+    byEndpoint.forEach((endpoint, byStatus) -> {
+      if (endpoint.startsWith("/qdrant.Points/")) {
+        add(List.of("endpoint", endpoint), byStatus, 0, more);
+      }
+    });
   }
 
   /** Returns true for the endpoints that get metrics: those on points, indexes and facets. */
@@ -51,13 +45,12 @@ final class ResponseMetrics {
 
   private void add(
       List<String> endpoint, Map<Integer, LatencyStats> byStatus, int well, List<String> more) {
-    byStatus.forEach(
-        (status, durations) -> {
-          var labels = new ArrayList<>(endpoint);
-          labels.addAll(List.of("status", Integer.toString(status)));
-          labels.addAll(more);
-          rows.add(new Row(labels, status == well, durations));
-        });
+    byStatus.forEach((status, durations) -> {
+      var labels = new ArrayList<>(endpoint);
+      labels.addAll(List.of("status", Integer.toString(status)));
+      labels.addAll(more);
+      rows.add(new Row(labels, status == well, durations));
+    });
   }
 
   /** Writes the metrics, with {@code interfaceName} ("rest" or "grpc") in their names. */

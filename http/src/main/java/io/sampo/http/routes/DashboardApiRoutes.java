@@ -43,11 +43,10 @@ public final class DashboardApiRoutes {
     long limit = RequestParamParser.number(call, "limit", DEFAULT_EVENTS);
     var events =
         api.events().stream()
-            .filter(
-                event ->
-                    call.rights()
-                        .rejection(RequiredAccess.INSPECT, event.change().collection())
-                        .isEmpty())
+            .filter(event ->
+                call.rights()
+                    .rejection(RequiredAccess.INSPECT, event.change().collection())
+                    .isEmpty())
             .limit(limit)
             .toList();
     return CompletableFuture.completedStage(budgeted(call, Map.of("events", events)));

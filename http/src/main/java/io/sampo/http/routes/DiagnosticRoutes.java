@@ -90,12 +90,10 @@ public final class DiagnosticRoutes {
     var query = RequestBodyParser.read(call, DiagnosticsRequestReader::auditQuery);
     return diagnostics
         .auditEntries(query, timeout)
-        .thenApply(
-            found ->
-                new RestResponse.Pages(
-                    JsonFragmentWriter.of(
-                        out -> DiagnosticsResponseWriter.auditEntries(found, out)),
-                    call.memory()));
+        .thenApply(found ->
+            new RestResponse.Pages(
+                JsonFragmentWriter.of(out -> DiagnosticsResponseWriter.auditEntries(found, out)),
+                call.memory()));
   }
 
   private static CompletionStage<RestResponse> debugger() {

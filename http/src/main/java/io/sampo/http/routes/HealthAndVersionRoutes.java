@@ -65,14 +65,13 @@ public final class HealthAndVersionRoutes {
 
   private static CompletionStage<RestResponse> identity(Identity identity) {
     return completedFuture(
-        new RestResponse.Bare(
-            out -> {
-              out.writeStartObject();
-              out.writeStringField("title", identity.title());
-              out.writeStringField("version", identity.version());
-              out.writeStringField("commit", identity.commit());
-              out.writeEndObject();
-            }));
+        new RestResponse.Bare(out -> {
+          out.writeStartObject();
+          out.writeStringField("title", identity.title());
+          out.writeStringField("version", identity.version());
+          out.writeStringField("commit", identity.commit());
+          out.writeEndObject();
+        }));
   }
 
   private static CompletionStage<RestResponse> text(int status, String text) {

@@ -193,10 +193,9 @@ public final class PointRoutes {
       return PointId.num(Long.parseUnsignedLong(text));
     } catch (NumberFormatException _) {
       return PointId.parseUuid(text)
-          .orElseThrow(
-              () ->
-                  new RejectedException(
-                      new Rejection.BadInput("Can not recognize \"" + text + "\" as point id")));
+          .orElseThrow(() ->
+              new RejectedException(
+                  new Rejection.BadInput("Can not recognize \"" + text + "\" as point id")));
     }
   }
 

@@ -50,10 +50,9 @@ final class RequestBodyParser {
     }
     RequestParamParser.reject(Part.BODY, at.violations());
     at.rejection()
-        .ifPresent(
-            rejection -> {
-              throw new RejectedException(rejection);
-            });
+        .ifPresent(rejection -> {
+          throw new RejectedException(rejection);
+        });
     return request;
   }
 }

@@ -170,11 +170,10 @@ final class RequestParamParser {
     return Arrays.stream(WriteOptions.Ordering.values())
         .filter(ordering -> ordering.name().toLowerCase(Locale.ROOT).equals(text))
         .findFirst()
-        .orElseThrow(
-            () ->
-                malformed(
-                    Part.QUERY,
-                    "unknown variant `" + text + "`, expected one of `weak`, `medium`, `strong`"));
+        .orElseThrow(() ->
+            malformed(
+                Part.QUERY,
+                "unknown variant `" + text + "`, expected one of `weak`, `medium`, `strong`"));
   }
 
   private static @Nullable Consistency consistency(RestCall call) {

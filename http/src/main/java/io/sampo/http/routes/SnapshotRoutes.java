@@ -145,11 +145,10 @@ public final class SnapshotRoutes {
     return snapshots
         .file(scope, name(call))
         .<RestResponse>thenApply(RestResponse.File::new)
-        .exceptionally(
-            failure -> {
-              var error = ErrorResponse.of(failure);
-              return new RestResponse.Text(error.status(), error.text());
-            });
+        .exceptionally(failure -> {
+          var error = ErrorResponse.of(failure);
+          return new RestResponse.Text(error.status(), error.text());
+        });
   }
 
   private CompletionStage<RestResponse> pass(RestCall call) {
@@ -165,10 +164,8 @@ public final class SnapshotRoutes {
         .createTemporary(
             shard(call),
             RequestBodyParser.read(call, (json, _) -> PartialSnapshotRequestReader.manifest(json)))
-        .thenApply(
-            made ->
-                made.<RestResponse>map(RestResponse.File::new)
-                    .orElseGet(RestResponse.Unchanged::new));
+        .thenApply(made ->
+            made.<RestResponse>map(RestResponse.File::new).orElseGet(RestResponse.Unchanged::new));
   }
 
   private CompletionStage<RestResponse> follow(RestCall call) {
@@ -192,13 +189,12 @@ public final class SnapshotRoutes {
       return work.get();
     }
     work.get()
-        .whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                LOG.warn(
-                    "A background snapshot operation failed: {}", ErrorResponse.of(failure).text());
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            LOG.warn(
+                "A background snapshot operation failed: {}", ErrorResponse.of(failure).text());
+          }
+        });
     return RestResponseFactory.accepted();
   }
 }

@@ -57,15 +57,12 @@ public final class TelemetryRoutes {
     boolean perCollection = RequestParamParser.bool(call, "per_collection");
     return telemetry
         .view(true, RequestParamParser.timeout(call))
-        .thenCompose(
-            view ->
-                telemetry
-                    .own(view, anonymity)
-                    .thenApply(
-                        own ->
-                            new RestResponse.Text(
-                                200,
-                                NodeMetricsRenderer.of(view, anonymity, perCollection, prefix)
-                                    + own)));
+        .thenCompose(view ->
+            telemetry
+                .own(view, anonymity)
+                .thenApply(own ->
+                    new RestResponse.Text(
+                        200,
+                        NodeMetricsRenderer.of(view, anonymity, perCollection, prefix) + own)));
   }
 }

@@ -324,9 +324,8 @@ class ShardRoutesTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1025})
   void aTargetOutOfRangeIsRejected(int shards) {
-    assertThatThrownBy(
-            () ->
-                call("POST /cluster", "{\"start_resharding\": {\"shard_number\": " + shards + "}}"))
+    assertThatThrownBy(() ->
+            call("POST /cluster", "{\"start_resharding\": {\"shard_number\": " + shards + "}}"))
         .hasMessageContaining("must be from 1 to 1024");
   }
 }

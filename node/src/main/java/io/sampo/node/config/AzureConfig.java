@@ -72,15 +72,14 @@ record AzureConfig(MergedConfig from, Map<String, String> environment, Path work
     boolean isConfigured =
         Stream.of(ACCESS_KEY, CLIENT_SECRET, SAS_TOKEN).anyMatch(key -> from.get(key).isPresent());
     return Stream.of(Method.values())
-        .filter(
-            method ->
-                switch (method) {
-                  case KEY -> has(ACCESS_KEY, isConfigured);
-                  case WORKLOAD -> !isConfigured && variable(TOKEN_FILE).isPresent();
-                  case SECRET -> has(CLIENT_SECRET, isConfigured);
-                  case SAS -> has(SAS_TOKEN, isConfigured);
-                  case MANAGED -> true;
-                })
+        .filter(method ->
+            switch (method) {
+              case KEY -> has(ACCESS_KEY, isConfigured);
+              case WORKLOAD -> !isConfigured && variable(TOKEN_FILE).isPresent();
+              case SECRET -> has(CLIENT_SECRET, isConfigured);
+              case SAS -> has(SAS_TOKEN, isConfigured);
+              case MANAGED -> true;
+            })
         .findFirst()
         .orElseThrow();
   }
@@ -126,11 +125,10 @@ record AzureConfig(MergedConfig from, Map<String, String> environment, Path work
 
   private List<ConfigError> tokenFaults() {
     return value(ENDPOINT_URL).flatMap(BucketConfig::toUrl).filter(url -> !isHttps(url)).stream()
-        .map(
-            _ ->
-                new ConfigError(
-                    "%s must be an https URL, unless %s or %s is given"
-                        .formatted(source(ENDPOINT_URL), ACCESS_KEY, SAS_TOKEN)))
+        .map(_ ->
+            new ConfigError(
+                "%s must be an https URL, unless %s or %s is given"
+                    .formatted(source(ENDPOINT_URL), ACCESS_KEY, SAS_TOKEN)))
         .toList();
   }
 

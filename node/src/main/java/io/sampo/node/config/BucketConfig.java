@@ -65,22 +65,20 @@ sealed interface BucketConfig permits S3Config, GcsConfig, AzureConfig {
     var cloud = from().get(StorageKeys.SNAPSHOTS_STORAGE).name().toLowerCase(Locale.ROOT);
     return keys.stream()
         .filter(key -> value(key).isEmpty())
-        .map(
-            key ->
-                new ConfigError(
-                    "%s is \"%s\", but %s is not given"
-                        .formatted(StorageKeys.SNAPSHOTS_STORAGE, cloud, key)))
+        .map(key ->
+            new ConfigError(
+                "%s is \"%s\", but %s is not given"
+                    .formatted(StorageKeys.SNAPSHOTS_STORAGE, cloud, key)))
         .toList();
   }
 
   /** Returns an error if the key has a value that is no URL. */
   default List<ConfigError> urlFaults(ConfigKey<Optional<String>> key) {
     return value(key).filter(text -> toUrl(text).isEmpty()).stream()
-        .map(
-            text ->
-                new ConfigError(
-                    "%s is \"%s\", but must be an http or https URL"
-                        .formatted(source(key), LenientUrlParser.redacted(text))))
+        .map(text ->
+            new ConfigError(
+                "%s is \"%s\", but must be an http or https URL"
+                    .formatted(source(key), LenientUrlParser.redacted(text))))
         .toList();
   }
 

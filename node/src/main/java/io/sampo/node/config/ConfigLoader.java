@@ -37,12 +37,11 @@ public final class ConfigLoader {
               file -> layers.add(YamlFile.read(file, workingFolder.relativize(file).toString())),
               () -> notes.add("Config file not found: config/" + name));
     }
-    extra.ifPresent(
-        path ->
-            YamlFile.find(workingFolder.resolve(path))
-                .ifPresentOrElse(
-                    file -> layers.add(YamlFile.read(file, path)),
-                    () -> errors.add("Config file via --config-path is not found: " + path)));
+    extra.ifPresent(path ->
+        YamlFile.find(workingFolder.resolve(path))
+            .ifPresentOrElse(
+                file -> layers.add(YamlFile.read(file, path)),
+                () -> errors.add("Config file via --config-path is not found: " + path)));
     layers.add(EnvVarConfigReader.read(environment, "QDRANT__"));
     layers.add(EnvVarConfigReader.read(environment, "SAMPO__"));
 

@@ -26,13 +26,12 @@ final class EnvVarConfigReader {
     variables.entrySet().stream()
         .filter(variable -> variable.getKey().regionMatches(true, 0, prefix, 0, prefix.length()))
         .sorted(Map.Entry.comparingByKey(ORDER))
-        .forEach(
-            variable ->
-                entries.add(
-                    new ConfigEntry(
-                        path(variable.getKey().substring(prefix.length())),
-                        new ConfigEntry.RawValue.Scalar(withoutLineEnd(variable.getValue())),
-                        new ConfigOrigin.InEnvironment(variable.getKey()))));
+        .forEach(variable ->
+            entries.add(
+                new ConfigEntry(
+                    path(variable.getKey().substring(prefix.length())),
+                    new ConfigEntry.RawValue.Scalar(withoutLineEnd(variable.getValue())),
+                    new ConfigOrigin.InEnvironment(variable.getKey()))));
     return new ConfigLayer(entries, List.of());
   }
 

@@ -112,12 +112,11 @@ record GcsConfig(MergedConfig from, Map<String, String> environment, Path workin
         .findFirst()
         .or(() -> CREDENTIALS.stream().filter(key -> value(key).isPresent()).findFirst())
         .map(this::read)
-        .or(
-            () ->
-                variable("HOME")
-                    .map(home -> Path.of(home, GCLOUD_LOGIN))
-                    .filter(Files::exists)
-                    .map(file -> new GcsCredentials.Json(file.toString(), readOrEmpty(file))));
+        .or(() ->
+            variable("HOME")
+                .map(home -> Path.of(home, GCLOUD_LOGIN))
+                .filter(Files::exists)
+                .map(file -> new GcsCredentials.Json(file.toString(), readOrEmpty(file))));
   }
 
   /** An error does not show the value, because a key is easily given in place of its path. */

@@ -168,9 +168,8 @@ final class MergedConfig {
     var below = path + '.';
     return values.entrySet().stream()
         .filter(key -> key.getValue() != null && key.getKey().startsWith(below))
-        .map(
-            key ->
-                key.getKey().substring(below.length(), key.getKey().indexOf('.', below.length())))
+        .map(key ->
+            key.getKey().substring(below.length(), key.getKey().indexOf('.', below.length())))
         .distinct()
         .sorted()
         .toList();

@@ -51,14 +51,11 @@ final class OtlpSyntax {
 
   static Optional<Map<String, String>> headers(String text) {
     return list(text)
-        .filter(
-            headers ->
-                headers.keySet().stream()
-                        .allMatch(
-                            HEADER_NAME
-                                .asMatchPredicate()
-                                .and(RESERVED.asMatchPredicate().negate()))
-                    && headers.values().stream().allMatch(HEADER_VALUE.asMatchPredicate()));
+        .filter(headers ->
+            headers.keySet().stream()
+                    .allMatch(
+                        HEADER_NAME.asMatchPredicate().and(RESERVED.asMatchPredicate().negate()))
+                && headers.values().stream().allMatch(HEADER_VALUE.asMatchPredicate()));
   }
 
   /** Parses pairs whose values are percent-encoded, as in W3C Baggage. */

@@ -49,12 +49,11 @@ final class RemotesConfig {
   /** Reads a configuration that has no {@link #faults}. */
   static List<RemoteSettings> of(MergedConfig from) {
     return from.subsections(REMOTES).stream()
-        .map(
-            name ->
-                new RemoteSettings(
-                    name,
-                    urls(from, name).stream().flatMap(url -> parse(url).stream()).toList(),
-                    from.get(named(API_KEY, name))))
+        .map(name ->
+            new RemoteSettings(
+                name,
+                urls(from, name).stream().flatMap(url -> parse(url).stream()).toList(),
+                from.get(named(API_KEY, name))))
         .toList();
   }
 

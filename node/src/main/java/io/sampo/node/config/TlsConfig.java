@@ -61,26 +61,24 @@ public final class TlsConfig {
     var faults = new ArrayList<ConfigError>();
     if (areForPeers(from)) {
       fault(from, workingFolder, ALL)
-          .ifPresent(
-              why ->
-                  faults.add(
-                      new ConfigError(
-                          ClusterKeys.P2P_TLS
-                              + " needs a certificate, its key and an authority, but "
-                              + why)));
+          .ifPresent(why ->
+              faults.add(
+                  new ConfigError(
+                      ClusterKeys.P2P_TLS
+                          + " needs a certificate, its key and an authority, but "
+                          + why)));
     }
     boolean verifies = from.get(VERIFY_CLIENTS);
     if (from.get(CLIENT_TLS)) {
       fault(from, workingFolder, verifies ? ALL : OWN)
-          .ifPresent(
-              why ->
-                  faults.add(
-                      new ConfigError(
-                          CLIENT_TLS
-                              + " needs a certificate and its key"
-                              + (verifies ? ", and an authority for clients" : "")
-                              + ", but "
-                              + why)));
+          .ifPresent(why ->
+              faults.add(
+                  new ConfigError(
+                      CLIENT_TLS
+                          + " needs a certificate and its key"
+                          + (verifies ? ", and an authority for clients" : "")
+                          + ", but "
+                          + why)));
     } else if (verifies) {
       faults.add(new ConfigError(VERIFY_CLIENTS + " needs " + CLIENT_TLS + " to be true"));
     }

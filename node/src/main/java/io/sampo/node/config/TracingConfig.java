@@ -52,18 +52,17 @@ final class TracingConfig {
     return from.get(ENDPOINT)
         .flatMap(OtlpSyntax::baseUrl)
         .or(variables::endpoint)
-        .map(
-            url ->
-                new TracingSettings(
-                    url,
-                    from.get(HEADERS)
-                        .flatMap(OtlpSyntax::headers)
-                        .or(variables::headers)
-                        .orElse(Map.of()),
-                    variables.timeout().orElse(EXPORT_TIMEOUT),
-                    variables.compresses(),
-                    sampler(from, variables),
-                    resource(from, variables)));
+        .map(url ->
+            new TracingSettings(
+                url,
+                from.get(HEADERS)
+                    .flatMap(OtlpSyntax::headers)
+                    .or(variables::headers)
+                    .orElse(Map.of()),
+                variables.timeout().orElse(EXPORT_TIMEOUT),
+                variables.compresses(),
+                sampler(from, variables),
+                resource(from, variables)));
   }
 
   private static Sampler sampler(MergedConfig from, OtelVariables variables) {

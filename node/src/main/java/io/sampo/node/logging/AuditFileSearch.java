@@ -57,11 +57,10 @@ final class AuditFileSearch {
       return query.take(
           newestFirst
               .flatMap(file -> lines(file, query.from()))
-              .flatMap(
-                  line -> {
-                    deadline.check();
-                    return parse(line).filter(query::matches).stream();
-                  }));
+              .flatMap(line -> {
+                deadline.check();
+                return parse(line).filter(query::matches).stream();
+              }));
     } catch (IOException | UncheckedIOException e) {
       throw new RejectedException(new Rejection.Internal("cannot read the audit log: " + e));
     }

@@ -71,12 +71,11 @@ public final class KamonMetricsRegistry {
   /** Renders the gauges of a standby, if this peer runs its followers. */
   public String text(Optional<LinkStatus> standby, TelemetryAnonymizationMode anonymity) {
     return standby
-        .map(
-            status -> {
-              var samples = new Instruments(KamonConfig.registry());
-              StandbyMetrics.record(samples, status, anonymity);
-              return format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
-            })
+        .map(status -> {
+          var samples = new Instruments(KamonConfig.registry());
+          StandbyMetrics.record(samples, status, anonymity);
+          return format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
+        })
         .orElse("");
   }
 

@@ -94,10 +94,8 @@ record ReplicaMetrics(MetricBuilding kamon, TelemetryAnonymizationMode anonymity
   private static boolean isAvailable(CollectionTelemetry.Shard shard, Set<PeerId> reachable) {
     return shard.states().containsValue(ReplicaState.RESHARDING)
         || shard.states().entrySet().stream()
-            .anyMatch(
-                replica ->
-                    replica.getValue().isActive()
-                        && reachable.contains(new PeerId(replica.getKey())));
+            .anyMatch(replica ->
+                replica.getValue().isActive() && reachable.contains(new PeerId(replica.getKey())));
   }
 
   private void states(CollectionTelemetry collection) {
@@ -105,12 +103,11 @@ record ReplicaMetrics(MetricBuilding kamon, TelemetryAnonymizationMode anonymity
     for (var shard : collection.shards()) {
       shard
           .states()
-          .forEach(
-              (peer, state) ->
-                  states
-                      .withTags(
-                          tags(collection.name(), shard.id(), peer).withTag("state", state.label()))
-                      .update(1));
+          .forEach((peer, state) ->
+              states
+                  .withTags(
+                      tags(collection.name(), shard.id(), peer).withTag("state", state.label()))
+                  .update(1));
     }
   }
 

@@ -17,14 +17,13 @@ final class FileSystemCheck {
     try {
       var type = Files.getFileStore(storage).type();
       risk(type)
-          .ifPresent(
-              risk ->
-                  LOG.warn(
-                      "The storage folder {} is on a file system of type {}: {}. Use a local or"
-                          + " block volume with ext4, XFS, Btrfs, ZFS or APFS",
-                      storage,
-                      type,
-                      risk));
+          .ifPresent(risk ->
+              LOG.warn(
+                  "The storage folder {} is on a file system of type {}: {}. Use a local or"
+                      + " block volume with ext4, XFS, Btrfs, ZFS or APFS",
+                  storage,
+                  type,
+                  risk));
     } catch (IOException e) {
       LOG.debug("The file system of {} is unknown", storage, e);
     }

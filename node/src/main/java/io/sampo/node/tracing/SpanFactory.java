@@ -124,16 +124,15 @@ final class SpanFactory {
   private static AttributesBuilder attributes(Profile.Step step) {
     var attributes = Attributes.builder();
     step.details()
-        .forEach(
-            (detail, value) -> {
-              var key = key(detail);
-              switch (value) {
-                case Long number ->
-                    attributes.put(key, detail.isDuration() ? number / NANOS_PER_MICRO : number);
-                case Boolean flag -> attributes.put(key, flag);
-                case Object text -> attributes.put(key, text.toString());
-              }
-            });
+        .forEach((detail, value) -> {
+          var key = key(detail);
+          switch (value) {
+            case Long number ->
+                attributes.put(key, detail.isDuration() ? number / NANOS_PER_MICRO : number);
+            case Boolean flag -> attributes.put(key, flag);
+            case Object text -> attributes.put(key, text.toString());
+          }
+        });
     return attributes;
   }
 

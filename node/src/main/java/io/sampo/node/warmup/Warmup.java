@@ -91,11 +91,10 @@ public final class Warmup implements AutoCloseable {
     node.warmup().announceWarmingUp(true);
     warm.thenRun(() -> node.warmup().announceWarmingUp(false));
     node.loaded()
-        .whenComplete(
-            (_, _) -> {
-              warm.completeOnTimeout(null, MAX_COLD_TIME.toMillis(), TimeUnit.MILLISECONDS);
-              thread.start();
-            });
+        .whenComplete((_, _) -> {
+          warm.completeOnTimeout(null, MAX_COLD_TIME.toMillis(), TimeUnit.MILLISECONDS);
+          thread.start();
+        });
   }
 
   /** Returns the number of searches on indexed data, as of the latest burst. */

@@ -580,12 +580,11 @@ class ConfigLoaderTest {
     try (var files = Files.list(conf)) {
       assertThat(files.filter(file -> file.toString().endsWith(".yaml")))
           .isNotEmpty()
-          .allSatisfy(
-              file -> {
-                var loaded = usable(Map.of(), Optional.of(file.toString()));
-                assertThat(loaded.warnings()).isEmpty();
-                assertThat(loaded.errors()).isEmpty();
-              });
+          .allSatisfy(file -> {
+            var loaded = usable(Map.of(), Optional.of(file.toString()));
+            assertThat(loaded.warnings()).isEmpty();
+            assertThat(loaded.errors()).isEmpty();
+          });
     }
   }
 

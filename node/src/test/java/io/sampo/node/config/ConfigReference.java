@@ -41,33 +41,30 @@ final class ConfigReference {
   /** Returns the implemented keys that the sample file omits or leaves without a comment. */
   List<String> undescribedKeys() {
     var missing = new ArrayList<>(effective);
-    descriptions.forEach(
-        (path, description) -> {
-          if (!description.isEmpty()) {
-            missing.removeAll(keysAt(path));
-          }
-        });
+    descriptions.forEach((path, description) -> {
+      if (!description.isEmpty()) {
+        missing.removeAll(keysAt(path));
+      }
+    });
     return missing.stream().map(ConfigKey::path).toList();
   }
 
   String markdown() {
     var tables = new LinkedHashMap<String, StringBuilder>();
-    descriptions.forEach(
-        (path, description) -> {
-          if (ConfigKeyRegistry.isSection(path)) {
-            tables.put(path, collapsedSection(path, description));
-          } else {
-            var section = path.substring(0, Math.max(0, path.lastIndexOf('.')));
-            tables.computeIfAbsent(section, this::tableHeader).append(row(path, description));
-          }
-        });
+    descriptions.forEach((path, description) -> {
+      if (ConfigKeyRegistry.isSection(path)) {
+        tables.put(path, collapsedSection(path, description));
+      } else {
+        var section = path.substring(0, Math.max(0, path.lastIndexOf('.')));
+        tables.computeIfAbsent(section, this::tableHeader).append(row(path, description));
+      }
+    });
     var page = new StringBuilder();
-    tables.forEach(
-        (section, table) ->
-            page.append("\n## ")
-                .append(section.isEmpty() ? "Top level" : code(section))
-                .append("\n\n")
-                .append(table));
+    tables.forEach((section, table) ->
+        page.append("\n## ")
+            .append(section.isEmpty() ? "Top level" : code(section))
+            .append("\n\n")
+            .append(table));
     page.append("\n## Ignored settings\n\n")
         .append("These Qdrant settings are accepted and have no effect.\n\n");
     ignored.forEach(key -> page.append("- ").append(code(key.path())).append('\n'));

@@ -115,20 +115,20 @@ class InferenceConfigTest {
       delimiter = '|',
       textBlock =
           """
-      address: ftp://hidden                                        | inference.address must be an http or https URL
-      providers: {p: {api_key: hidden}}                            | inference.providers.p.url must be an http or https URL
-      providers: {p: {url: http://h, api_key: hidden key}}         | api_key must consist of visible ASCII characters
-      providers: {a/b: {url: http://h}}                            | must have a name of letters
-      providers: {p: {url: http://h, concurrency: 0}}              | must be an integer from 1 to 256
-      providers: {p: {url: http://h, rerank_models: [{a: b}]}}     | must be a list of strings
-      providers: {p: http://hidden}                                | inference.providers.p must be a section of keys
-      providers: {p: {url: http://h, format: other}}               | must be one of openai, cohere, tei, voyage
-      providers: {p: {url: http://h, query_options: task}}         | must be a section of plain values, or a JSON object
-      providers: {p: {url: http://h, query_options: {a: [b]}}}     | query_options.a is a list, but must be a plain value
-      providers: {p: {url: http://h, document_options: {model: m}}} | document_options must not set `model`
-      providers: [p]                                               | inference.providers must be a section of keys
-      providers: {p: {url: http://h, embedding_models: m, rerank_models: m}} | lists a model in both
-      """)
+          address: ftp://hidden                                        | inference.address must be an http or https URL
+          providers: {p: {api_key: hidden}}                            | inference.providers.p.url must be an http or https URL
+          providers: {p: {url: http://h, api_key: hidden key}}         | api_key must consist of visible ASCII characters
+          providers: {a/b: {url: http://h}}                            | must have a name of letters
+          providers: {p: {url: http://h, concurrency: 0}}              | must be an integer from 1 to 256
+          providers: {p: {url: http://h, rerank_models: [{a: b}]}}     | must be a list of strings
+          providers: {p: http://hidden}                                | inference.providers.p must be a section of keys
+          providers: {p: {url: http://h, format: other}}               | must be one of openai, cohere, tei, voyage
+          providers: {p: {url: http://h, query_options: task}}         | must be a section of plain values, or a JSON object
+          providers: {p: {url: http://h, query_options: {a: [b]}}}     | query_options.a is a list, but must be a plain value
+          providers: {p: {url: http://h, document_options: {model: m}}} | document_options must not set `model`
+          providers: [p]                                               | inference.providers must be a section of keys
+          providers: {p: {url: http://h, embedding_models: m, rerank_models: m}} | lists a model in both
+          """)
   void namesAFaultWithoutShowingASecret(String section, String fault) throws IOException {
     var loaded = (ConfigLoadResult.Invalid) load("inference:\n  " + section, Map.of());
 

@@ -32,13 +32,12 @@ class LazyWakeupForkJoinPoolTest {
     var ran = new Semaphore(0);
     var done = new CompletableFuture<Boolean>();
 
-    pool.execute(
-        () -> {
-          pool.execute(() -> {});
-          pool.execute(ran::release);
-          ran.acquireUninterruptibly();
-          done.complete(true);
-        });
+    pool.execute(() -> {
+      pool.execute(() -> {});
+      pool.execute(ran::release);
+      ran.acquireUninterruptibly();
+      done.complete(true);
+    });
 
     assertThat(done.get(1, TimeUnit.MINUTES)).isTrue();
   }
@@ -49,11 +48,10 @@ class LazyWakeupForkJoinPoolTest {
       var inner = new CompletableFuture<Boolean>();
       var outer = new CompletableFuture<Boolean>();
 
-      pool.execute(
-          () -> {
-            pool.execute(() -> inner.complete(true));
-            outer.complete(inner.join());
-          });
+      pool.execute(() -> {
+        pool.execute(() -> inner.complete(true));
+        outer.complete(inner.join());
+      });
 
       assertThat(outer.get(1, TimeUnit.MINUTES)).isTrue();
     }

@@ -25,11 +25,9 @@ class AuditFileSearchTest {
 
   private static String lines(int from, int to, String collection) {
     return IntStream.range(from, to)
-        .mapToObj(
-            second ->
-                "{\"timestamp\":\"%s\",\"collection\":\"%s\",\"status\":%d}\n"
-                    .formatted(
-                        Instant.ofEpochSecond(second), collection, second % 2 == 0 ? 200 : 16))
+        .mapToObj(second ->
+            "{\"timestamp\":\"%s\",\"collection\":\"%s\",\"status\":%d}\n"
+                .formatted(Instant.ofEpochSecond(second), collection, second % 2 == 0 ? 200 : 16))
         .collect(Collectors.joining());
   }
 

@@ -95,9 +95,10 @@ class JsonAuditLogTest {
 
   private static String line(String shown, String subject) {
     return """
-        {"timestamp":"2026-01-02T03:04:05Z","method":"count","api":"/x","auth_type":"None"%s,\
-        "remote":"10.0.0.7","collection":"c\\n1","result":"ok","operation":"PUT /x","status":200,\
-        "client":"10.0.0.7","shown":"%s"}"""
+    {"timestamp":"2026-01-02T03:04:05Z","method":"count","api":"/x","auth_type":"None"%s,\
+    "remote":"10.0.0.7","collection":"c\\n1","result":"ok","operation":"PUT /x","status":200,\
+    "client":"10.0.0.7","shown":"%s"}\
+    """
         .formatted(subject, shown);
   }
 

@@ -124,10 +124,8 @@ class PemFileReaderTest {
     assertNoKey(TestCertificates.block("EC PRIVATE KEY", hugeLength));
     var whole = issued("RSA").keys().getPrivate().getEncoded();
     assertNoKey(TestCertificates.block("PRIVATE KEY", Arrays.copyOf(whole, whole.length / 2)));
-    assertThatThrownBy(
-            () ->
-                PemFileReader.key(
-                    file("-----BEGIN PRIVATE KEY-----\n!\n-----END PRIVATE KEY-----")))
+    assertThatThrownBy(() ->
+            PemFileReader.key(file("-----BEGIN PRIVATE KEY-----\n!\n-----END PRIVATE KEY-----")))
         .isInstanceOf(IOException.class);
   }
 

@@ -97,12 +97,11 @@ final class FlushScheduler {
     flushAfterPending(
         state,
         flush ->
-            flush.whenComplete(
-                (operation, failure) ->
-                    onOutcome.accept(
-                        failure == null
-                            ? new Outcome.Flushed(state, operation)
-                            : new Outcome.Failed(failure))));
+            flush.whenComplete((operation, failure) ->
+                onOutcome.accept(
+                    failure == null
+                        ? new Outcome.Flushed(state, operation)
+                        : new Outcome.Failed(failure))));
   }
 
   /** Flushes, and completes {@code done} with the state on disk once no flush is running. */

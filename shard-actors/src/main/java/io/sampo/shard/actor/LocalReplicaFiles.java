@@ -33,20 +33,18 @@ record LocalReplicaFiles(
       return freezeOpen(folder);
     }
     return host.freezeClosed(id, folder)
-        .thenCompose(
-            linked ->
-                linked
-                    .<CompletionStage<ShardSnapshotFiles>>map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> freezeOpen(folder)));
+        .thenCompose(linked ->
+            linked
+                .<CompletionStage<ShardSnapshotFiles>>map(CompletableFuture::completedFuture)
+                .orElseGet(() -> freezeOpen(folder)));
   }
 
   private CompletionStage<ShardSnapshotFiles> freezeOpen(Path folder) {
-    return whileOpen(
-        () ->
-            mailbox
-                .<CompletionStage<ShardSnapshotFiles>>ask(
-                    frozen -> new ShardReplica.Command.Freeze(folder, frozen))
-                .thenCompose(frozen -> frozen));
+    return whileOpen(() ->
+        mailbox
+            .<CompletionStage<ShardSnapshotFiles>>ask(
+                frozen -> new ShardReplica.Command.Freeze(folder, frozen))
+            .thenCompose(frozen -> frozen));
   }
 
   @Override

@@ -77,16 +77,15 @@ record LocalReplicaWrites(
     }
     scheduler
         .pause(SCHEMA_TIMEOUT)
-        .thenRun(
-            () -> {
-              if (queue.removeIfEarly(update)) {
-                listener.missedWrite(id);
-                update.fail(
-                    new Rejection.ShardUnavailable(
-                        "this peer lacks a change of the collection's vectors"));
-                mailbox.drain();
-              }
-            });
+        .thenRun(() -> {
+          if (queue.removeIfEarly(update)) {
+            listener.missedWrite(id);
+            update.fail(
+                new Rejection.ShardUnavailable(
+                    "this peer lacks a change of the collection's vectors"));
+            mailbox.drain();
+          }
+        });
   }
 
   private void offer(PendingUpdate update) {

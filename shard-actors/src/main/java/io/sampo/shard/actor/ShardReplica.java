@@ -121,12 +121,10 @@ public final class ShardReplica
       boolean mayRestartEmpty,
       Consumer<Throwable> onReplayFailed) {
     Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers ->
-                        new ShardReplica(
-                            context, timers, replica, settings, mayRestartEmpty, onReplayFailed)));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers ->
+                new ShardReplica(
+                    context, timers, replica, settings, mayRestartEmpty, onReplayFailed)));
     // If the journal cannot encode an event, for example because memory is short, it rejects the
     // event. Only that write fails.
     return JournalFailureDeduplicator.droppedFor(

@@ -37,15 +37,14 @@ public final class VersionVectorCodec {
     buffer.putInt(versionVector.clocks().size());
     versionVector
         .clocks()
-        .forEach(
-            (clock, ticks) -> {
-              buffer
-                  .putLong(clock.peer().value())
-                  .putInt(clock.number())
-                  .putLong(ticks.upTo())
-                  .putInt(ticks.beyond().size());
-              ticks.beyond().forEach(run -> buffer.putLong(run.from()).putLong(run.to()));
-            });
+        .forEach((clock, ticks) -> {
+          buffer
+              .putLong(clock.peer().value())
+              .putInt(clock.number())
+              .putLong(ticks.upTo())
+              .putInt(ticks.beyond().size());
+          ticks.beyond().forEach(run -> buffer.putLong(run.from()).putLong(run.to()));
+        });
   }
 
   public static VersionVector read(ByteBuffer buffer) {

@@ -145,11 +145,10 @@ public final class ReplicaRoutingAndConsistencyRules {
    */
   public static boolean mayDisable(ReplicaSet set, PeerId peer) {
     return set.states().entrySet().stream()
-        .anyMatch(
-            entry ->
-                !entry.getKey().equals(peer)
-                    && entry.getValue().isActive()
-                    && set.isEnabled(entry.getKey()));
+        .anyMatch(entry ->
+            !entry.getKey().equals(peer)
+                && entry.getValue().isActive()
+                && set.isEnabled(entry.getKey()));
   }
 
   /**

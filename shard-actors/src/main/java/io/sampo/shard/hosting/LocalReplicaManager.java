@@ -143,10 +143,8 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   public static Behavior<Command> create(Setup setup) {
     // A restart would stop every replica of this peer, and forget their assignments.
     return Behaviors.supervise(
-            Behaviors.<Command>setup(
-                context ->
-                    Behaviors.withTimers(
-                        timers -> new LocalReplicaManager(context, timers, setup))))
+            Behaviors.<Command>setup(context ->
+                Behaviors.withTimers(timers -> new LocalReplicaManager(context, timers, setup))))
         .onFailure(RuntimeException.class, SupervisorStrategy.resume());
   }
 
@@ -205,16 +203,14 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       var self = getContext().getSelf();
       local
           .files()
-          .whileOpen(
-              () -> {
-                self.tell(adopt);
-                return adopt.done();
-              })
-          .exceptionally(
-              _ -> {
-                adoption.cancel();
-                return null;
-              });
+          .whileOpen(() -> {
+            self.tell(adopt);
+            return adopt.done();
+          })
+          .exceptionally(_ -> {
+            adoption.cancel();
+            return null;
+          });
     } else if (replica == null || replica.stage() != Stage.RUNNING || shutdown.hasBegun()) {
       adoption.cancel();
     } else {

@@ -64,12 +64,11 @@ final class ReplicaActorRegistry {
     }
     replica
         .active()
-        .exceptionally(
-            failure -> {
-              var why = new StorageFailure.Lost(folder, String.valueOf(failure.getMessage()));
-              hosted.fail(new StorageException(why, failure));
-              return null;
-            });
+        .exceptionally(failure -> {
+          var why = new StorageFailure.Lost(folder, String.valueOf(failure.getMessage()));
+          hosted.fail(new StorageException(why, failure));
+          return null;
+        });
     var actor =
         context.spawn(
             ShardReplica.create(

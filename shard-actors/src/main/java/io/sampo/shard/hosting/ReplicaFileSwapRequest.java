@@ -34,14 +34,13 @@ record ReplicaFileSwapRequest(Path frozen, BooleanSupplier wanted, CompletableFu
 
   /** Completes this request when the replica has reopened, or fails it if reopening fails. */
   void end(CompletionStage<Void> settled) {
-    settled.whenComplete(
-        (_, failure) -> {
-          if (failure == null) {
-            done.complete(null);
-          } else {
-            done.completeExceptionally(failure);
-          }
-        });
+    settled.whenComplete((_, failure) -> {
+      if (failure == null) {
+        done.complete(null);
+      } else {
+        done.completeExceptionally(failure);
+      }
+    });
   }
 
   /** Fails the request because the replica is closing. */

@@ -72,14 +72,13 @@ final class ReplicaLifecycleTracker {
    */
   void whenSettled(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
     Futures.all(ids.stream().map(this::settled))
-        .whenComplete(
-            (_, failure) -> {
-              if (failure == null) {
-                outcome.complete(null);
-              } else {
-                outcome.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure == null) {
+            outcome.complete(null);
+          } else {
+            outcome.completeExceptionally(failure);
+          }
+        });
   }
 
   /** Completes {@code outcome} when each replica is in its desired state or failed to open. */

@@ -295,14 +295,13 @@ public final class ReplicaRegistry {
     var engine = replica.engine();
     replica
         .worker()
-        .runAfterPending(
-            () -> {
-              try {
-                close.accept(engine);
-              } finally {
-                closed.complete(null);
-              }
-            });
+        .runAfterPending(() -> {
+          try {
+            close.accept(engine);
+          } finally {
+            closed.complete(null);
+          }
+        });
     return closed;
   }
 

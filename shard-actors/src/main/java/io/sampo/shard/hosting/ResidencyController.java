@@ -133,17 +133,14 @@ record ResidencyController(
     replicas.forEach(replica -> replica.enter(Stage.RESUMING));
     replicas.stream()
         .gather(Gatherers.windowFixed(SUMMARIES_PER_TASK))
-        .forEach(
-            batch -> {
-              var assignments = batch.stream().map(ReplicaLifecycleState::desired).toList();
-              CompletableFuture.supplyAsync(
-                      () -> new SummaryStore(setup).read(assignments), setup.opens())
-                  .whenComplete(
-                      (found, _) ->
-                          mailbox.tell(
-                              new SummariesRead(
-                                  batch, Objects.requireNonNullElse(found, Map.of()))));
-            });
+        .forEach(batch -> {
+          var assignments = batch.stream().map(ReplicaLifecycleState::desired).toList();
+          CompletableFuture.supplyAsync(
+                  () -> new SummaryStore(setup).read(assignments), setup.opens())
+              .whenComplete((found, _) ->
+                  mailbox.tell(
+                      new SummariesRead(batch, Objects.requireNonNullElse(found, Map.of()))));
+        });
   }
 
   private void resume(ReplicaLifecycleState replica, ReplicaSummary.@Nullable Stored stored) {

@@ -43,13 +43,11 @@ record SummaryStore(LocalReplicaManager.Setup setup) {
           .engines()
           .readSummary(replica.folder())
           .flatMap(bytes -> ReplicaSummary.decode(id, bytes))
-          .filter(
-              stored ->
-                  stored.summary().lastOperation()
-                      == setup.settings().history().lastLogged(id.persistenceId()))
-          .flatMap(
-              stored ->
-                  stored.summary().hasSchema() ? Optional.of(stored) : upgrade(replica, stored))
+          .filter(stored ->
+              stored.summary().lastOperation()
+                  == setup.settings().history().lastLogged(id.persistenceId()))
+          .flatMap(stored ->
+              stored.summary().hasSchema() ? Optional.of(stored) : upgrade(replica, stored))
           .ifPresent(stored -> found.put(id, stored));
     }
     return found;
@@ -66,10 +64,8 @@ record SummaryStore(LocalReplicaManager.Setup setup) {
         setup
             .engines()
             .readSchema(replica.folder())
-            .map(
-                schema ->
-                    new ReplicaSummary.Stored(
-                        old.summary().with(schema, settings), old.incarnation()));
+            .map(schema ->
+                new ReplicaSummary.Stored(old.summary().with(schema, settings), old.incarnation()));
     upgraded.ifPresent(stored -> write(replica, stored));
     return upgraded;
   }

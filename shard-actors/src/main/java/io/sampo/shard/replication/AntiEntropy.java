@@ -78,12 +78,11 @@ public final class AntiEntropy {
   }
 
   public void start() {
-    replicas.onClosed(
-        id -> {
-          if (sets.hasOthers(id)) {
-            closed.add(id);
-          }
-        });
+    replicas.onClosed(id -> {
+      if (sets.hasOthers(id)) {
+        closed.add(id);
+      }
+    });
     scheduler.repeat(PERIOD, executor, this::check);
   }
 
@@ -94,31 +93,28 @@ public final class AntiEntropy {
     var due = closed.stream().limit(MAX_CLOSED_PER_ROUND).toList();
     due.forEach(closed::remove);
     Stream.concat(due.stream(), seen.keySet().stream())
-        .forEach(
-            id ->
-                replicas
-                    .find(id)
-                    .filter(replica -> replica.damage().isEmpty())
-                    .ifPresent(replica -> all.putIfAbsent(id, replica)));
+        .forEach(id ->
+            replicas
+                .find(id)
+                .filter(replica -> replica.damage().isEmpty())
+                .ifPresent(replica -> all.putIfAbsent(id, replica)));
     seen.keySet().retainAll(all.keySet());
-    all.forEach(
-        (id, replica) -> {
-          var states = sets.of(id).states();
-          if (states.size() > 1 && replica.state().isActive() && replica.isCaughtUp()) {
-            check(id, replica, others(id));
-          } else if (!replica.isResident()) {
-            seen.remove(id);
-          }
-        });
+    all.forEach((id, replica) -> {
+      var states = sets.of(id).states();
+      if (states.size() > 1 && replica.state().isActive() && replica.isCaughtUp()) {
+        check(id, replica, others(id));
+      } else if (!replica.isResident()) {
+        seen.remove(id);
+      }
+    });
   }
 
   private List<PeerId> others(ReplicaId id) {
     var set = sets.of(id);
     return set.states().entrySet().stream()
-        .filter(
-            entry ->
-                (entry.getValue().isActive() || entry.getValue() == ReplicaState.LISTENER)
-                    && set.isEnabled(entry.getKey()))
+        .filter(entry ->
+            (entry.getValue().isActive() || entry.getValue() == ReplicaState.LISTENER)
+                && set.isEnabled(entry.getKey()))
         .map(Map.Entry::getKey)
         .filter(peer -> !peer.equals(set.self()))
         .toList();
@@ -129,11 +125,10 @@ public final class AntiEntropy {
         .log()
         .position()
         .thenAccept(now -> compare(id, now, others))
-        .exceptionally(
-            failure -> {
-              LOG.debug("Anti-entropy check of {} failed: {}", id, failure.toString());
-              return null;
-            });
+        .exceptionally(failure -> {
+          LOG.debug("Anti-entropy check of {} failed: {}", id, failure.toString());
+          return null;
+        });
   }
 
   private void compare(ReplicaId id, ReplicaPosition now, List<PeerId> others) {
@@ -147,12 +142,11 @@ public final class AntiEntropy {
     for (var peer : others) {
       client
           .version(peer, id, REQUEST_TIMEOUT)
-          .thenAccept(
-              holding -> {
-                if (!holding.versionVector().covers(before.versionVector())) {
-                  repair(id, peer);
-                }
-              })
+          .thenAccept(holding -> {
+            if (!holding.versionVector().covers(before.versionVector())) {
+              repair(id, peer);
+            }
+          })
           .exceptionally(_ -> null); // unreachable peers are handled by failure detection
     }
   }
@@ -162,12 +156,10 @@ public final class AntiEntropy {
     found.run();
     client
         .requestCatchUp(peer, id, REQUEST_TIMEOUT)
-        .whenComplete(
-            (all, failure) -> {
-              if (failure == null && !all) {
-                deactivation.deactivate(
-                    id, peer, "it lacks operations that are no longer in the WAL");
-              }
-            });
+        .whenComplete((all, failure) -> {
+          if (failure == null && !all) {
+            deactivation.deactivate(id, peer, "it lacks operations that are no longer in the WAL");
+          }
+        });
   }
 }

@@ -55,20 +55,17 @@ public record CommitVerifier(
       return CompletableFuture.completedFuture(false);
     }
     return version(id, source)
-        .thenCompose(
-            read ->
-                isLevel(id, set, source, read, _ -> true)
-                    .thenCompose(
-                        level ->
-                            level || !unchanged.getAsBoolean()
-                                ? CompletableFuture.completedFuture(level)
-                                // A replica that is being filled lacks old operations. The barrier
-                                // shows that it gets new ones.
-                                : barrier
-                                    .get()
-                                    .thenCompose(
-                                        _ -> isLevel(id, set, source, read, set::isInSync)))
-                    .thenApply(level -> level && unchanged.getAsBoolean()));
+        .thenCompose(read ->
+            isLevel(id, set, source, read, _ -> true)
+                .thenCompose(level ->
+                    level || !unchanged.getAsBoolean()
+                        ? CompletableFuture.completedFuture(level)
+                        // A replica that is being filled lacks old operations. The barrier
+                        // shows that it gets new ones.
+                        : barrier
+                            .get()
+                            .thenCompose(_ -> isLevel(id, set, source, read, set::isInSync)))
+                .thenApply(level -> level && unchanged.getAsBoolean()));
   }
 
   /**
@@ -86,13 +83,11 @@ public record CommitVerifier(
       if (!peer.equals(source)) {
         var level =
             version(id, peer)
-                .thenCompose(
-                    theirs ->
-                        catchUpWith(theirs)
-                            .thenApply(
-                                _ ->
-                                    !complete.test(peer)
-                                        || theirs.versionVector().covers(read.versionVector())))
+                .thenCompose(theirs ->
+                    catchUpWith(theirs)
+                        .thenApply(_ ->
+                            !complete.test(peer)
+                                || theirs.versionVector().covers(read.versionVector())))
                 .exceptionally(_ -> false);
         all = all.thenCombine(level, Boolean::logicalAnd);
       }
@@ -113,11 +108,10 @@ public record CommitVerifier(
     return replicas
         .find(id)
         .map(replica -> version(replica.log()))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new RejectedException(
-                        new Rejection.Precondition("no local replica of shard " + id.shard()))));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                new RejectedException(
+                    new Rejection.Precondition("no local replica of shard " + id.shard()))));
   }
 
   /** Returns the version of a local replica, once it has applied all operations in it. */

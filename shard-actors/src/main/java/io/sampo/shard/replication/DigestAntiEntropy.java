@@ -101,27 +101,24 @@ public final class DigestAntiEntropy {
             dependencies.executor(),
             () ->
                 DONE.thenCompose(_ -> check())
-                    .whenComplete(
-                        (_, failure) -> {
-                          if (failure != null) {
-                            LOG.error("replicas cannot be compared", failure);
-                          }
-                          start();
-                        }));
+                    .whenComplete((_, failure) -> {
+                      if (failure != null) {
+                        LOG.error("replicas cannot be compared", failure);
+                      }
+                      start();
+                    }));
   }
 
   /** Checks the replicas sequentially, least recently compared first. */
   private CompletionStage<Void> check() {
     var all = dependencies.replicas().resident();
     schedules.keySet().retainAll(all.keySet());
-    all.forEach(
-        (id, replica) -> {
-          if (!schedules.containsKey(id) && replica.log().isUnchangedSinceClosing()) {
-            schedule(id)
-                .assumeEqual(
-                    replica.log().versionVector(), nanos()); // or a read would open the others
-          }
-        });
+    all.forEach((id, replica) -> {
+      if (!schedules.containsKey(id) && replica.log().isUnchangedSinceClosing()) {
+        schedule(id)
+            .assumeEqual(replica.log().versionVector(), nanos()); // or a read would open the others
+      }
+    });
     joined.keySet().removeIf(pair -> !others(pair.replica()).contains(pair.other()));
     var complete =
         all.entrySet().stream()
@@ -133,11 +130,10 @@ public final class DigestAntiEntropy {
       var id = entry.getKey();
       done =
           done.thenComposeAsync(_ -> check(id, entry.getValue()), dependencies.executor())
-              .exceptionally(
-                  failure -> {
-                    LOG.debug("{} cannot be compared now: {}", id, failure.toString());
-                    return null;
-                  });
+              .exceptionally(failure -> {
+                LOG.debug("{} cannot be compared now: {}", id, failure.toString());
+                return null;
+              });
     }
     return done;
   }
@@ -230,15 +226,14 @@ public final class DigestAntiEntropy {
      */
     CompletionStage<Boolean> run() {
       return digests()
-          .thenCompose(
-              first -> {
-                if (first.own().equals(first.other())) {
-                  joined.remove(new Pair(id, peer));
-                  dependencies.listener().agrees(id, peer);
-                  return CompletableFuture.completedFuture(true);
-                }
-                return again(first).thenApply(_ -> false);
-              });
+          .thenCompose(first -> {
+            if (first.own().equals(first.other())) {
+              joined.remove(new Pair(id, peer));
+              dependencies.listener().agrees(id, peer);
+              return CompletableFuture.completedFuture(true);
+            }
+            return again(first).thenApply(_ -> false);
+          });
     }
 
     /** Computes both digests. Scans all local points on the calling thread. */
@@ -263,11 +258,10 @@ public final class DigestAntiEntropy {
     private CompletionStage<Void> again(DigestPair first) {
       var paused = new CompletableFuture<Void>();
       return logged()
-          .thenCompose(
-              before -> {
-                dependencies.scheduler().later(RECHECK_DELAY, () -> paused.complete(null));
-                return paused.thenCompose(_ -> logged()).thenApply(now -> now.covers(before));
-              })
+          .thenCompose(before -> {
+            dependencies.scheduler().later(RECHECK_DELAY, () -> paused.complete(null));
+            return paused.thenCompose(_ -> logged()).thenApply(now -> now.covers(before));
+          })
           .thenComposeAsync(
               complete ->
                   complete ? digests().thenCompose(later -> repairIfDiverged(first, later)) : DONE,
@@ -332,12 +326,11 @@ public final class DigestAntiEntropy {
         Pages pages, @Nullable PointId last, DigestDifference found) {
       return pages
           .after(last)
-          .thenCompose(
-              page ->
-                  page.isEmpty()
-                      ? DONE
-                      : merge(page.stream().filter(point -> found.touches(point.id())).toList())
-                          .thenCompose(_ -> share(pages, page.getLast().id(), found)));
+          .thenCompose(page ->
+              page.isEmpty()
+                  ? DONE
+                  : merge(page.stream().filter(point -> found.touches(point.id())).toList())
+                      .thenCompose(_ -> share(pages, page.getLast().id(), found)));
     }
 
     private CompletionStage<?> merge(List<ReplicatedPoint> touched) {

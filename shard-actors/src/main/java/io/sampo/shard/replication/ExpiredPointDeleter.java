@@ -111,16 +111,15 @@ public final class ExpiredPointDeleter {
       sets.of(id)
           .settings()
           .expiry()
-          .ifPresent(
-              expiry -> {
-                var due =
-                    Instant.EPOCH
-                        .plus(earliest.getAsLong(), ChronoUnit.MICROS)
-                        .plus(expiry.after())
-                        .plus(GRACE);
-                var soonest = dependencies.clock().instant().plus(MIN_CLOSED_TIME);
-                closed.put(id, due.isAfter(soonest) ? due : soonest);
-              });
+          .ifPresent(expiry -> {
+            var due =
+                Instant.EPOCH
+                    .plus(earliest.getAsLong(), ChronoUnit.MICROS)
+                    .plus(expiry.after())
+                    .plus(GRACE);
+            var soonest = dependencies.clock().instant().plus(MIN_CLOSED_TIME);
+            closed.put(id, due.isAfter(soonest) ? due : soonest);
+          });
     }
   }
 
@@ -188,11 +187,10 @@ public final class ExpiredPointDeleter {
         && !sets.movesPoints(id)
         && sets.retainedFrom(id).isEmpty()
         && set.states().entrySet().stream()
-            .allMatch(
-                replica ->
-                    replica.getValue() == ReplicaState.LISTENER
-                        || (replica.getValue() == ReplicaState.ACTIVE
-                            && peers.isAlive(replica.getKey())))
+            .allMatch(replica ->
+                replica.getValue() == ReplicaState.LISTENER
+                    || (replica.getValue() == ReplicaState.ACTIVE
+                        && peers.isAlive(replica.getKey())))
         && peers.hasQuorum()
         && (peers.known().size() == 1 || peers.alive().size() > 1);
   }
@@ -208,24 +206,20 @@ public final class ExpiredPointDeleter {
 
   private boolean fetchFromOthers(ReplicaId id) {
     return sets.of(id).othersInSync().stream()
-        .allMatch(
-            peer ->
-                Futures.join(
-                        replication.catchUp().from(peer, id),
-                        STEP_TIMEOUT,
-                        dependencies.scheduler())
-                    instanceof WalCatchUp.Result.CaughtUp);
+        .allMatch(peer ->
+            Futures.join(
+                    replication.catchUp().from(peer, id), STEP_TIMEOUT, dependencies.scheduler())
+                instanceof WalCatchUp.Result.CaughtUp);
   }
 
   private long deleteBatch(ReplicaId id, ReplicaHandle local, Expiry expiry, ExpiryCutoff cutoff) {
     var draft =
-        new ReplicaWriteRequest.Conditional(
-            (view, _) -> {
-              var tombstones = view.tombstonesOfExpired(cutoff, BATCH_POINTS, deadline());
-              return new ReplicaWriteRequest.Resolved(
-                  new UpdateOperation.MergePoints(tombstones),
-                  new WriteEffect((long) tombstones.size(), null, null));
-            });
+        new ReplicaWriteRequest.Conditional((view, _) -> {
+          var tombstones = view.tombstonesOfExpired(cutoff, BATCH_POINTS, deadline());
+          return new ReplicaWriteRequest.Resolved(
+              new UpdateOperation.MergePoints(tombstones),
+              new WriteEffect((long) tombstones.size(), null, null));
+        });
     var write =
         new LeaderWrite(
             draft,

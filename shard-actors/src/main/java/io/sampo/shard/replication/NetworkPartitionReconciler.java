@@ -103,11 +103,10 @@ public final class NetworkPartitionReconciler {
   private CompletionStage<?> send(ReplicaId id, PeerId to, int attempts) {
     return client
         .requestCatchUp(to, id, REQUEST_TIMEOUT)
-        .whenComplete(
-            (_, failure) -> {
-              if (failure != null && attempts > 1 && quorum == QuorumState.MAJORITY) {
-                scheduler.later(PAUSE, executor, () -> requestCatchUp(id, to, attempts - 1));
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure != null && attempts > 1 && quorum == QuorumState.MAJORITY) {
+            scheduler.later(PAUSE, executor, () -> requestCatchUp(id, to, attempts - 1));
+          }
+        });
   }
 }

@@ -17,15 +17,14 @@ public final class PerKeyTaskQueue<K> {
     var turn = before == null ? CompletableFuture.completedFuture(null) : before;
     turn.handle((_, _) -> null)
         .thenCompose(_ -> work.get())
-        .whenComplete(
-            (result, failure) -> {
-              last.remove(kind, mine);
-              if (failure == null) {
-                mine.complete(result);
-              } else {
-                mine.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((result, failure) -> {
+          last.remove(kind, mine);
+          if (failure == null) {
+            mine.complete(result);
+          } else {
+            mine.completeExceptionally(failure);
+          }
+        });
     return mine;
   }
 

@@ -77,9 +77,8 @@ public final class ReplicaDeactivator {
         scheduler,
         () ->
             sets.disabled()
-                .forEach(
-                    (replica, failed) ->
-                        failed.forEach((peer, state) -> propose(replica, peer, state))));
+                .forEach((replica, failed) ->
+                    failed.forEach((peer, state) -> propose(replica, peer, state))));
   }
 
   /**
@@ -175,20 +174,19 @@ public final class ReplicaDeactivator {
     }
     declaring
         .execute(replica, peer, from, sets.self(), PROPOSAL_TIMEOUT)
-        .whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                LOG.warn(
-                    "Cannot commit the Dead state of the replica of {} on peer {} yet: {}",
-                    sets.describe(replica),
-                    peer,
-                    failure.getMessage());
-              }
-              attempts.computeIfPresent(target, (_, before) -> pause(before));
-              if (!isDisabled(target)) {
-                attempts.remove(target);
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            LOG.warn(
+                "Cannot commit the Dead state of the replica of {} on peer {} yet: {}",
+                sets.describe(replica),
+                peer,
+                failure.getMessage());
+          }
+          attempts.computeIfPresent(target, (_, before) -> pause(before));
+          if (!isDisabled(target)) {
+            attempts.remove(target);
+          }
+        });
   }
 
   /**

@@ -48,32 +48,29 @@ record ReplicaExchange(
             peer ->
                 client
                     .fence(peer, id, index, TIMEOUT)
-                    .thenCompose(
-                        version -> {
-                          versions.put(peer, version.versionVector());
-                          return !set.isInSync(peer)
-                                  || local.versionVector().covers(version.versionVector())
-                              ? CompletableFuture.completedFuture(true)
-                              : pull(peer, id);
-                        }))
-        .thenCompose(
-            pulled ->
-                !pulled
-                    ? CompletableFuture.completedFuture(false)
-                    : local
-                        .position()
-                        .thenCompose(
-                            own ->
-                                forEach(
+                    .thenCompose(version -> {
+                      versions.put(peer, version.versionVector());
+                      return !set.isInSync(peer)
+                              || local.versionVector().covers(version.versionVector())
+                          ? CompletableFuture.completedFuture(true)
+                          : pull(peer, id);
+                    }))
+        .thenCompose(pulled ->
+            !pulled
+                ? CompletableFuture.completedFuture(false)
+                : local
+                    .position()
+                    .thenCompose(own ->
+                        forEach(
+                            id,
+                            peers,
+                            peer ->
+                                push(
+                                    set,
+                                    peer,
                                     id,
-                                    peers,
-                                    peer ->
-                                        push(
-                                            set,
-                                            peer,
-                                            id,
-                                            own.versionVector(),
-                                            versions.getOrDefault(peer, VersionVector.NONE)))));
+                                    own.versionVector(),
+                                    versions.getOrDefault(peer, VersionVector.NONE)))));
   }
 
   /**
@@ -115,22 +112,20 @@ record ReplicaExchange(
   CompletionStage<Void> offer(ReplicaId id, List<PeerId> peers) {
     return Futures.all(
         peers.stream()
-            .map(
-                peer ->
-                    client.requestCatchUp(peer, id, OPTIONAL_TIMEOUT).exceptionally(_ -> false)));
+            .map(peer ->
+                client.requestCatchUp(peer, id, OPTIONAL_TIMEOUT).exceptionally(_ -> false)));
   }
 
   private CompletionStage<Boolean> pull(PeerId peer, ReplicaId id) {
     return catchUp
         .from(peer, id)
-        .thenApply(
-            result ->
-                switch (result) {
-                  case WalCatchUp.Result.CaughtUp _ -> true;
-                  case WalCatchUp.Result.WalTruncated _ -> false;
-                  case WalCatchUp.Result.LogFailed(var why) ->
-                      throw new StaleLeaderException(new Rejection.ShardUnavailable(why.text()));
-                });
+        .thenApply(result ->
+            switch (result) {
+              case WalCatchUp.Result.CaughtUp _ -> true;
+              case WalCatchUp.Result.WalTruncated _ -> false;
+              case WalCatchUp.Result.LogFailed(var why) ->
+                  throw new StaleLeaderException(new Rejection.ShardUnavailable(why.text()));
+            });
   }
 
   /** A replica that is still being filled gets its operations from its transfer instead. */

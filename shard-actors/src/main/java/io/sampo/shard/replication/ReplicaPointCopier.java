@@ -116,11 +116,10 @@ public final class ReplicaPointCopier {
     var before = progress.get(way);
     return step.fence
         .awaitSource(client, source, PAGE_TIMEOUT)
-        .thenCompose(
-            _ ->
-                before != null && before.transfer() == transfer
-                    ? step.pages(before)
-                    : step.begin().thenCompose(step::pages));
+        .thenCompose(_ ->
+            before != null && before.transfer() == transfer
+                ? step.pages(before)
+                : step.begin().thenCompose(step::pages));
   }
 
   private static <T> CompletionStage<T> reject(String why) {
@@ -155,10 +154,9 @@ public final class ReplicaPointCopier {
     CompletionStage<Progress> begin() {
       return client
           .version(source, id, PAGE_TIMEOUT)
-          .thenCompose(
-              holding ->
-                  (complete ? CompletableFuture.completedFuture(null) : empty())
-                      .thenApply(_ -> remember(new Progress(transfer, holding, null))));
+          .thenCompose(holding ->
+              (complete ? CompletableFuture.completedFuture(null) : empty())
+                  .thenApply(_ -> remember(new Progress(transfer, holding, null))));
     }
 
     /** Deletes all points. Beside a peer of 0.3.0, only this gives the replica missing vectors. */
@@ -231,11 +229,10 @@ public final class ReplicaPointCopier {
     private CompletionStage<?> merge(List<ReplicatedPoint> points) {
       return complete
           ? CompletableFuture.supplyAsync(() -> withMissingWrites(points), executor)
-              .thenCompose(
-                  news ->
-                      news.isEmpty()
-                          ? CompletableFuture.completedFuture(null)
-                          : apply(new UpdateOperation.MergePoints(news)))
+              .thenCompose(news ->
+                  news.isEmpty()
+                      ? CompletableFuture.completedFuture(null)
+                      : apply(new UpdateOperation.MergePoints(news)))
           : apply(new UpdateOperation.MergePoints(points));
     }
 
@@ -258,45 +255,41 @@ public final class ReplicaPointCopier {
       var foreign = sets.foreign(id);
       return points.stream()
           .filter(point -> !(point.stamps().alive() && foreign.test(point.id())))
-          .filter(
-              point -> {
-                var known = here.getOrDefault(point.id(), PointWriteTimestamps.UNKNOWN);
-                return !known.joined(point.stamps()).equals(known);
-              })
+          .filter(point -> {
+            var known = here.getOrDefault(point.id(), PointWriteTimestamps.UNKNOWN);
+            return !known.joined(point.stamps()).equals(known);
+          })
           .toList();
     }
 
     private CompletionStage<?> copyReceipts(Progress now) {
       return client
           .receipts(source, id, PAGE_TIMEOUT)
-          .thenCompose(
-              receipts ->
-                  ReceiptRevoker.revokeUnknown(local.writes(), complete ? receipts : List.of())
-                      .thenApply(_ -> receipts))
-          .thenCompose(
-              receipts ->
-                  receipts.isEmpty()
-                      ? CompletableFuture.completedFuture(0L)
-                      : local
-                          .writes()
-                          .submit(
-                              new ReplicaWriteRequest.Local(ReplicaWriteRequest.NO_OP),
-                              false,
-                              WriteTerms.NONE.withTag(new WriteTag(0, receipts)))
-                          .here()
-                          .logged());
+          .thenCompose(receipts ->
+              ReceiptRevoker.revokeUnknown(local.writes(), complete ? receipts : List.of())
+                  .thenApply(_ -> receipts))
+          .thenCompose(receipts ->
+              receipts.isEmpty()
+                  ? CompletableFuture.completedFuture(0L)
+                  : local
+                      .writes()
+                      .submit(
+                          new ReplicaWriteRequest.Local(ReplicaWriteRequest.NO_OP),
+                          false,
+                          WriteTerms.NONE.withTag(new WriteTag(0, receipts)))
+                      .here()
+                      .logged());
     }
 
     private CompletionStage<Boolean> end(Progress now) {
       return copyReceipts(now)
           .thenCompose(
               _ -> local.writes().adopt(now.holding().versionVector(), now.holding().latestHlt()))
-          .thenApply(
-              _ -> {
-                progress.remove(new SourceAndReplica(source, id));
-                done.put(new SourceAndReplica(source, id), now.transfer());
-                return true;
-              });
+          .thenApply(_ -> {
+            progress.remove(new SourceAndReplica(source, id));
+            done.put(new SourceAndReplica(source, id), now.transfer());
+            return true;
+          });
     }
   }
 }

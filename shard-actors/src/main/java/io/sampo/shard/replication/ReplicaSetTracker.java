@@ -289,11 +289,10 @@ public final class ReplicaSetTracker {
       var replicas = committed.shard(id).map(CommittedShardMetadata::replicas).orElse(Map.of());
       var left = new HashMap<>(disabled.getOrDefault(id, Map.of()));
       left.entrySet()
-          .removeIf(
-              failed -> {
-                var now = replicas.get(failed.getKey());
-                return now == null || !now.isEquivalentTo(failed.getValue());
-              });
+          .removeIf(failed -> {
+            var now = replicas.get(failed.getKey());
+            return now == null || !now.isEquivalentTo(failed.getValue());
+          });
       var own = replicas.get(self);
       boolean noneLeft =
           replicas.entrySet().stream()

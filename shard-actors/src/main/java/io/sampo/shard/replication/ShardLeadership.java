@@ -85,9 +85,8 @@ public final class ShardLeadership {
     if (terms.size() >= evictionThreshold) {
       terms
           .entrySet()
-          .removeIf(
-              term ->
-                  term.getValue().isDone() && !sets.of(term.getKey()).leader().isOn(sets.self()));
+          .removeIf(term ->
+              term.getValue().isDone() && !sets.of(term.getKey()).leader().isOn(sets.self()));
       evictionThreshold = terms.size() < MIN_EVICTION_THRESHOLD ? 0 : 2 * terms.size();
     }
   }
@@ -119,14 +118,13 @@ public final class ShardLeadership {
                 known != null && (!known.isDone() || holds(id, local, known)) ? known : fresh);
     if (term == fresh) {
       claim(id, local, seenEpoch, MAX_ROUNDS)
-          .whenComplete(
-              (claimed, failure) -> {
-                if (failure == null) {
-                  fresh.complete(claimed);
-                } else {
-                  fresh.completeExceptionally(Futures.cause(failure));
-                }
-              });
+          .whenComplete((claimed, failure) -> {
+            if (failure == null) {
+              fresh.complete(claimed);
+            } else {
+              fresh.completeExceptionally(Futures.cause(failure));
+            }
+          });
     }
     return term.thenApply(Term::epoch);
   }
@@ -167,19 +165,18 @@ public final class ShardLeadership {
         .pending(id)
         .thenCompose(_ -> exchange.collectDeposed(id, leader.peer()))
         .thenCompose(_ -> elector.claim(id, sets.self(), expected, CLAIM_TIMEOUT))
-        .thenCompose(
-            elected -> {
-              if (!elected) {
-                return deposed(id);
-              }
-              // The claim has brought this peer's metadata up to date, which may show that a
-              // transfer is replacing the last leader's replica.
-              CompletionStage<?> collected =
-                  wasInSync
-                      ? exchange.collectDeposed(id, leader.peer())
-                      : CompletableFuture.completedFuture(null);
-              return collected.thenCompose(_ -> reconcile(id, local, demotions, rounds));
-            });
+        .thenCompose(elected -> {
+          if (!elected) {
+            return deposed(id);
+          }
+          // The claim has brought this peer's metadata up to date, which may show that a
+          // transfer is replacing the last leader's replica.
+          CompletionStage<?> collected =
+              wasInSync
+                  ? exchange.collectDeposed(id, leader.peer())
+                  : CompletableFuture.completedFuture(null);
+          return collected.thenCompose(_ -> reconcile(id, local, demotions, rounds));
+        });
   }
 
   private CompletionStage<Term> reconcile(
@@ -196,14 +193,13 @@ public final class ShardLeadership {
             .toList();
     return exchange
         .run(id, local.log(), others)
-        .thenCompose(
-            complete -> {
-              if (!complete || !sets.of(id).states().equals(set.states())) {
-                return claim(id, local, term.epoch(), rounds - 1);
-              }
-              LOG.debug("This peer leads {} in epoch {}", sets.describe(id), term.epoch());
-              return CompletableFuture.completedFuture(term);
-            });
+        .thenCompose(complete -> {
+          if (!complete || !sets.of(id).states().equals(set.states())) {
+            return claim(id, local, term.epoch(), rounds - 1);
+          }
+          LOG.debug("This peer leads {} in epoch {}", sets.describe(id), term.epoch());
+          return CompletableFuture.completedFuture(term);
+        });
   }
 
   /** Returns the error of a request that needs a majority of the peers. */

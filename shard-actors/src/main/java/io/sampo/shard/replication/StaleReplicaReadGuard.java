@@ -84,13 +84,12 @@ public final class StaleReplicaReadGuard {
 
   /** Makes every replica that opens catch up with its peers before it serves reads. */
   public void start() {
-    replicas.onOpened(
-        id -> {
-          if (starting) {
-            sources.putIfAbsent(id, sets.of(id).othersInSync());
-          }
-          confirm(id);
-        });
+    replicas.onOpened(id -> {
+      if (starting) {
+        sources.putIfAbsent(id, sets.of(id).othersInSync());
+      }
+      confirm(id);
+    });
     replicas.onMissedWrite(this::onMissedWrite);
     replicas.all().keySet().forEach(this::confirm);
     sets.listen(this::onMetadataChange);
@@ -119,15 +118,14 @@ public final class StaleReplicaReadGuard {
     comparedIndex = index;
     replicas
         .all()
-        .forEach(
-            (id, replica) -> {
-              var now = sets.of(id).othersInSync();
-              var before = sources.put(id, now);
-              if (before != null && !before.containsAll(now)) {
-                replica.freshness().markStale();
-                confirm(id);
-              }
-            });
+        .forEach((id, replica) -> {
+          var now = sets.of(id).othersInSync();
+          var before = sources.put(id, now);
+          if (before != null && !before.containsAll(now)) {
+            replica.freshness().markStale();
+            confirm(id);
+          }
+        });
   }
 
   /**
@@ -148,21 +146,20 @@ public final class StaleReplicaReadGuard {
   public void markAllStale() {
     replicas
         .all()
-        .forEach(
-            (id, replica) -> {
-              if (sets.hasOthers(id)) {
-                replica.freshness().markStale();
-                // Backdate the check to shorten the wait for unreachable peers. The full wait is
-                // needed only at startup, when it is not yet known which peers are alive.
-                confirm(
-                    id,
-                    scheduler.nanoTime()
-                        - ReplicaReadinessRule.UNREACHABLE_TIMEOUT
-                            .dividedBy(3)
-                            .multipliedBy(2)
-                            .toNanos());
-              }
-            });
+        .forEach((id, replica) -> {
+          if (sets.hasOthers(id)) {
+            replica.freshness().markStale();
+            // Backdate the check to shorten the wait for unreachable peers. The full wait is
+            // needed only at startup, when it is not yet known which peers are alive.
+            confirm(
+                id,
+                scheduler.nanoTime()
+                    - ReplicaReadinessRule.UNREACHABLE_TIMEOUT
+                        .dividedBy(3)
+                        .multipliedBy(2)
+                        .toNanos());
+          }
+        });
   }
 
   private void confirm(ReplicaId id) {
@@ -227,9 +224,8 @@ public final class StaleReplicaReadGuard {
     var said =
         catchUp
             .from(peer, id)
-            .handle(
-                (result, failure) ->
-                    failure == null ? outOfSyncResponse(result) : CatchUpResponse.OUT_OF_SYNC);
+            .handle((result, failure) ->
+                failure == null ? outOfSyncResponse(result) : CatchUpResponse.OUT_OF_SYNC);
     return scheduler
         .within(OUT_OF_SYNC_TIMEOUT, said.toCompletableFuture())
         .exceptionally(_ -> CatchUpResponse.OUT_OF_SYNC);
@@ -261,18 +257,15 @@ public final class StaleReplicaReadGuard {
   private CompletableFuture<CatchUpResponse> catchUpFromInSync(ReplicaId id, PeerId peer) {
     return catchUp
         .from(peer, id)
-        .handle(
-            (result, failure) ->
-                failure == null
-                    ? switch (result) {
-                      case WalCatchUp.Result.CaughtUp(_, var yours) ->
-                          servesAs(yours)
-                              ? CatchUpResponse.CAUGHT_UP
-                              : CatchUpResponse.NEEDS_RECOVERY;
-                      case WalCatchUp.Result.WalTruncated _ -> CatchUpResponse.WAL_TRUNCATED;
-                      case WalCatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
-                    }
-                    : pending(peer, failure))
+        .handle((result, failure) ->
+            failure == null
+                ? switch (result) {
+                  case WalCatchUp.Result.CaughtUp(_, var yours) ->
+                      servesAs(yours) ? CatchUpResponse.CAUGHT_UP : CatchUpResponse.NEEDS_RECOVERY;
+                  case WalCatchUp.Result.WalTruncated _ -> CatchUpResponse.WAL_TRUNCATED;
+                  case WalCatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
+                }
+                : pending(peer, failure))
         .toCompletableFuture();
   }
 

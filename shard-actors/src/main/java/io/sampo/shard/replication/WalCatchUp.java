@@ -108,15 +108,11 @@ public final class WalCatchUp {
         .position()
         .thenCompose(
             now -> client.missing(source, id, now.versionVector(), BATCH_BYTES, BATCH_TIMEOUT))
-        .thenCompose(
-            offer ->
-                offer.missing() instanceof WalDelta.Operations(var operations, _)
-                        && !operations.isEmpty()
-                    ? local
-                        .get()
-                        .files()
-                        .whileOpen(() -> take(source, id, local.get(), offer, taken))
-                    : take(source, id, local.get(), offer, taken));
+        .thenCompose(offer ->
+            offer.missing() instanceof WalDelta.Operations(var operations, _)
+                    && !operations.isEmpty()
+                ? local.get().files().whileOpen(() -> take(source, id, local.get(), offer, taken))
+                : take(source, id, local.get(), offer, taken));
   }
 
   private CompletionStage<Result> take(
@@ -140,30 +136,27 @@ public final class WalCatchUp {
         var _ = ReceiptRevoker.revokeUnknown(local.writes(), deposed(source, id, operations));
         List<CompletableFuture<Long>> logged =
             operations.stream()
-                .map(
-                    operation ->
-                        local
-                            .writes()
-                            .submit(
-                                new ReplicaWriteRequest.Copied(
-                                    operation.stamp(), operation.update()),
-                                false,
-                                terms.withTag(tag(source, id, operation)))
-                            .here()
-                            .logged()
-                            .toCompletableFuture())
+                .map(operation ->
+                    local
+                        .writes()
+                        .submit(
+                            new ReplicaWriteRequest.Copied(operation.stamp(), operation.update()),
+                            false,
+                            terms.withTag(tag(source, id, operation)))
+                        .here()
+                        .logged()
+                        .toCompletableFuture())
                 .toList();
         long sum = taken + operations.size();
         yield Futures.all(logged)
             .handle((_, failure) -> Optional.ofNullable(failure))
-            .thenCompose(
-                failure ->
-                    failure.isPresent()
-                        ? CompletableFuture.completedFuture(logFailed(failure.get()))
-                        : more
-                            ? fetchBatch(source, id, sum)
-                            : finish(id, local, new Result.CaughtUp(sum, offer.yours()))
-                                .thenCompose(result -> checkDivergence(source, id, local, result)));
+            .thenCompose(failure ->
+                failure.isPresent()
+                    ? CompletableFuture.completedFuture(logFailed(failure.get()))
+                    : more
+                        ? fetchBatch(source, id, sum)
+                        : finish(id, local, new Result.CaughtUp(sum, offer.yours()))
+                            .thenCompose(result -> checkDivergence(source, id, local, result)));
       }
     };
   }
@@ -174,14 +167,12 @@ public final class WalCatchUp {
     return !set.isInSync(set.self()) || set.isInSync(source)
         ? List.of()
         : operations.stream()
-            .flatMap(
-                operation ->
-                    tag(source, id, operation).receipts().stream()
-                        .filter(
-                            receipt ->
-                                receipt.effect().changed() == null
-                                    ? operation.stamp().peer().equals(source)
-                                    : operation.tag().epoch() < set.leader().epoch()))
+            .flatMap(operation ->
+                tag(source, id, operation).receipts().stream()
+                    .filter(receipt ->
+                        receipt.effect().changed() == null
+                            ? operation.stamp().peer().equals(source)
+                            : operation.tag().epoch() < set.leader().epoch()))
             .toList();
   }
 
@@ -195,9 +186,8 @@ public final class WalCatchUp {
     return operation.stamp().peer().equals(source) && !sets.of(id).states().containsKey(source)
         ? tag.withReceipts(
             tag.receipts().stream()
-                .filter(
-                    receipt ->
-                        receipt.id().request().hasKey() || receipt.effect().changed() != null)
+                .filter(receipt ->
+                    receipt.id().request().hasKey() || receipt.effect().changed() != null)
                 .toList())
         : tag;
   }
@@ -233,11 +223,10 @@ public final class WalCatchUp {
     var own = local.log().versionVector();
     return client
         .version(source, id, BATCH_TIMEOUT)
-        .thenApply(
-            theirs ->
-                theirs.versionVector().covers(own) || !sets.fences()
-                    ? result
-                    : new Result.WalTruncated(yours));
+        .thenApply(theirs ->
+            theirs.versionVector().covers(own) || !sets.fences()
+                ? result
+                : new Result.WalTruncated(yours));
   }
 
   /**
@@ -256,15 +245,14 @@ public final class WalCatchUp {
     return local
         .log()
         .settled()
-        .thenCompose(
-            _ ->
-                local
-                    .reads()
-                    .data()
-                    .stored()
-                    .read(
-                        new ShardReadRequest.Count(foreign, true),
-                        Deadline.in("Transfer", SCAN_TIMEOUT)))
+        .thenCompose(_ ->
+            local
+                .reads()
+                .data()
+                .stored()
+                .read(
+                    new ShardReadRequest.Count(foreign, true),
+                    Deadline.in("Transfer", SCAN_TIMEOUT)))
         .thenApply(count -> count == 0 ? caughtUp : new Result.WalTruncated(caughtUp.yours()));
   }
 

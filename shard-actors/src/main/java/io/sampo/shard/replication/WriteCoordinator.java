@@ -68,11 +68,10 @@ final class WriteCoordinator {
     return deactivation
         .pending(id)
         .handle((_, _) -> sets.of(id))
-        .thenCompose(
-            now ->
-                ReplicaRoutingAndConsistencyRules.canReachFactor(now) && local.leads()
-                    ? begin(id, local, draft, options, terms, exclusive)
-                    : reject(tooFew(id, now)));
+        .thenCompose(now ->
+            ReplicaRoutingAndConsistencyRules.canReachFactor(now) && local.leads()
+                ? begin(id, local, draft, options, terms, exclusive)
+                : reject(tooFew(id, now)));
   }
 
   private static Rejection tooFew(ReplicaId id, ReplicaSet set) {
@@ -97,13 +96,12 @@ final class WriteCoordinator {
     return submission
         .copies()
         .thenCompose(copies -> afterOthers(write, copies, gather(set, here, copies, options)))
-        .thenCompose(
-            outcomes ->
-                new Completion(id, local, demotions, set, outcomes, options)
-                    .conclude(
-                        exclusive,
-                        exclusive || movesPoints(draft),
-                        LeaderWrite.isBarrier(draft, terms)))
+        .thenCompose(outcomes ->
+            new Completion(id, local, demotions, set, outcomes, options)
+                .conclude(
+                    exclusive,
+                    exclusive || movesPoints(draft),
+                    LeaderWrite.isBarrier(draft, terms)))
         .whenComplete((_, _) -> Optional.ofNullable(write).ifPresent(inFlight::end))
         .thenCombine(
             submission.effect(),
@@ -171,9 +169,8 @@ final class WriteCoordinator {
       PeerId peer, WriteCompletionFutures progress, Status status) {
     return progress
         .logged()
-        .<WriteOutcome>handle(
-            (operation, failure) ->
-                failure == null ? done(peer, operation, status) : failed(peer, failure))
+        .<WriteOutcome>handle((operation, failure) ->
+            failure == null ? done(peer, operation, status) : failed(peer, failure))
         .toCompletableFuture();
   }
 
@@ -184,13 +181,12 @@ final class WriteCoordinator {
     var outcome = outcome(peer, progress, options);
     return !step.isRecorded()
         ? outcome
-        : outcome.whenComplete(
-            (result, failure) -> {
-              if (result != null && !(result instanceof WriteOutcome.Done)) {
-                step.put(ProfileDetail.ERROR, result.getClass().getSimpleName());
-              }
-              step.end(failure);
-            });
+        : outcome.whenComplete((result, failure) -> {
+          if (result != null && !(result instanceof WriteOutcome.Done)) {
+            step.put(ProfileDetail.ERROR, result.getClass().getSimpleName());
+          }
+          step.end(failure);
+        });
   }
 
   /** Returns the outcome at one replica. The future never fails. */
@@ -217,19 +213,18 @@ final class WriteCoordinator {
         return CompletableFuture.completedFuture(done(peer, operation, Status.COMPLETED));
       }
       var why = cause(failure);
-      return logged.thenApply(
-          first -> {
-            if (!(first instanceof WriteOutcome.Done(_, var result))) {
-              return first;
-            }
-            if (why instanceof TimeoutException) {
-              return new WriteOutcome.Done(
-                  peer, new UpdateResult(result.operationId(), Status.WAIT_TIMEOUT));
-            }
-            return why instanceof RejectedException rejected
-                ? new WriteOutcome.Rejected(peer, rejected.rejection())
-                : failed(peer, why);
-          });
+      return logged.thenApply(first -> {
+        if (!(first instanceof WriteOutcome.Done(_, var result))) {
+          return first;
+        }
+        if (why instanceof TimeoutException) {
+          return new WriteOutcome.Done(
+              peer, new UpdateResult(result.operationId(), Status.WAIT_TIMEOUT));
+        }
+        return why instanceof RejectedException rejected
+            ? new WriteOutcome.Rejected(peer, rejected.rejection())
+            : failed(peer, why);
+      });
     }
   }
 
@@ -295,10 +290,9 @@ final class WriteCoordinator {
       var deactivated =
           Futures.all(
               verdict.deactivate().stream()
-                  .map(
-                      failed ->
-                          deactivation.deactivate(
-                              id, failed.peer(), "it missed a write: " + failed.why().text())));
+                  .map(failed ->
+                      deactivation.deactivate(
+                          id, failed.peer(), "it missed a write: " + failed.why().text())));
       if (!barrier
           && verdict.rejection().isEmpty()
           && !ReplicaRoutingAndConsistencyRules.reachedMinInSync(set, outcomes)) {

@@ -84,15 +84,14 @@ public final class WriteLeader {
       ReplicaId id, ReplicaHandle local, LeaderWrite write, WriteOptions options) {
     return findEarlierAttempt(id, local, write)
         .thenCompose(_ -> epoch(id, local, write))
-        .thenCompose(
-            epoch ->
-                coordinator.write(
-                    id,
-                    local,
-                    write.draft(),
-                    options,
-                    terms(id, local, write, epoch),
-                    write.order() == LeaderWrite.Order.EXCLUSIVE));
+        .thenCompose(epoch ->
+            coordinator.write(
+                id,
+                local,
+                write.draft(),
+                options,
+                terms(id, local, write, epoch),
+                write.order() == LeaderWrite.Order.EXCLUSIVE));
   }
 
   private static boolean isRepeatedKey(ReplicaWrites local, WriteId id) {
@@ -114,23 +113,21 @@ public final class WriteLeader {
         .collectRemoved(id, previous == null ? set.leader().peer() : previous)
         .thenCompose(_ -> exchange.run(id, local.log(), others))
         // A leader that has just been marked Dead may have reached the others meanwhile.
-        .thenCompose(
-            complete ->
-                complete
-                    ? CompletableFuture.completedFuture(true)
-                    : exchange.run(
-                        id, local.log(), others.stream().filter(sets.of(id)::isInSync).toList()))
+        .thenCompose(complete ->
+            complete
+                ? CompletableFuture.completedFuture(true)
+                : exchange.run(
+                    id, local.log(), others.stream().filter(sets.of(id)::isInSync).toList()))
         // Without a majority, a replica that fails stays disabled, and the write's rules decide.
         .exceptionally(_ -> false)
-        .thenCompose(
-            _ ->
-                local.writes().receipts(writeId.request()).isEmpty()
-                    ? CompletableFuture.completedFuture(null)
-                    : exchange.offer(
-                        id,
-                        ReplicaRoutingAndConsistencyRules.targets(sets.of(id)).stream()
-                            .filter(peer -> !others.contains(peer))
-                            .toList()));
+        .thenCompose(_ ->
+            local.writes().receipts(writeId.request()).isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : exchange.offer(
+                    id,
+                    ReplicaRoutingAndConsistencyRules.targets(sets.of(id)).stream()
+                        .filter(peer -> !others.contains(peer))
+                        .toList()));
   }
 
   /** Returns the epoch in which to lead the write, or 0 if it needs none. */
@@ -140,19 +137,18 @@ public final class WriteLeader {
     }
     return leadership
         .acquire(id, local, write.seenEpoch())
-        .exceptionallyCompose(
-            failure -> {
-              var cause = Futures.cause(failure);
-              if (cause instanceof StaleLeaderException) {
-                return CompletableFuture.failedFuture(cause);
-              }
-              return write.order() == LeaderWrite.Order.SERIAL
-                  ? CompletableFuture.completedFuture(0L)
-                  : reject(
-                      new Rejection.ShardUnavailable(
-                          "shard %s cannot elect a leader: %s"
-                              .formatted(id.shard(), cause.getMessage())));
-            });
+        .exceptionallyCompose(failure -> {
+          var cause = Futures.cause(failure);
+          if (cause instanceof StaleLeaderException) {
+            return CompletableFuture.failedFuture(cause);
+          }
+          return write.order() == LeaderWrite.Order.SERIAL
+              ? CompletableFuture.completedFuture(0L)
+              : reject(
+                  new Rejection.ShardUnavailable(
+                      "shard %s cannot elect a leader: %s"
+                          .formatted(id.shard(), cause.getMessage())));
+        });
   }
 
   private WriteTerms terms(ReplicaId id, ReplicaHandle local, LeaderWrite write, long epoch) {

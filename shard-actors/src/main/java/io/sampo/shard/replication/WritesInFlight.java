@@ -63,12 +63,11 @@ final class WritesInFlight {
 
   private static List<WriteOutcome> merge(List<WriteOutcome> own, List<WriteOutcome> failures) {
     return own.stream()
-        .map(
-            outcome ->
-                failures.stream()
-                    .filter(failure -> failure.peer().equals(outcome.peer()))
-                    .findFirst()
-                    .orElse(outcome))
+        .map(outcome ->
+            failures.stream()
+                .filter(failure -> failure.peer().equals(outcome.peer()))
+                .findFirst()
+                .orElse(outcome))
         .toList();
   }
 

@@ -218,10 +218,9 @@ public final class ResidentEngine {
     var step = deadline == null ? ProfileStep.NONE : deadline.profile().begin("open_replica");
     return step.endAfter(scheduler.within(limit, ready.copy()))
         .toCompletableFuture()
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    failure instanceof TimeoutException ? new RejectedException(late) : failure));
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                failure instanceof TimeoutException ? new RejectedException(late) : failure));
   }
 
   /**

@@ -71,12 +71,11 @@ final class ShardStatsCodec {
     out.putInt(segment.fieldIndexes().size());
     segment
         .fieldIndexes()
-        .forEach(
-            (field, index) -> {
-              var definition = new UpdateOperation.CreateFieldIndex(field, index.schema());
-              putBytes(out, OperationCodec.toBytes(definition, Stamp.BEGINNING, 1))
-                  .putLong(index.points());
-            });
+        .forEach((field, index) -> {
+          var definition = new UpdateOperation.CreateFieldIndex(field, index.schema());
+          putBytes(out, OperationCodec.toBytes(definition, Stamp.BEGINNING, 1))
+              .putLong(index.points());
+        });
     putFlag(out.putInt(segment.number()), segment.appendable());
     out.putLong(segment.points())
         .putLong(segment.deletedPoints())

@@ -86,12 +86,11 @@ public final class UpdateChunkQueue {
 
   private static void join(List<PendingUpdate> chunks, PendingUpdate whole) {
     var logged = all(chunks.stream().map(PendingUpdate::logged).toList());
-    logged.whenComplete(
-        (operation, failure) -> {
-          whole.effect().complete(chunks.getLast().effect().getNow(WriteEffect.NONE));
-          whole.copies().complete(copies(chunks));
-          end(whole.logged(), operation, failure);
-        });
+    logged.whenComplete((operation, failure) -> {
+      whole.effect().complete(chunks.getLast().effect().getNow(WriteEffect.NONE));
+      whole.copies().complete(copies(chunks));
+      end(whole.logged(), operation, failure);
+    });
     all(chunks.stream().map(PendingUpdate::applied).toList())
         .whenComplete((operation, failure) -> end(whole.applied(), operation, failure));
   }
@@ -123,13 +122,12 @@ public final class UpdateChunkQueue {
     }
     progress.values().removeIf(some -> some.size() < sent.size());
     return progress.entrySet().stream()
-        .map(
-            entry ->
-                new RemoteWriteCompletionFutures(
-                    entry.getKey(),
-                    new WriteCompletionFutures(
-                        all(entry.getValue(), WriteCompletionFutures::logged),
-                        all(entry.getValue(), WriteCompletionFutures::applied))))
+        .map(entry ->
+            new RemoteWriteCompletionFutures(
+                entry.getKey(),
+                new WriteCompletionFutures(
+                    all(entry.getValue(), WriteCompletionFutures::logged),
+                    all(entry.getValue(), WriteCompletionFutures::applied))))
         .toList();
   }
 

@@ -161,13 +161,12 @@ public final class WalApplyWorker {
    * The caller must be the engine's only writer.
    */
   public Optional<Rejection> applyOnCallingThread(OperationLogged taken) {
-    return errors.contain(
-        () ->
-            engine.apply(
-                taken.operation(),
-                taken.stamp(),
-                SchemaOperations.migrate(
-                    taken.update(), taken.tag().vectorVersion(), engine.schema())));
+    return errors.contain(() ->
+        engine.apply(
+            taken.operation(),
+            taken.stamp(),
+            SchemaOperations.migrate(
+                taken.update(), taken.tag().vectorVersion(), engine.schema())));
   }
 
   /**
@@ -221,11 +220,10 @@ public final class WalApplyWorker {
       }
       ChainedExecutor.releaseFollowUp();
       try {
-        errors.contain(
-            () -> {
-              task.work().run();
-              return true;
-            });
+        errors.contain(() -> {
+          task.work().run();
+          return true;
+        });
       } catch (RuntimeException bug) {
         LOG.error("{}: a task on the apply queue failed", folder, bug);
       } finally {

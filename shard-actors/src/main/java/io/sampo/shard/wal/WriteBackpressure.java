@@ -73,12 +73,11 @@ public final class WriteBackpressure {
         timeout == null || timeout.compareTo(MAX_CLIENT_WAIT) > 0 ? MAX_CLIENT_WAIT : timeout;
     return scheduler
         .within(wait, room)
-        .exceptionallyCompose(
-            _ ->
-                CompletableFuture.failedFuture(
-                    new RejectedException(
-                        new Rejection.Overloaded(
-                            "writes arrive faster than this node applies them; retry later"))));
+        .exceptionallyCompose(_ ->
+            CompletableFuture.failedFuture(
+                new RejectedException(
+                    new Rejection.Overloaded(
+                        "writes arrive faster than this node applies them; retry later"))));
   }
 
   /** Delays the ack of a replicated write until the backlog has room, for at most 30 s. */
@@ -86,9 +85,8 @@ public final class WriteBackpressure {
     var room = room(collection);
     return room == null
         ? logged
-        : logged.thenCompose(
-            operation ->
-                scheduler.within(MAX_ACKNOWLEDGEMENT_DELAY, room).handle((_, _) -> operation));
+        : logged.thenCompose(operation ->
+            scheduler.within(MAX_ACKNOWLEDGEMENT_DELAY, room).handle((_, _) -> operation));
   }
 
   /** Returns true if unapplied writes exceed the node's whole memory budget. */

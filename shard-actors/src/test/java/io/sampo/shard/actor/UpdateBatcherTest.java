@@ -152,12 +152,11 @@ class UpdateBatcherTest {
     assertThat(whole.copies().join())
         .as("one replica got all of them")
         .singleElement()
-        .satisfies(
-            copy -> {
-              assertThat(copy.peer()).isEqualTo(new PeerId(2));
-              assertThat(copy.progress().logged().toCompletableFuture())
-                  .isCompletedWithValue((long) chunks.size());
-            });
+        .satisfies(copy -> {
+          assertThat(copy.peer()).isEqualTo(new PeerId(2));
+          assertThat(copy.progress().logged().toCompletableFuture())
+              .isCompletedWithValue((long) chunks.size());
+        });
   }
 
   @Test
@@ -201,10 +200,9 @@ class UpdateBatcherTest {
     var why = new IllegalArgumentException("no");
     var bad =
         offer(
-            new ReplicaWriteRequest.Conditional(
-                (_, _) -> {
-                  throw why;
-                }));
+            new ReplicaWriteRequest.Conditional((_, _) -> {
+              throw why;
+            }));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     fixture.work();

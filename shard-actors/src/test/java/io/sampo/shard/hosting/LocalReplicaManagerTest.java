@@ -327,11 +327,10 @@ class LocalReplicaManagerTest {
     }
     var clear =
         submit(
-            new ReplicaWriteRequest.Conditional(
-                (view, _) ->
-                    new ReplicaWriteRequest.Resolved(
-                        new UpdateOperation.DeletePoints(
-                            view.readSync(ALL_IDS, Deadline.in("test", PATIENCE))))));
+            new ReplicaWriteRequest.Conditional((view, _) ->
+                new ReplicaWriteRequest.Resolved(
+                    new UpdateOperation.DeletePoints(
+                        view.readSync(ALL_IDS, Deadline.in("test", PATIENCE))))));
     var last = submit(upsert(99));
     await(clear.here().applied().toCompletableFuture());
     await(last.here().applied().toCompletableFuture());
@@ -343,10 +342,9 @@ class LocalReplicaManagerTest {
     want(true);
     var bad =
         submit(
-            new ReplicaWriteRequest.Conditional(
-                (_, _) -> {
-                  throw new IllegalStateException("no");
-                }));
+            new ReplicaWriteRequest.Conditional((_, _) -> {
+              throw new IllegalStateException("no");
+            }));
     var good = submit(upsert(1));
     assertThatThrownBy(() -> await(bad.here().logged().toCompletableFuture()))
         .hasRootCauseMessage("no");
@@ -485,13 +483,12 @@ class LocalReplicaManagerTest {
     var large =
         new UpdateOperation.Upsert(
             List.of(new Point(PointId.num(2), Map.of(), new Payload(new byte[5000]))));
-    assertThatThrownBy(
-            () ->
-                await(
-                    submit(new ReplicaWriteRequest.Resolved(large))
-                        .here()
-                        .logged()
-                        .toCompletableFuture()))
+    assertThatThrownBy(() ->
+            await(
+                submit(new ReplicaWriteRequest.Resolved(large))
+                    .here()
+                    .logged()
+                    .toCompletableFuture()))
         .hasRootCauseInstanceOf(RejectedException.class);
     await(submit(upsert(3)).here().applied().toCompletableFuture());
     assertThat(engines.getLast().numbers()).containsExactly(1L, 3L);
@@ -856,11 +853,10 @@ class LocalReplicaManagerTest {
     sent.addAll(operations);
     var done = CompletableFuture.completedFuture(1L);
     return operations.stream()
-        .map(
-            _ ->
-                List.of(
-                    new RemoteWriteCompletionFutures(
-                        new PeerId(2), new WriteCompletionFutures(done, done))))
+        .map(_ ->
+            List.of(
+                new RemoteWriteCompletionFutures(
+                    new PeerId(2), new WriteCompletionFutures(done, done))))
         .toList();
   }
 

@@ -21,11 +21,10 @@ class PacedTaskQueueTest {
 
   private void submit(int count) {
     for (int i = 0; i < count; i++) {
-      queue.submit(
-          () -> {
-            started.add(new CompletableFuture<>());
-            return started.getLast();
-          });
+      queue.submit(() -> {
+        started.add(new CompletableFuture<>());
+        return started.getLast();
+      });
     }
   }
 
@@ -56,12 +55,10 @@ class PacedTaskQueueTest {
   @Test
   void freesThePlaceOfATaskThatThrows() {
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                queue.submit(
-                    () -> {
-                      throw new IllegalStateException();
-                    }));
+        .isThrownBy(() ->
+            queue.submit(() -> {
+              throw new IllegalStateException();
+            }));
 
     submit(MAX_RUNNING);
 

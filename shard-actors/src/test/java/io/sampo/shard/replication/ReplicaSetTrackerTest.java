@@ -70,13 +70,12 @@ class ReplicaSetTrackerTest {
     var done = new AtomicBoolean();
     var reader =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  while (!done.get()) {
-                    sets.of(SHARD);
-                    reads.incrementAndGet();
-                  }
-                });
+            .start(() -> {
+              while (!done.get()) {
+                sets.of(SHARD);
+                reads.incrementAndGet();
+              }
+            });
     try {
       for (long index = 2; index < rounds; index++) {
         // A state change re-enables the failed replica and rebuilds its set.

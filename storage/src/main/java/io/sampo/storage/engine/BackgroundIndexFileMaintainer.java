@@ -67,10 +67,9 @@ final class BackgroundIndexFileMaintainer {
   static boolean isDue(ShardSearcher shard) {
     return hasLargeHeapIndexes(shard)
         || sealed(shard).stream()
-            .anyMatch(
-                view ->
-                    !view.segment().indexFiles().isComplete()
-                        || !view.segment().indexFiles().hasMemoryModes(idMode(view)));
+            .anyMatch(view ->
+                !view.segment().indexFiles().isComplete()
+                    || !view.segment().indexFiles().hasMemoryModes(idMode(view)));
   }
 
   private static boolean hasLargeHeapIndexes(ShardSearcher shard) {

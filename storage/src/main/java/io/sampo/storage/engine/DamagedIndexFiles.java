@@ -34,14 +34,12 @@ record DamagedIndexFiles(Disk disk, Path folder) {
   /** Returns the verifiers of the index files that a manifest lists, smallest file first. */
   List<SealedFileVerifier> listedIn(Manifest manifest) {
     return manifest.allSegments().stream()
-        .flatMap(
-            segment ->
-                segment.files().extents().entrySet().stream()
-                    .filter(file -> SegmentFiles.isDerived(file.getKey()))
-                    .map(
-                        file ->
-                            new SealedFileVerifier(
-                                disk, folderOf(segment).resolve(file.getKey()), file.getValue())))
+        .flatMap(segment ->
+            segment.files().extents().entrySet().stream()
+                .filter(file -> SegmentFiles.isDerived(file.getKey()))
+                .map(file ->
+                    new SealedFileVerifier(
+                        disk, folderOf(segment).resolve(file.getKey()), file.getValue())))
         .sorted(Comparator.comparingLong(file -> file.extent().lengthBytes()))
         .toList();
   }

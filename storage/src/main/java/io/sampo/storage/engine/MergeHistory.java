@@ -95,10 +95,8 @@ final class MergeHistory {
       outdated |=
           view.payloads().count() > 0
               && vectors.graphs().stream()
-                  .anyMatch(
-                      graph ->
-                          RowsByPayloadValueGrouper.isStale(
-                              graph, view.indexes(), view.payloads()));
+                  .anyMatch(graph ->
+                      RowsByPayloadValueGrouper.isStale(graph, view.indexes(), view.payloads()));
       unindexed = Math.max(unindexed, vectors.unindexedBytes(indexing));
     }
     long bytes = segment.bytes();

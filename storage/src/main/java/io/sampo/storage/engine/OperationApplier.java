@@ -175,12 +175,11 @@ final class OperationApplier {
       merged.computeIfAbsent(point.id(), _ -> new LinkedHashMap<>()).putAll(point.vectors());
     }
     var unknown = new FirstUnknown();
-    merged.forEach(
-        (id, vectors) -> {
-          var stamps = PointWriteTimestamps.vectors(vectors.keySet(), logged.stamp());
-          var state = new ReplicatedPoint(id, stamps, Payload.EMPTY, points.prepared(vectors));
-          unknown.unless(points.join(state, logged.number()), id);
-        });
+    merged.forEach((id, vectors) -> {
+      var stamps = PointWriteTimestamps.vectors(vectors.keySet(), logged.stamp());
+      var state = new ReplicatedPoint(id, stamps, Payload.EMPTY, points.prepared(vectors));
+      unknown.unless(points.join(state, logged.number()), id);
+    });
     return unknown.rejection;
   }
 
@@ -270,11 +269,10 @@ final class OperationApplier {
     }
     wanted
         .indexes()
-        .forEach(
-            (field, schema) -> {
-              var create = new UpdateOperation.CreateFieldIndex(field, schema);
-              createIndex(create, new LoggedOperation(logged.number(), logged.stamp(), create));
-            });
+        .forEach((field, schema) -> {
+          var create = new UpdateOperation.CreateFieldIndex(field, schema);
+          createIndex(create, new LoggedOperation(logged.number(), logged.stamp(), create));
+        });
   }
 
   private void createIndex(UpdateOperation.CreateFieldIndex create, LoggedOperation logged) {

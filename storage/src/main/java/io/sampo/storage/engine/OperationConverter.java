@@ -117,9 +117,8 @@ public final class OperationConverter {
     points.forEach(point -> last.put(point.id(), point));
     var stamps = PointWriteTimestamps.put(stamp);
     return last.values().stream()
-        .map(
-            point ->
-                new ReplicatedPoint(point.id(), stamps, point.payload(), stored(point.vectors())))
+        .map(point ->
+            new ReplicatedPoint(point.id(), stamps, point.payload(), stored(point.vectors())))
         .toList();
   }
 
@@ -131,13 +130,12 @@ public final class OperationConverter {
           .putAll(stored(point.vectors()));
     }
     return merged.entrySet().stream()
-        .map(
-            point ->
-                new ReplicatedPoint(
-                    point.getKey(),
-                    PointWriteTimestamps.vectors(point.getValue().keySet(), stamp),
-                    Payload.EMPTY,
-                    point.getValue()))
+        .map(point ->
+            new ReplicatedPoint(
+                point.getKey(),
+                PointWriteTimestamps.vectors(point.getValue().keySet(), stamp),
+                Payload.EMPTY,
+                point.getValue()))
         .toList();
   }
 
@@ -170,12 +168,11 @@ public final class OperationConverter {
 
   private Map<String, VectorValue> stored(Map<String, VectorValue> vectors) {
     var stored = new LinkedHashMap<String, VectorValue>();
-    vectors.forEach(
-        (name, value) -> {
-          if (fits(name, value)) {
-            stored.put(name, schema.require(name).toStored(value));
-          }
-        });
+    vectors.forEach((name, value) -> {
+      if (fits(name, value)) {
+        stored.put(name, schema.require(name).toStored(value));
+      }
+    });
     return stored;
   }
 

@@ -109,9 +109,8 @@ final class SegmentMerger {
     var former = group.deferral().replacedFromOutside(sources, group);
     inputs =
         sources.stream()
-            .map(
-                source ->
-                    new Input(source, operation, former.getOrDefault(source, new RoaringBitmap())))
+            .map(source ->
+                new Input(source, operation, former.getOrDefault(source, new RoaringBitmap())))
             .toList();
   }
 

@@ -90,12 +90,11 @@ final class SegmentPageCachePolicy {
     return ofPayloads(indexing) == Mode.PINNED
         || indexing.config().params().idTracker() == Memory.PINNED
         || fields.stream()
-            .flatMap(
-                field ->
-                    Stream.of(
-                        ofVectors(indexing, field),
-                        ofIndex(indexing, field),
-                        ofCompact(indexing, field)))
+            .flatMap(field ->
+                Stream.of(
+                    ofVectors(indexing, field),
+                    ofIndex(indexing, field),
+                    ofCompact(indexing, field)))
             .anyMatch(Mode.PINNED::equals);
   }
 

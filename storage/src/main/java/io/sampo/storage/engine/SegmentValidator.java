@@ -73,13 +73,12 @@ record SegmentValidator(ReadOnlyDisk disk, Path shard, Manifest manifest, Segmen
     entry
         .files()
         .extents()
-        .forEach(
-            (name, extent) -> {
-              if (names.test(name)) {
-                checkPresent(name, extent.lengthBytes());
-                new SealedFileVerifier(disk, folder().resolve(name), extent).verifyAll();
-              }
-            });
+        .forEach((name, extent) -> {
+          if (names.test(name)) {
+            checkPresent(name, extent.lengthBytes());
+            new SealedFileVerifier(disk, folder().resolve(name), extent).verifyAll();
+          }
+        });
   }
 
   /** Opens the segment as sealed, without payload indexes. It counts its vectors itself. */

@@ -652,10 +652,9 @@ public final class SegmentedShard implements ShardEngine {
   public boolean isPinned() {
     var view = current;
     return view.segments().stream()
-        .anyMatch(
-            one ->
-                one.segment().isSealed()
-                    && SegmentPageCachePolicy.pins(one.indexing(), view.schema().fields()));
+        .anyMatch(one ->
+            one.segment().isSealed()
+                && SegmentPageCachePolicy.pins(one.indexing(), view.schema().fields()));
   }
 
   @Override

@@ -41,12 +41,11 @@ final class ShardCacheClient implements PageCache.Client {
   @Override
   public List<PageCache.Claim> claims() {
     return sealed().stream()
-        .map(
-            view ->
-                new PageCache.Claim(
-                    view.segment().cache(),
-                    SegmentPageCachePolicy.parts(view.segment(), view.indexing()),
-                    InlineCopier.wantedBytes(view)))
+        .map(view ->
+            new PageCache.Claim(
+                view.segment().cache(),
+                SegmentPageCachePolicy.parts(view.segment(), view.indexing()),
+                InlineCopier.wantedBytes(view)))
         .toList();
   }
 

@@ -81,11 +81,8 @@ final class ShardFlusher {
         manifest.allSegments().stream()
             .collect(Collectors.toMap(Manifest.SegmentEntry::number, Manifest.SegmentEntry::files));
     return segments.stream()
-        .map(
-            segment ->
-                segment
-                    .indexFiles()
-                    .cleanupAfter(Objects.requireNonNull(listed.get(segment.number()))))
+        .map(segment ->
+            segment.indexFiles().cleanupAfter(Objects.requireNonNull(listed.get(segment.number()))))
         .toList();
   }
 

@@ -76,15 +76,14 @@ public final class ShardMemoryUsageCollector {
     boolean indexesFit = level.includes(CacheLevel.INDEXES);
     view.indexes()
         .schemas()
-        .forEach(
-            (field, schema) -> {
-              var files = Optional.ofNullable(segment.indexFiles().file(field)).stream().toList();
-              others.removeAll(files);
-              var mode =
-                  SegmentPageCachePolicy.mode(schema.params().memory(), schema.params().onDisk());
-              add(Kind.PAYLOAD_INDEX, field.toString(), measure(files), mode, indexesFit);
-              addRam(Kind.PAYLOAD_INDEX, field.toString(), view.indexes().heapBytes(field));
-            });
+        .forEach((field, schema) -> {
+          var files = Optional.ofNullable(segment.indexFiles().file(field)).stream().toList();
+          others.removeAll(files);
+          var mode =
+              SegmentPageCachePolicy.mode(schema.params().memory(), schema.params().onDisk());
+          add(Kind.PAYLOAD_INDEX, field.toString(), measure(files), mode, indexesFit);
+          addRam(Kind.PAYLOAD_INDEX, field.toString(), view.indexes().heapBytes(field));
+        });
     var ids = measure(others);
     long rowBytes = level.includes(CacheLevel.ROWS) ? 0 : segment.rows().file().lengthBytes();
     var idMode = SegmentPageCachePolicy.mode(params.idTracker(), null);

@@ -431,12 +431,11 @@ final class ShardOptimizer {
     var merge = now.merge;
     now.tracker.begin(Work.COPY, points(merge));
     var copied =
-        merge.copy(
-            () -> {
-              now.tracker.progress(merge.merged().rowCount());
-              awaitUnpaused();
-              return isOver(now);
-            });
+        merge.copy(() -> {
+          now.tracker.progress(merge.merged().rowCount());
+          awaitUnpaused();
+          return isOver(now);
+        });
     if (!copied) {
       return false;
     }

@@ -100,16 +100,15 @@ final class ShardPayloadIndexManager {
     // segments can use index files instead.
     for (var segment : segments.reversed()) {
       segment.readIndexes(schemas, tally);
-      schemas.forEach(
-          (field, schema) -> {
-            var earlier = denied.get(field);
-            if (earlier == null) {
-              PayloadIndexBuilder.restore(segment, field, schema, tally);
-              denied.computeIfAbsent(field, segment.indexes()::failure);
-            } else if (!segment.indexes().isLoaded(field, schema)) {
-              segment.indexes().unload(field, schema, earlier);
-            }
-          });
+      schemas.forEach((field, schema) -> {
+        var earlier = denied.get(field);
+        if (earlier == null) {
+          PayloadIndexBuilder.restore(segment, field, schema, tally);
+          denied.computeIfAbsent(field, segment.indexes()::failure);
+        } else if (!segment.indexes().isLoaded(field, schema)) {
+          segment.indexes().unload(field, schema, earlier);
+        }
+      });
     }
     tally.publish();
     updateFailures(segments);
@@ -179,13 +178,12 @@ final class ShardPayloadIndexManager {
   /** Builds the appendable segment's missing indexes that may now fit in memory. */
   void retry(List<Segment> segments) {
     var appendable = segments.getLast();
-    schemas.forEach(
-        (field, schema) -> {
-          var failure = appendable.indexes().failure(field);
-          if (failure != null && mayFit(failure)) {
-            PayloadIndexBuilder.create(appendable, field, schema, tally);
-          }
-        });
+    schemas.forEach((field, schema) -> {
+      var failure = appendable.indexes().failure(field);
+      if (failure != null && mayFit(failure)) {
+        PayloadIndexBuilder.create(appendable, field, schema, tally);
+      }
+    });
     tally.publish();
     updateFailures(segments);
   }

@@ -52,14 +52,13 @@ public record ShardSnapshotFileEntry(
       var folder = SegmentFiles.folder(Path.of(""), segment.number()) + "/";
       var rows = segment.files().extent(SegmentFiles.ROWS);
       new TreeMap<>(segment.files().extents())
-          .forEach(
-              (name, extent) ->
-                  files.add(
-                      new ShardSnapshotFileEntry(
-                          folder + name,
-                          key(keys, rows, name, extent),
-                          extent,
-                          segment.sealed() && !SegmentFiles.isLog(name))));
+          .forEach((name, extent) ->
+              files.add(
+                  new ShardSnapshotFileEntry(
+                      folder + name,
+                      key(keys, rows, name, extent),
+                      extent,
+                      segment.sealed() && !SegmentFiles.isLog(name))));
     }
     return files;
   }

@@ -75,9 +75,8 @@ final class ShardUpgrader implements AutoCloseable {
         .flatMap(source -> source.entry().vectors().stream())
         .filter(ShardUpgrader::isSparse)
         .distinct()
-        .forEach(
-            field ->
-                findings.put(field, SparseDamageFinder.find(field, manifest.schema(), sources)));
+        .forEach(field ->
+            findings.put(field, SparseDamageFinder.find(field, manifest.schema(), sources)));
   }
 
   private static boolean isSparse(VectorField field) {
@@ -124,10 +123,9 @@ final class ShardUpgrader implements AutoCloseable {
 
   private static boolean changes(Map<Location, Finding> rows, Source source) {
     return rows.entrySet().stream()
-        .anyMatch(
-            row ->
-                row.getKey().segment().equals(source.segment())
-                    && row.getValue().outcome() != Outcome.DOUBTFUL);
+        .anyMatch(row ->
+            row.getKey().segment().equals(source.segment())
+                && row.getValue().outcome() != Outcome.DOUBTFUL);
   }
 
   private static SegmentEntry uncounted(int number, SegmentEntry entry, SegmentFiles files) {
@@ -141,12 +139,11 @@ final class ShardUpgrader implements AutoCloseable {
       var points = new EnumMap<Outcome, SortedSet<PointId>>(Outcome.class);
       findings
           .getOrDefault(field, Map.of())
-          .forEach(
-              (row, finding) -> {
-                if (row.segment().deleted().deletedBy(row.row()) == 0) {
-                  points.computeIfAbsent(finding.outcome(), _ -> new TreeSet<>()).add(row.id());
-                }
-              });
+          .forEach((row, finding) -> {
+            if (row.segment().deleted().deletedBy(row.row()) == 0) {
+              points.computeIfAbsent(finding.outcome(), _ -> new TreeSet<>()).add(row.id());
+            }
+          });
       points.forEach(
           (outcome, ids) -> repairs.add(new VectorRepair(field.name(), outcome, List.copyOf(ids))));
     }

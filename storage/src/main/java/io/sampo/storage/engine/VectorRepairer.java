@@ -78,12 +78,11 @@ final class VectorRepairer {
 
   /** Logs the repairs of an operation, and passes them to the listeners. */
   void report() {
-    pending.forEach(
-        (kind, ids) -> {
-          var repair = new VectorRepair(kind.vector, kind.outcome, ids);
-          log(repair);
-          listeners.forEach(listener -> listener.accept(repair));
-        });
+    pending.forEach((kind, ids) -> {
+      var repair = new VectorRepair(kind.vector, kind.outcome, ids);
+      log(repair);
+      listeners.forEach(listener -> listener.accept(repair));
+    });
     pending.clear();
   }
 
@@ -96,13 +95,12 @@ final class VectorRepairer {
   private void log(VectorRepair repair) {
     repair.points().stream()
         .gather(Gatherers.windowFixed(POINTS_PER_LINE))
-        .forEach(
-            line ->
-                LOG.warn(
-                    "{}: the sparse vector `{}` of these points {}: {}",
-                    folder,
-                    repair.vector(),
-                    repair.outcome().description(),
-                    line));
+        .forEach(line ->
+            LOG.warn(
+                "{}: the sparse vector `{}` of these points {}: {}",
+                folder,
+                repair.vector(),
+                repair.outcome().description(),
+                line));
   }
 }

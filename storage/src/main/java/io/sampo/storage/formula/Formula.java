@@ -94,10 +94,9 @@ public final class Formula {
   private static CompiledExpression datetime(String text) {
     double seconds =
         Datetimes.parseMicros(text)
-                .orElseThrow(
-                    () ->
-                        FormulaErrors.invalid(
-                            "failed to parse date-time " + text + ": it is no date and time"))
+                .orElseThrow(() ->
+                    FormulaErrors.invalid(
+                        "failed to parse date-time " + text + ": it is no date and time"))
             / MICROS_PER_SECOND;
     return _ -> seconds;
   }

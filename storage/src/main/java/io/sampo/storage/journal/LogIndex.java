@@ -132,20 +132,16 @@ final class LogIndex implements AutoCloseable {
 
   /** Returns the WAL position up to which records are indexed, or empty for a new index. */
   Optional<WalIndexCheckpoint> checkpoint() {
-    return guarded(
-        () ->
-            Optional.ofNullable(db.get(CHECKPOINT))
-                .map(ByteBuffer::wrap)
-                .map(WalIndexCodec::checkpoint));
+    return guarded(() ->
+        Optional.ofNullable(db.get(CHECKPOINT))
+            .map(ByteBuffer::wrap)
+            .map(WalIndexCodec::checkpoint));
   }
 
   /** Returns the position from which recovery must rescan the log. */
   Optional<LogPosition> durable() {
-    return guarded(
-        () ->
-            Optional.ofNullable(db.get(DURABLE))
-                .map(ByteBuffer::wrap)
-                .map(WalIndexCodec::position));
+    return guarded(() ->
+        Optional.ofNullable(db.get(DURABLE)).map(ByteBuffer::wrap).map(WalIndexCodec::position));
   }
 
   /**
@@ -187,19 +183,18 @@ final class LogIndex implements AutoCloseable {
    * @param segments the existing segments
    */
   void recount(Collection<Integer> segments) {
-    run(
-        () -> {
-          space.clear();
-          try (var pending = new WalIndexWriteBatch(db, force)) {
-            var count = new WalSpaceUsageScanner(Set.copyOf(segments), pending, space, byNumber);
-            scan(WalIndexCodec.EVENT, count::read);
-            for (var state : byNumber.values()) {
-              state.trimmedTo = state.keptFrom - 1; // the scan has removed the entries below it
-              evictBelow(pending, state, count.retainedFrom(state), Integer.MAX_VALUE);
-            }
-            pending.finish(false);
-          }
-        });
+    run(() -> {
+      space.clear();
+      try (var pending = new WalIndexWriteBatch(db, force)) {
+        var count = new WalSpaceUsageScanner(Set.copyOf(segments), pending, space, byNumber);
+        scan(WalIndexCodec.EVENT, count::read);
+        for (var state : byNumber.values()) {
+          state.trimmedTo = state.keptFrom - 1; // the scan has removed the entries below it
+          evictBelow(pending, state, count.retainedFrom(state), Integer.MAX_VALUE);
+        }
+        pending.finish(false);
+      }
+    });
   }
 
   /**
@@ -209,26 +204,25 @@ final class LogIndex implements AutoCloseable {
    * @param sync true to make the index durable up to {@code next.forced()}
    */
   void apply(List<WalIndexUpdate> changes, WalIndexCheckpoint next, boolean sync) {
-    run(
-        () -> {
-          try (var pending = new WalIndexWriteBatch(db, force)) {
-            for (WalIndexUpdate change : changes) {
-              switch (change) {
-                case WalIndexUpdate.Put put -> put(pending, put);
-                case WalIndexUpdate.Move move -> move(pending, move);
-                case WalIndexUpdate.Delete delete -> {
-                  pending.flush();
-                  delete(pending, delete);
-                }
-              }
+    run(() -> {
+      try (var pending = new WalIndexWriteBatch(db, force)) {
+        for (WalIndexUpdate change : changes) {
+          switch (change) {
+            case WalIndexUpdate.Put put -> put(pending, put);
+            case WalIndexUpdate.Move move -> move(pending, move);
+            case WalIndexUpdate.Delete delete -> {
+              pending.flush();
+              delete(pending, delete);
             }
-            pending.put(CHECKPOINT, WalIndexCodec.bytesOf(next));
-            if (sync) {
-              pending.put(DURABLE, WalIndexCodec.bytesOf(next.forced()));
-            }
-            pending.finish(sync);
           }
-        });
+        }
+        pending.put(CHECKPOINT, WalIndexCodec.bytesOf(next));
+        if (sync) {
+          pending.put(DURABLE, WalIndexCodec.bytesOf(next.forced()));
+        }
+        pending.finish(sync);
+      }
+    });
   }
 
   private PersistenceIdSequenceNumbers stateFor(WalIndexWriteBatch pending, String persistenceId) {
@@ -300,20 +294,19 @@ final class LogIndex implements AutoCloseable {
    * @param maxEvents approximate limit per call; the caller repeats it while events remain
    */
   void evictHistory(int segment, int maxEvents) {
-    run(
-        () -> {
-          try (var pending = new WalIndexWriteBatch(db, force)) {
-            int left = maxEvents;
-            for (var part : space.lastOf(segment)) {
-              if (left <= 0) {
-                break;
-              }
-              var state = requireNonNull(byNumber.get(part.pidNumber()));
-              left -= evictBelow(pending, state, part.last() + 1, left);
-            }
-            pending.finish(false);
+    run(() -> {
+      try (var pending = new WalIndexWriteBatch(db, force)) {
+        int left = maxEvents;
+        for (var part : space.lastOf(segment)) {
+          if (left <= 0) {
+            break;
           }
-        });
+          var state = requireNonNull(byNumber.get(part.pidNumber()));
+          left -= evictBelow(pending, state, part.last() + 1, left);
+        }
+        pending.finish(false);
+      }
+    });
   }
 
   /**
@@ -354,13 +347,12 @@ final class LogIndex implements AutoCloseable {
 
   /** Locates the first {@code max} undeleted events with sequence numbers {@code from..to}. */
   List<Entry> entries(String persistenceId, long from, long to, int max) {
-    return guarded(
-        () -> {
-          var state = pids.get(persistenceId);
-          return state == null
-              ? List.of()
-              : entriesOf(state.number, Math.max(from, state.deletedTo + 1), to, max);
-        });
+    return guarded(() -> {
+      var state = pids.get(persistenceId);
+      return state == null
+          ? List.of()
+          : entriesOf(state.number, Math.max(from, state.deletedTo + 1), to, max);
+    });
   }
 
   /**
@@ -369,11 +361,10 @@ final class LogIndex implements AutoCloseable {
    * #firstRetained} afterwards.
    */
   List<Entry> kept(String persistenceId, long from, long to, int max) {
-    return guarded(
-        () -> {
-          var state = pids.get(persistenceId);
-          return state == null ? List.of() : entriesOf(state.number, from, to, max);
-        });
+    return guarded(() -> {
+      var state = pids.get(persistenceId);
+      return state == null ? List.of() : entriesOf(state.number, from, to, max);
+    });
   }
 
   /** Returns the location of a live event. */
@@ -436,11 +427,10 @@ final class LogIndex implements AutoCloseable {
   }
 
   private void run(Runnable call) {
-    guarded(
-        () -> {
-          call.run();
-          return true;
-        });
+    guarded(() -> {
+      call.run();
+      return true;
+    });
   }
 
   /** Runs a database call under a lock that prevents closing, and wraps its exceptions. */

@@ -71,11 +71,10 @@ final class PersistentEvent implements WalSerializableEvent {
   public void writeBody(ByteBuffer out) {
     var found = serializer();
     if (found instanceof ByteBufferSerializer direct) {
-      inTransport(
-          () -> {
-            direct.toBinary(event.payload(), out);
-            return true;
-          });
+      inTransport(() -> {
+        direct.toBinary(event.payload(), out);
+        return true;
+      });
       return;
     }
     var array = bytes;

@@ -112,11 +112,10 @@ public final class ReplicaJournal extends AsyncWriteJournal {
                   event -> new PersistentEvent(system, serialization, event, now))
               .toList());
     }
-    return with(
-        journal ->
-            journal
-                .append(atomicWrites)
-                .thenApply(outcomes -> (Iterable<Optional<Exception>>) outcomes));
+    return with(journal ->
+        journal
+            .append(atomicWrites)
+            .thenApply(outcomes -> (Iterable<Optional<Exception>>) outcomes));
   }
 
   @Override
@@ -136,26 +135,24 @@ public final class ReplicaJournal extends AsyncWriteJournal {
       long toSequenceNr,
       long max,
       Consumer<PersistentRepr> replayCallback) {
-    return with(
-        journal -> {
-          var done = new CompletableFuture<Void>();
-          replays.execute(
-              () -> {
-                try {
-                  journal.replay(
-                      persistenceId,
-                      fromSequenceNr,
-                      toSequenceNr,
-                      max,
-                      (sequenceNumber, meta, body) ->
-                          replayCallback.accept(event(persistenceId, sequenceNumber, meta, body)));
-                  done.complete(null);
-                } catch (Exception | Error e) {
-                  done.completeExceptionally(e);
-                }
-              });
-          return done;
-        });
+    return with(journal -> {
+      var done = new CompletableFuture<Void>();
+      replays.execute(() -> {
+        try {
+          journal.replay(
+              persistenceId,
+              fromSequenceNr,
+              toSequenceNr,
+              max,
+              (sequenceNumber, meta, body) ->
+                  replayCallback.accept(event(persistenceId, sequenceNumber, meta, body)));
+          done.complete(null);
+        } catch (Exception | Error e) {
+          done.completeExceptionally(e);
+        }
+      });
+      return done;
+    });
   }
 
   private PersistentRepr event(

@@ -166,22 +166,20 @@ public final class LevelDbStore implements KeyValueStore {
   @Override
   public void scan(byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
     var _ =
-        guarded(
-            () -> {
-              try (var entries = db.iterator(readOptions())) {
-                reading(
-                    () -> {
-                      entries.seek(prefix);
-                      return true;
-                    });
-                var entry = next(entries);
-                while (entry != null && startsWith(entry.getKey(), prefix)) {
-                  visitor.accept(entry.getKey(), entry.getValue());
-                  entry = next(entries);
-                }
-              }
-              return null;
+        guarded(() -> {
+          try (var entries = db.iterator(readOptions())) {
+            reading(() -> {
+              entries.seek(prefix);
+              return true;
             });
+            var entry = next(entries);
+            while (entry != null && startsWith(entry.getKey(), prefix)) {
+              visitor.accept(entry.getKey(), entry.getValue());
+              entry = next(entries);
+            }
+          }
+          return null;
+        });
   }
 
   private Map.@Nullable Entry<byte[], byte[]> next(DBIterator entries) {
@@ -209,24 +207,23 @@ public final class LevelDbStore implements KeyValueStore {
   @Override
   public void write(KeyValueBatch changes, boolean sync) {
     var _ =
-        guarded(
-            () -> {
-              var before = failed;
-              if (before != null) {
-                throw new StorageException(before.failure(), before);
-              }
-              try {
-                changes.list().forEach(it -> unsynced.put(ByteBuffer.wrap(it.key()), it));
-                long bytes = unsyncedBytes();
-                checkRoom(bytes);
-                writeUnsynced(sync || bytes > MAX_UNSYNCED_BYTES);
-                return null;
-              } catch (IOException | DBException e) {
-                throw latched(broken(folder, e));
-              } catch (StorageException e) {
-                throw latched(e);
-              }
-            });
+        guarded(() -> {
+          var before = failed;
+          if (before != null) {
+            throw new StorageException(before.failure(), before);
+          }
+          try {
+            changes.list().forEach(it -> unsynced.put(ByteBuffer.wrap(it.key()), it));
+            long bytes = unsyncedBytes();
+            checkRoom(bytes);
+            writeUnsynced(sync || bytes > MAX_UNSYNCED_BYTES);
+            return null;
+          } catch (IOException | DBException e) {
+            throw latched(broken(folder, e));
+          } catch (StorageException e) {
+            throw latched(e);
+          }
+        });
   }
 
   private long unsyncedBytes() {

@@ -73,16 +73,15 @@ public interface ProfileStep {
 
   /** Like {@link #endAfter} and {@code thenApply}, but with one future, for the hot path. */
   default <T, R> CompletionStage<R> endThen(CompletionStage<T> work, Function<T, R> next) {
-    return work.handle(
-        (result, failure) -> {
-          end(failure);
-          if (failure != null) {
-            throw failure instanceof CompletionException wrapped
-                ? wrapped
-                : new CompletionException(failure);
-          }
-          return next.apply(result);
-        });
+    return work.handle((result, failure) -> {
+      end(failure);
+      if (failure != null) {
+        throw failure instanceof CompletionException wrapped
+            ? wrapped
+            : new CompletionException(failure);
+      }
+      return next.apply(result);
+    });
   }
 
   /** Adds what another peer recorded while this finished step waited for it. */

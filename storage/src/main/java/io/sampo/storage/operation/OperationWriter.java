@@ -155,19 +155,17 @@ final class OperationWriter {
     count(stamps.keys().size());
     stamps
         .keys()
-        .forEach(
-            (name, stamp) -> {
-              text(name);
-              stamp(stamp);
-            });
+        .forEach((name, stamp) -> {
+          text(name);
+          stamp(stamp);
+        });
     count(stamps.vectors().size());
     stamps
         .vectors()
-        .forEach(
-            (name, stamp) -> {
-              vectorName(name);
-              stamp(stamp);
-            });
+        .forEach((name, stamp) -> {
+          vectorName(name);
+          stamp(stamp);
+        });
     payload(state.payload());
     vectors(state.vectors());
   }

@@ -41,9 +41,8 @@ public final class SchemaOperations {
       case UpdateOperation.Upsert(var points) ->
           new UpdateOperation.Upsert(
               points.stream()
-                  .map(
-                      point ->
-                          new Point(point.id(), without(point.vectors(), isGone), point.payload()))
+                  .map(point ->
+                      new Point(point.id(), without(point.vectors(), isGone), point.payload()))
                   .toList());
       case UpdateOperation.UpdateVectors(var points) ->
           new UpdateOperation.UpdateVectors(

@@ -179,11 +179,10 @@ public final class CborWriter {
       case BigInteger number -> big(number);
       case Map<?, ?> map -> {
         beginMap();
-        map.forEach(
-            (name, member) -> {
-              key((String) name);
-              value(member);
-            });
+        map.forEach((name, member) -> {
+          key((String) name);
+          value(member);
+        });
         end();
       }
       case List<?> list -> {

@@ -38,9 +38,8 @@ public final class LatestDatetimeReader {
   private void offer(byte[] bytes, int at) {
     if (Cbor.isString(bytes, at)) {
       Datetimes.parseMicros(Cbor.string(bytes, at))
-          .ifPresent(
-              micros ->
-                  latestMicros = latestMicros == NONE ? micros : Math.max(latestMicros, micros));
+          .ifPresent(micros ->
+              latestMicros = latestMicros == NONE ? micros : Math.max(latestMicros, micros));
     }
   }
 }

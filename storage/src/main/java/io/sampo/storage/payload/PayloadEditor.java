@@ -116,11 +116,10 @@ public final class PayloadEditor {
       }
       at = end;
     }
-    values.forEach(
-        (name, value) -> {
-          writer.key(name);
-          copy(otherBytes, value, writer);
-        });
+    values.forEach((name, value) -> {
+      writer.key(name);
+      copy(otherBytes, value, writer);
+    });
     writer.end();
     return writer.toPayload();
   }
@@ -148,20 +147,19 @@ public final class PayloadEditor {
     var otherBytes = other.cbor();
     var differing = valuesByName(other, _ -> true);
     valuesByName(one, _ -> true)
-        .forEach(
-            (name, at) -> {
-              var otherAt = differing.put(name, at);
-              if (otherAt != null
-                  && Arrays.equals(
-                      bytes,
-                      at,
-                      Cbor.skip(bytes, at),
-                      otherBytes,
-                      otherAt,
-                      Cbor.skip(otherBytes, otherAt))) {
-                differing.remove(name);
-              }
-            });
+        .forEach((name, at) -> {
+          var otherAt = differing.put(name, at);
+          if (otherAt != null
+              && Arrays.equals(
+                  bytes,
+                  at,
+                  Cbor.skip(bytes, at),
+                  otherBytes,
+                  otherAt,
+                  Cbor.skip(otherBytes, otherAt))) {
+            differing.remove(name);
+          }
+        });
     return differing.keySet();
   }
 

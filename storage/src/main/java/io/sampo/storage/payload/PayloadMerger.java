@@ -130,12 +130,11 @@ final class PayloadMerger {
         key = end;
       }
     }
-    changed.forEach(
-        (name, value) -> {
-          if (!replaced.contains(name)) {
-            put(name, value);
-          }
-        });
+    changed.forEach((name, value) -> {
+      if (!replaced.contains(name)) {
+        put(name, value);
+      }
+    });
     writer.end();
   }
 

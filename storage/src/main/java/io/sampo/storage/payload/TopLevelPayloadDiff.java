@@ -49,14 +49,13 @@ public record TopLevelPayloadDiff(Payload set, List<String> removed) {
     var set = new CborWriter();
     set.beginMap();
     PayloadEditor.valuesByName(after, edited::contains)
-        .forEach(
-            (name, value) -> {
-              var oldValue = old.get(name);
-              if (oldValue == null || !isSame(before.cbor(), oldValue, after.cbor(), value)) {
-                set.key(name);
-                PayloadEditor.copy(after.cbor(), value, set);
-              }
-            });
+        .forEach((name, value) -> {
+          var oldValue = old.get(name);
+          if (oldValue == null || !isSame(before.cbor(), oldValue, after.cbor(), value)) {
+            set.key(name);
+            PayloadEditor.copy(after.cbor(), value, set);
+          }
+        });
     set.end();
     return new TopLevelPayloadDiff(set.toPayload(), new ArrayList<>(removed));
   }

@@ -59,12 +59,11 @@ final class QdrantCollectionSchema {
         VectorStorageFormat.of(parse(config, () -> json.config(config.toMap())).params());
     var notBuilt =
         new SegmentPayloadIndexes.Failure(new UnsupportedOperationException("not built"), 0);
-    fields.forEach(
-        (field, schema) ->
-            indexes.unload(
-                JsonPath.parse(field).orElseThrow(schema::invalid),
-                parse(schema, () -> json.index(schema.as(Object.class))),
-                notBuilt));
+    fields.forEach((field, schema) ->
+        indexes.unload(
+            JsonPath.parse(field).orElseThrow(schema::invalid),
+            parse(schema, () -> json.index(schema.as(Object.class))),
+            notBuilt));
   }
 
   Map<String, VectorStorageFormat> vectors() {

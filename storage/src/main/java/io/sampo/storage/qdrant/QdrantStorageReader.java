@@ -201,9 +201,8 @@ public final class QdrantStorageReader implements AutoCloseable {
   private void readFullSnapshot(SourceFolder root, ParsedJsonValue config) {
     readAliases(config.get("collections_aliases"));
     new TreeMap<>(config.get("collections_mapping").members())
-        .forEach(
-            (name, file) ->
-                readCollection(name, () -> TarIndex.open(root.file(file.text()), heap)));
+        .forEach((name, file) ->
+            readCollection(name, () -> TarIndex.open(root.file(file.text()), heap)));
   }
 
   private void readStorage(SourceFolder root) {

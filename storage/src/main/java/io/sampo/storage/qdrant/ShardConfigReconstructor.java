@@ -117,12 +117,11 @@ final class ShardConfigReconstructor {
 
   private static Map<String, Object> tuning(ParsedJsonValue section) {
     var values = pick(section, section.members().keySet().toArray(String[]::new));
-    MINIMUMS.forEach(
-        (name, minimum) -> {
-          if (values.get(name) instanceof Long value && value < minimum) {
-            values.put(name, minimum);
-          }
-        });
+    MINIMUMS.forEach((name, minimum) -> {
+      if (values.get(name) instanceof Long value && value < minimum) {
+        values.put(name, minimum);
+      }
+    });
     return values;
   }
 

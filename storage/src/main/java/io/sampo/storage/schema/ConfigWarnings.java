@@ -15,32 +15,28 @@ public final class ConfigWarnings {
         .params()
         .vectors()
         .byName()
-        .forEach(
-            (name, vector) ->
-                whyNotInline(config, vector)
-                    .ifPresent(
-                        why ->
-                            warnings.add(
-                                "The `hnsw_config.inline_storage` option for vector '%s' %s."
-                                        .formatted(name, why)
-                                    + " This option will be ignored.")));
+        .forEach((name, vector) ->
+            whyNotInline(config, vector)
+                .ifPresent(why ->
+                    warnings.add(
+                        "The `hnsw_config.inline_storage` option for vector '%s' %s."
+                                .formatted(name, why)
+                            + " This option will be ignored.")));
     var vectors = config.params().vectors().byName();
-    vectors.forEach(
-        (name, vector) -> {
-          whyNotQuantized(config, vector)
-              .map(
-                  why ->
-                      "The `quantization_config` option for vector '%s' %s. This option will be ignored."
-                          .formatted(name, why))
-              .ifPresent(warnings::add);
-          var hnsw = hnsw(config, vector);
-          if (hnsw.indexingEffort() != null && !hnsw.followsEffort()) {
-            warnings.add(
-                "The `hnsw_config.indexing_effort` option for vector '%s' is overridden by"
-                        .formatted(name)
-                    + " `ef_construct`. This option will be ignored.");
-          }
-        });
+    vectors.forEach((name, vector) -> {
+      whyNotQuantized(config, vector)
+          .map(why ->
+              "The `quantization_config` option for vector '%s' %s. This option will be ignored."
+                  .formatted(name, why))
+          .ifPresent(warnings::add);
+      var hnsw = hnsw(config, vector);
+      if (hnsw.indexingEffort() != null && !hnsw.followsEffort()) {
+        warnings.add(
+            "The `hnsw_config.indexing_effort` option for vector '%s' is overridden by"
+                    .formatted(name)
+                + " `ef_construct`. This option will be ignored.");
+      }
+    });
     if (config.rescoring() != null
         && vectors.values().stream().noneMatch(vector -> isRescorable(config, vector))) {
       warnings.add(

@@ -49,10 +49,9 @@ public record IgnoredSetting(String key, String reason, String remedy) {
               "Set it again to apply it, or remove it"));
     }
     return KeySuggester.nearest(key.toLowerCase(Locale.ROOT), KEYS)
-        .map(
-            near ->
-                new IgnoredSetting(
-                    key, "it is not a setting", "Use `" + near + "` if you meant that setting"));
+        .map(near ->
+            new IgnoredSetting(
+                key, "it is not a setting", "Use `" + near + "` if you meant that setting"));
   }
 
   /** Returns one sentence without the remedy and without a full stop. */

@@ -37,24 +37,18 @@ public sealed interface NewVector {
     params
         .vectors()
         .byName()
-        .forEach(
-            (name, vector) ->
-                all.put(
-                    name,
-                    new Dense(
-                        vector.size(),
-                        vector.distance(),
-                        vector.multivector(),
-                        vector.datatype())));
+        .forEach((name, vector) ->
+            all.put(
+                name,
+                new Dense(
+                    vector.size(), vector.distance(), vector.multivector(), vector.datatype())));
     params
         .sparseVectors()
-        .forEach(
-            (name, vector) ->
-                all.put(
-                    name,
-                    new Sparse(
-                        vector.modifier(),
-                        vector.index() == null ? null : vector.index().datatype())));
+        .forEach((name, vector) ->
+            all.put(
+                name,
+                new Sparse(
+                    vector.modifier(), vector.index() == null ? null : vector.index().datatype())));
     return Collections.unmodifiableMap(all);
   }
 }

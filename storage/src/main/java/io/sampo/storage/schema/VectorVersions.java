@@ -44,12 +44,11 @@ public record VectorVersions(long version, long lastDrop, Map<String, Long> crea
     }
     var next = new HashMap<>(created);
     next.keySet().retainAll(after.keySet());
-    after.forEach(
-        (name, shape) -> {
-          if (!shape.equals(before.get(name))) {
-            next.put(name, index);
-          }
-        });
+    after.forEach((name, shape) -> {
+      if (!shape.equals(before.get(name))) {
+        next.put(name, index);
+      }
+    });
     boolean drops = !after.entrySet().containsAll(before.entrySet());
     return new VectorVersions(index, drops ? index : lastDrop, next);
   }

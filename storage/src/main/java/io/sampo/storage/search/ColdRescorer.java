@@ -165,21 +165,19 @@ final class ColdRescorer {
     var starts = new LinkedHashMap<ColdSegment, int[]>();
     rows.keySet().forEach(segment -> starts.put(segment, hitsOf(judged, segment)));
     int hits = judged.size();
-    rows.forEach(
-        (segment, reader) -> {
-          var first = Objects.requireNonNull(starts.get(segment));
-          if (first.length > 0) {
-            int share = (int) ((long) budget * first.length / hits);
-            reader.searchAround(first, share, (row, score) -> offer(segment, row, score));
-          }
-        });
+    rows.forEach((segment, reader) -> {
+      var first = Objects.requireNonNull(starts.get(segment));
+      if (first.length > 0) {
+        int share = (int) ((long) budget * first.length / hits);
+        reader.searchAround(first, share, (row, score) -> offer(segment, row, score));
+      }
+    });
   }
 
   /** Starts reading the ids of the hits. */
   void prefetchIds() {
-    rows.forEach(
-        (segment, reader) ->
-            Arrays.stream(hitsOf(best, segment)).forEach(reader::prefetchMetadata));
+    rows.forEach((segment, reader) ->
+        Arrays.stream(hitsOf(best, segment)).forEach(reader::prefetchMetadata));
   }
 
   private static int[] hitsOf(TopHits hits, ColdSegment segment) {

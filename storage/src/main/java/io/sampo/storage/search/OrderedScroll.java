@@ -44,10 +44,9 @@ final class OrderedScroll {
     values = ascending ? OrderedScroll::compare : (a, b) -> compare(b, a);
     var matches =
         views.stream()
-            .map(
-                view ->
-                    new FilterMatchingRows(
-                        view, FilterPlan.of(filter, view, FilterAccess.BEST_ROWS, deadline), tally))
+            .map(view ->
+                new FilterMatchingRows(
+                    view, FilterPlan.of(filter, view, FilterAccess.BEST_ROWS, deadline), tally))
             .toList();
     double visitedShare =
         Math.min(

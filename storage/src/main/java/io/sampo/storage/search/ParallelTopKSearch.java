@@ -42,30 +42,29 @@ final class ParallelTopKSearch {
 
   CompletionStage<List<ScoredPoint>> run(Executor executor, int parallelism) {
     var response = new CompletableFuture<List<ScoredPoint>>();
-    executor.execute(
-        () -> {
-          try {
-            query.deadline().profile().dequeue();
-            long beganNanos = System.nanoTime();
-            query.deadline().check();
-            var views = segments.get();
-            var searchers = query.searchers(views);
-            var parts = SegmentSearchTask.of(searchers);
-            if (parts.isEmpty()) {
-              response.complete(List.of());
-              return;
-            }
-            var times = new SearchTimes(searchers, parts, beganNanos);
-            var workers = new Workers(views, times, parts, response);
-            long threads = Math.min(parallelism, 1 + countHelpers(searchers));
-            for (int i = 1; i < Math.min(threads, parts.size()); i++) {
-              executor.execute(workers::work);
-            }
-            workers.work();
-          } catch (Throwable failure) {
-            response.completeExceptionally(failure);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        query.deadline().profile().dequeue();
+        long beganNanos = System.nanoTime();
+        query.deadline().check();
+        var views = segments.get();
+        var searchers = query.searchers(views);
+        var parts = SegmentSearchTask.of(searchers);
+        if (parts.isEmpty()) {
+          response.complete(List.of());
+          return;
+        }
+        var times = new SearchTimes(searchers, parts, beganNanos);
+        var workers = new Workers(views, times, parts, response);
+        long threads = Math.min(parallelism, 1 + countHelpers(searchers));
+        for (int i = 1; i < Math.min(threads, parts.size()); i++) {
+          executor.execute(workers::work);
+        }
+        workers.work();
+      } catch (Throwable failure) {
+        response.completeExceptionally(failure);
+      }
+    });
     return response;
   }
 

@@ -419,13 +419,12 @@ public record ShardSearcher(
     try (var tally = usage.tally()) {
       var scroll = new SegmentScroll(all, among, after, rows, deadline, tally);
       while (states.size() < limit
-          && scroll.next(
-              (view, row) -> {
-                view.segment().verify(row);
-                if (after == null || view.segment().rows().compareId(row, after) > 0) {
-                  states.add(PointConflictResolver.read(view.payloads(), row, schema, tally));
-                }
-              })) {
+          && scroll.next((view, row) -> {
+            view.segment().verify(row);
+            if (after == null || view.segment().rows().compareId(row, after) > 0) {
+              states.add(PointConflictResolver.read(view.payloads(), row, schema, tally));
+            }
+          })) {
         deadline.check();
       }
       return states;

@@ -89,12 +89,11 @@ final class DeltaPayloadIndexes {
         indexed = update + 1;
       }
       indexed = versions.count();
-      wanted.forEach(
-          (field, schema) -> {
-            if (!schema.equals(present.get(field))) {
-              known.create(field, schema, versions.count(), payloads);
-            }
-          });
+      wanted.forEach((field, schema) -> {
+        if (!schema.equals(present.get(field))) {
+          known.create(field, schema, versions.count(), payloads);
+        }
+      });
     }
     return known;
   }

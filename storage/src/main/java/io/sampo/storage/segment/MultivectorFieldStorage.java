@@ -223,11 +223,9 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
         AppendFile.openSealed(io.disk(), io.file(name), io.vectorChunkBytes(), files.extent(name));
     quantized =
         QuantizedVectorFile.read(file, field().distance(), field().size(), first(store.count()))
-            .orElseThrow(
-                () ->
-                    new StorageException(
-                        new StorageFailure.Corrupt(
-                            io.file(name), 0, "it does not match the vectors")));
+            .orElseThrow(() ->
+                new StorageException(
+                    new StorageFailure.Corrupt(io.file(name), 0, "it does not match the vectors")));
   }
 
   private VectorRows rows(AppendFile file) {

@@ -41,13 +41,12 @@ public final class PayloadCompaction {
     empty.close();
     source
         .files()
-        .forEach(
-            (name, file) -> {
-              if (isShared(name)) {
-                link(file, empty.place(), name);
-                extents.put(name, file.extent());
-              }
-            });
+        .forEach((name, file) -> {
+          if (isShared(name)) {
+            link(file, empty.place(), name);
+            extents.put(name, file.extent());
+          }
+        });
     empty.place().disk().forceFolder(empty.place().folder());
     var entry =
         new Manifest.SegmentEntry(

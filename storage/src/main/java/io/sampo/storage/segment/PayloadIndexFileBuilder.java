@@ -65,9 +65,8 @@ final class PayloadIndexFileBuilder {
             all.stream()
                 .skip(from)
                 .limit(perPass)
-                .map(
-                    index ->
-                        new Build(index.getKey(), index.getValue(), heapBytes / perPass, memory))
+                .map(index ->
+                    new Build(index.getKey(), index.getValue(), heapBytes / perPass, memory))
                 .toList();
         addRows(builds);
         builds.forEach(build -> output.accept(build.field, build.schema, build::finish));

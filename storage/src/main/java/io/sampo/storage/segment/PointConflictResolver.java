@@ -82,12 +82,11 @@ public final class PointConflictResolver {
     vectors.keySet().removeIf(name -> takesVector(known.stamps(), incoming.stamps(), name));
     incoming
         .vectors()
-        .forEach(
-            (name, value) -> {
-              if (takesVector(known.stamps(), incoming.stamps(), name)) {
-                vectors.put(name, value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (takesVector(known.stamps(), incoming.stamps(), name)) {
+            vectors.put(name, value);
+          }
+        });
     return new ReplicatedPoint(
         known.id(), stamps, payload(known.payload(), known.stamps(), incoming), vectors);
   }

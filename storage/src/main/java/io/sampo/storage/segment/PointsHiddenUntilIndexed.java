@@ -33,9 +33,8 @@ public final class PointsHiddenUntilIndexed {
   public static long[] limits(VectorIndexPolicy indexing, Layout layout) {
     var isOn = indexing.config().optimizers().hidesUnindexed() && indexing.indexingBytes() > 0;
     return layout.slots().stream()
-        .mapToLong(
-            field ->
-                isOn && indexing.graph(field) != null ? indexing.indexingBytes() : Long.MAX_VALUE)
+        .mapToLong(field ->
+            isOn && indexing.graph(field) != null ? indexing.indexingBytes() : Long.MAX_VALUE)
         .toArray();
   }
 
@@ -101,15 +100,14 @@ public final class PointsHiddenUntilIndexed {
   public Map<Segment, RoaringBitmap> replacedFromOutside(
       List<Segment> segments, WritableSegmentSet group) {
     var rows = new HashMap<Segment, RoaringBitmap>();
-    former.forEach(
-        (id, row) -> {
-          var latest = group.find(id);
-          if (segments.contains(row.segment())
-              && latest != null
-              && !segments.contains(latest.segment())) {
-            rows.computeIfAbsent(row.segment(), _ -> new RoaringBitmap()).add(row.row());
-          }
-        });
+    former.forEach((id, row) -> {
+      var latest = group.find(id);
+      if (segments.contains(row.segment())
+          && latest != null
+          && !segments.contains(latest.segment())) {
+        rows.computeIfAbsent(row.segment(), _ -> new RoaringBitmap()).add(row.row());
+      }
+    });
     return rows;
   }
 

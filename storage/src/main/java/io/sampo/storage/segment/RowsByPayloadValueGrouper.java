@@ -107,13 +107,12 @@ public final class RowsByPayloadValueGrouper {
     if (facets == null) {
       return List.of();
     }
-    facets.forEach(
-        hit -> {
-          counted[0] += hit.count();
-          if (hit.count() >= MIN_GROUP_ROWS) {
-            values.add(hit.value());
-          }
-        });
+    facets.forEach(hit -> {
+      counted[0] += hit.count();
+      if (hit.count() >= MIN_GROUP_ROWS) {
+        values.add(hit.value());
+      }
+    });
     if (counted[0] > indexes.pointsWithValue(path, _ -> true)) {
       return List.of();
     }

@@ -77,12 +77,11 @@ public final class SegmentIndexFiles {
   @Nullable PointIdFile open(SegmentFiles listed) {
     listed
         .extents()
-        .forEach(
-            (name, extent) -> {
-              if (isIndexFile(name)) {
-                files.open(segment.place(), name, extent);
-              }
-            });
+        .forEach((name, extent) -> {
+          if (isIndexFile(name)) {
+            files.open(segment.place(), name, extent);
+          }
+        });
     var ids = files.get(SegmentFiles.IDS);
     return ids == null ? null : parse(ids, () -> openIds(ids));
   }
@@ -107,18 +106,17 @@ public final class SegmentIndexFiles {
     var missing = new LinkedHashMap<>(wanted);
     files
         .all()
-        .forEach(
-            (name, file) -> {
-              if (name.startsWith(PREFIX)) {
-                missing.entrySet().stream()
-                    .filter(index -> matches(file, index.getKey(), index.getValue()))
-                    .findFirst()
-                    .ifPresentOrElse(
-                        index -> serve(index.getKey(), index.getValue(), name, file),
-                        () -> files.remove(name));
-                missing.keySet().removeAll(names.keySet());
-              }
-            });
+        .forEach((name, file) -> {
+          if (name.startsWith(PREFIX)) {
+            missing.entrySet().stream()
+                .filter(index -> matches(file, index.getKey(), index.getValue()))
+                .findFirst()
+                .ifPresentOrElse(
+                    index -> serve(index.getKey(), index.getValue(), name, file),
+                    () -> files.remove(name));
+            missing.keySet().removeAll(names.keySet());
+          }
+        });
     var legacy = files.get(SegmentFiles.INDEXES);
     if (legacy != null && !missing.isEmpty()) {
       PayloadIndexBuilder.readLegacy(segment, legacy, missing, tally);
@@ -158,14 +156,12 @@ public final class SegmentIndexFiles {
     }
     files
         .all()
-        .forEach(
-            (name, file) ->
-                schemas.forEach(
-                    (field, schema) -> {
-                      if (name.startsWith(PREFIX) && matches(file, field, schema)) {
-                        SegmentChecker.attempt(file.path(), () -> validate(file, schema));
-                      }
-                    }));
+        .forEach((name, file) ->
+            schemas.forEach((field, schema) -> {
+              if (name.startsWith(PREFIX) && matches(file, field, schema)) {
+                SegmentChecker.attempt(file.path(), () -> validate(file, schema));
+              }
+            }));
   }
 
   private void validate(AppendFile file, FieldSchema schema) {
@@ -181,33 +177,31 @@ public final class SegmentIndexFiles {
    * Creates or replaces a payload index. The caller checks {@link SegmentPayloadIndexes#failure}.
    */
   public void create(JsonPath field, FieldSchema schema, MemoryBudget budget) {
-    change(
-        tally -> {
-          if (segment.isSealed()) {
-            try {
-              build(
-                  Map.of(field, schema),
-                  budget,
-                  new IndexFileWriter(segment.place(), () -> false),
-                  tally);
-              return;
-            } catch (StorageException e) {
-              if (!(e.failure() instanceof StorageFailure.DiskFull)) {
-                throw e;
-              }
-              removeFile(field); // the index stays on the heap until the disk has room
-            }
+    change(tally -> {
+      if (segment.isSealed()) {
+        try {
+          build(
+              Map.of(field, schema),
+              budget,
+              new IndexFileWriter(segment.place(), () -> false),
+              tally);
+          return;
+        } catch (StorageException e) {
+          if (!(e.failure() instanceof StorageFailure.DiskFull)) {
+            throw e;
           }
-          PayloadIndexBuilder.create(segment, field, schema, tally);
-        });
+          removeFile(field); // the index stays on the heap until the disk has room
+        }
+      }
+      PayloadIndexBuilder.create(segment, field, schema, tally);
+    });
   }
 
   public void drop(JsonPath field) {
-    change(
-        _ -> {
-          segment.indexes().drop(field);
-          removeFile(field);
-        });
+    change(_ -> {
+      segment.indexes().drop(field);
+      removeFile(field);
+    });
   }
 
   private void removeFile(JsonPath field) {
@@ -240,17 +234,14 @@ public final class SegmentIndexFiles {
    * @throws CancellationException if {@code cancelled} returns true
    */
   public void spill(MemoryBudget budget, BooleanSupplier cancelled) {
-    change(
-        _ -> {
-          if (!isComplete()) {
-            adjust(segment.indexes().schemas(), budget, cancelled);
-          }
-          var writer = new IndexFileWriter(segment.place(), cancelled);
-          segment.updates().indexes().spill(writer);
-          segment
-              .sparseVectors()
-              .forEach(sparse -> sparse.spill(segment.place(), segment.rowCount()));
-        });
+    change(_ -> {
+      if (!isComplete()) {
+        adjust(segment.indexes().schemas(), budget, cancelled);
+      }
+      var writer = new IndexFileWriter(segment.place(), cancelled);
+      segment.updates().indexes().spill(writer);
+      segment.sparseVectors().forEach(sparse -> sparse.spill(segment.place(), segment.rowCount()));
+    });
   }
 
   /**
@@ -261,18 +252,17 @@ public final class SegmentIndexFiles {
    */
   public void adjust(
       Map<JsonPath, FieldSchema> schemas, MemoryBudget budget, BooleanSupplier cancelled) {
-    change(
-        tally -> {
-          var writer = new IndexFileWriter(segment.place(), cancelled);
-          if (files.get(SegmentFiles.IDS) == null) {
-            writeIds(writer);
-          }
-          segment.indexes().schemas().keySet().stream()
-              .filter(field -> !schemas.containsKey(field))
-              .forEach(this::drop);
-          build(schemas, budget, writer, tally);
-          files.remove(SegmentFiles.INDEXES);
-        });
+    change(tally -> {
+      var writer = new IndexFileWriter(segment.place(), cancelled);
+      if (files.get(SegmentFiles.IDS) == null) {
+        writeIds(writer);
+      }
+      segment.indexes().schemas().keySet().stream()
+          .filter(field -> !schemas.containsKey(field))
+          .forEach(this::drop);
+      build(schemas, budget, writer, tally);
+      files.remove(SegmentFiles.INDEXES);
+    });
   }
 
   private void writeIds(IndexFileWriter writer) {
@@ -298,19 +288,18 @@ public final class SegmentIndexFiles {
     PayloadIndexFileBuilder.Output output =
         (field, schema, content) -> tally.indexesWritten(store(field, schema, content, writer));
     var fromPayloads = new LinkedHashMap<JsonPath, FieldSchema>();
-    schemas.forEach(
-        (field, schema) -> {
-          var name = names.getOrDefault(field, "");
-          var file = files.get(name);
-          var onHeap = segment.indexes().fileContent(field, schema);
-          if (file != null && matches(file, field, schema)) {
-            serve(field, schema, name, file);
-          } else if (onHeap != null) {
-            output.accept(field, schema, onHeap);
-          } else {
-            fromPayloads.put(field, schema);
-          }
-        });
+    schemas.forEach((field, schema) -> {
+      var name = names.getOrDefault(field, "");
+      var file = files.get(name);
+      var onHeap = segment.indexes().fileContent(field, schema);
+      if (file != null && matches(file, field, schema)) {
+        serve(field, schema, name, file);
+      } else if (onHeap != null) {
+        output.accept(field, schema, onHeap);
+      } else {
+        fromPayloads.put(field, schema);
+      }
+    });
     if (!fromPayloads.isEmpty()) {
       new PayloadIndexFileBuilder(segment, writer, tally).run(fromPayloads, budget, output);
     }
@@ -353,10 +342,9 @@ public final class SegmentIndexFiles {
 
   /** Applies the {@code memory} and {@code on_disk} settings. May read whole files. */
   public void applyMemoryModes(@Nullable Memory ofIds) {
-    change(
-        _ ->
-            memoryModes(ofIds)
-                .forEach((name, mode) -> files.setMode(name, mode, lock::hasQueuedThreads)));
+    change(_ ->
+        memoryModes(ofIds)
+            .forEach((name, mode) -> files.setMode(name, mode, lock::hasQueuedThreads)));
   }
 
   /** Returns the files that are preloaded if the page cache has room. */
@@ -378,18 +366,16 @@ public final class SegmentIndexFiles {
     segment
         .indexes()
         .schemas()
-        .forEach(
-            (field, schema) -> {
-              var name = names.get(field);
-              var params = schema.params();
-              if (name != null) {
-                modes.put(
-                    name,
-                    Objects.requireNonNullElse(
-                        params.memory(),
-                        Boolean.TRUE.equals(params.onDisk()) ? Memory.COLD : unset));
-              }
-            });
+        .forEach((field, schema) -> {
+          var name = names.get(field);
+          var params = schema.params();
+          if (name != null) {
+            modes.put(
+                name,
+                Objects.requireNonNullElse(
+                    params.memory(), Boolean.TRUE.equals(params.onDisk()) ? Memory.COLD : unset));
+          }
+        });
     return modes;
   }
 
@@ -399,12 +385,11 @@ public final class SegmentIndexFiles {
    */
   public void verify(Predicate<JsonPath> fields) {
     verifyOrDiscard(SegmentFiles.IDS, AppendFile::verify);
-    names.forEach(
-        (field, name) -> {
-          if (fields.test(field)) {
-            verifyOrDiscard(name, AppendFile::verify);
-          }
-        });
+    names.forEach((field, name) -> {
+      if (fields.test(field)) {
+        verifyOrDiscard(name, AppendFile::verify);
+      }
+    });
   }
 
   /** Verifies a whole index file again after a lookup in it has failed. */
@@ -442,36 +427,32 @@ public final class SegmentIndexFiles {
    * @throws StorageException {@code Corrupt} if the points are damaged too
    */
   public void discard(String name, StorageException damage) {
-    change(
-        tally -> {
-          if (!segment.files().containsKey(name)) {
-            return;
-          }
-          logRebuild(damage.failure());
-          if (!isIndexFile(name)) {
-            segment.dropVectorIndex(name).forEach(this::delete);
-            return;
-          }
-          if (name.equals(SegmentFiles.IDS)) {
-            segment.rebuildIds();
-          }
-          segment
-              .indexes()
-              .schemas()
-              .forEach(
-                  (field, schema) -> {
-                    if (name.equals(names.get(field))) {
-                      segment
-                          .indexes()
-                          .unload(field, schema, new SegmentPayloadIndexes.Failure(damage, 0));
-                      names.remove(field);
-                      segment.rows().file().verify();
-                      PayloadIndexBuilder.create(segment, field, schema, tally);
-                    }
-                  });
-          files.forget(name);
-          delete(name);
-        });
+    change(tally -> {
+      if (!segment.files().containsKey(name)) {
+        return;
+      }
+      logRebuild(damage.failure());
+      if (!isIndexFile(name)) {
+        segment.dropVectorIndex(name).forEach(this::delete);
+        return;
+      }
+      if (name.equals(SegmentFiles.IDS)) {
+        segment.rebuildIds();
+      }
+      segment
+          .indexes()
+          .schemas()
+          .forEach((field, schema) -> {
+            if (name.equals(names.get(field))) {
+              segment.indexes().unload(field, schema, new SegmentPayloadIndexes.Failure(damage, 0));
+              names.remove(field);
+              segment.rows().file().verify();
+              PayloadIndexBuilder.create(segment, field, schema, tally);
+            }
+          });
+      files.forget(name);
+      delete(name);
+    });
   }
 
   /** Tells the operator about a damaged index file. */
@@ -506,11 +487,10 @@ public final class SegmentIndexFiles {
 
   /** Cancels background work and waits for it to end. Later changes are ignored. */
   void close() {
-    change(
-        _ -> {
-          closed = true;
-          files.resetModes();
-        });
+    change(_ -> {
+      closed = true;
+      files.resetModes();
+    });
   }
 
   private void change(Consumer<UsageCounter> action) {

@@ -74,13 +74,12 @@ public record SparseRewriter(
 
   private long[] flags(int row) {
     var flags = source.rows().flags(row);
-    findings.forEach(
-        (field, rows) -> {
-          var finding = rows.get(new Location(source, row));
-          if (finding != null && finding.entries() < 0) {
-            RowMetadataFile.clearVector(flags, source.layout().slot(field));
-          }
-        });
+    findings.forEach((field, rows) -> {
+      var finding = rows.get(new Location(source, row));
+      if (finding != null && finding.entries() < 0) {
+        RowMetadataFile.clearVector(flags, source.layout().slot(field));
+      }
+    });
     return flags;
   }
 

@@ -100,12 +100,11 @@ public record VectorIndexPolicy(CollectionConfig config, SegmentPayloadIndexes p
     config
         .params()
         .sparseVectors()
-        .forEach(
-            (name, params) -> {
-              if (params.modifier() != null) {
-                modifiers.put(name, params.modifier());
-              }
-            });
+        .forEach((name, params) -> {
+          if (params.modifier() != null) {
+            modifiers.put(name, params.modifier());
+          }
+        });
     return modifiers;
   }
 

@@ -188,13 +188,12 @@ public final class WritableSegmentSet {
     }
     var segment = appender.segment();
     var first = segment.rowCount();
-    appender.write(
-        row -> {
-          if (row == first) {
-            segment.seen().adding(segment, replaced.size());
-          }
-          replace(new Location(segment, row), replaced.get(row - first), operation);
-        });
+    appender.write(row -> {
+      if (row == first) {
+        segment.seen().adding(segment, replaced.size());
+      }
+      replace(new Location(segment, row), replaced.get(row - first), operation);
+    });
     replaced.clear();
     segment.reserveIdTable();
   }

@@ -50,9 +50,8 @@ public record ShardComponentMemoryUsage(Kind kind, String name, Usage usage) {
                 .thenComparing(ShardComponentMemoryUsage::name));
     parts.forEach(part -> sums.merge(part, part.usage, Usage::plus));
     return sums.entrySet().stream()
-        .map(
-            sum ->
-                new ShardComponentMemoryUsage(sum.getKey().kind, sum.getKey().name, sum.getValue()))
+        .map(sum ->
+            new ShardComponentMemoryUsage(sum.getKey().kind, sum.getKey().name, sum.getValue()))
         .toList();
   }
 }

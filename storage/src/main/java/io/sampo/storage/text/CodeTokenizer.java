@@ -30,14 +30,13 @@ final class CodeTokenizer {
         text,
         identifier ->
             words(identifier)
-                .forEach(
-                    word -> {
-                      var parts = parts(word);
-                      parts.forEach(part -> document.take(part, true));
-                      if (parts.size() > 1) {
-                        document.take(word, false);
-                      }
-                    }));
+                .forEach(word -> {
+                  var parts = parts(word);
+                  parts.forEach(part -> document.take(part, true));
+                  if (parts.size() > 1) {
+                    document.take(word, false);
+                  }
+                }));
   }
 
   /** Emits each run of letters, digits and underscores. */

@@ -139,13 +139,12 @@ class ConvergenceTest {
         case 8 -> {
           var points = new ArrayList<PayloadKeyEdit>();
           new LinkedHashSet<>(ids())
-              .forEach(
-                  id -> {
-                    var set = payload();
-                    var removed = new ArrayList<>(KEYS);
-                    removed.removeAll(Payloads.decode(set).keySet());
-                    points.add(new PayloadKeyEdit(id, set, removed.subList(0, 1)));
-                  });
+              .forEach(id -> {
+                var set = payload();
+                var removed = new ArrayList<>(KEYS);
+                removed.removeAll(Payloads.decode(set).keySet());
+                points.add(new PayloadKeyEdit(id, set, removed.subList(0, 1)));
+              });
           yield new UpdateOperation.PutPayloadKeys(points);
         }
         case 7 -> new UpdateOperation.DeletePayload(ids(), List.of(JsonPath.of(key())));
@@ -306,9 +305,8 @@ class ConvergenceTest {
     private static Digest digest(Map<PointId, RegisterModel.Content> content) {
       var builder = new DigestBuilder();
       // Use a key order that differs from the stored one.
-      content.forEach(
-          (id, point) ->
-              builder.add(id, Payloads.encode(new TreeMap<>(point.payload())), point.vectors()));
+      content.forEach((id, point) ->
+          builder.add(id, Payloads.encode(new TreeMap<>(point.payload())), point.vectors()));
       return builder.digest();
     }
 

@@ -207,10 +207,9 @@ class DamageTest {
     var disk = new ScriptedDisk();
     try (var rig = rig(folder, disk)) {
       rig.apply(upsert(point(1, 1, 2, 3, 4)));
-      disk.beforeForce(
-          path -> {
-            throw new StorageException(new StorageFailure.Lost(path, "EIO"));
-          });
+      disk.beforeForce(path -> {
+        throw new StorageException(new StorageFailure.Lost(path, "EIO"));
+      });
       assertThatThrownBy(rig::flush)
           .asInstanceOf(throwable(CompletionException.class))
           .hasCauseInstanceOf(StorageException.class);
@@ -238,14 +237,13 @@ class DamageTest {
       rig.flush();
       var applied = new ArrayList<Point>();
       assertThat(
-              failure(
-                  () -> {
-                    for (long id = 0; ; id++) {
-                      var next = point(id, new float[64]);
-                      rig.apply(upsert(next));
-                      applied.add(next);
-                    }
-                  }))
+              failure(() -> {
+                for (long id = 0; ; id++) {
+                  var next = point(id, new float[64]);
+                  rig.apply(upsert(next));
+                  applied.add(next);
+                }
+              }))
           .isInstanceOf(StorageFailure.DiskFull.class);
       assertThat(applied.size()).isGreaterThan(1000);
       assertThat(rig.all()).hasSameSizeAs(applied);

@@ -194,16 +194,15 @@ class DeferredPointsTest {
   void whatChangesDuringARewriteIsSeenAsItWasRewritten() {
     try (var rig = rig(true)) {
       rig.apply(upsert(0, 100, "a"));
-      disk.beforeForce(
-          _ -> {
-            disk.beforeForce(_ -> {});
-            rig.apply(upsert(200, 200 + SEEN, "b"));
-            rig.apply(upsert(50, 53, "b"));
-            rig.apply(upsert(90, 93, "b"));
-            rig.apply(upsert(51, 52, "c"));
-            rig.apply(new UpdateOperation.DeletePoints(ids(1, 52, 92)));
-            rig.apply(upsert(92, 93, "d"));
-          });
+      disk.beforeForce(_ -> {
+        disk.beforeForce(_ -> {});
+        rig.apply(upsert(200, 200 + SEEN, "b"));
+        rig.apply(upsert(50, 53, "b"));
+        rig.apply(upsert(90, 93, "b"));
+        rig.apply(upsert(51, 52, "c"));
+        rig.apply(new UpdateOperation.DeletePoints(ids(1, 52, 92)));
+        rig.apply(upsert(92, 93, "d"));
+      });
       rig.background().remove().run();
 
       assertThat(version(rig, 50)).isEqualTo("a");
@@ -287,12 +286,11 @@ class DeferredPointsTest {
   void pointsThatAllChangeWhileTheyAreCopiedAreSeen() {
     try (var rig = rig(true)) {
       rig.apply(upsert(0, 100, "a"));
-      rig.duringRewrites(
-          () -> {
-            rig.duringRewrites(() -> {});
-            rig.apply(upsert(200, 300, "b"));
-            rig.apply(upsert(0, 100, "b"));
-          });
+      rig.duringRewrites(() -> {
+        rig.duringRewrites(() -> {});
+        rig.apply(upsert(200, 300, "b"));
+        rig.apply(upsert(0, 100, "b"));
+      });
       rig.background().remove().run();
       assertThat(rig.all()).hasSize(100 + SEEN);
       assertThat(version(rig, 99)).isEqualTo("a");
@@ -321,23 +319,22 @@ class DeferredPointsTest {
   void anIdThatComesSeveralTimesAtOnceIsDeferredOnce() {
     try (var rig = rig(true)) {
       rig.apply(upsert(0, 100, "a"));
-      disk.beforeForce(
-          _ -> {
-            disk.beforeForce(_ -> {});
-            rig.apply(upsert(200, 300, "b"));
-            rig.apply(new UpdateOperation.DeletePoints(ids(6)));
-            rig.apply(upsert(6, 7, "b"));
-            var thrice = new ArrayList<ReplicatedPoint>();
-            for (var key : List.of("x", "y", "z")) {
-              var set = Payloads.encode(Map.of(key, "c"));
-              var stamp = EngineHarness.stamp(100L + thrice.size());
-              var stamps =
-                  PointWriteTimestamps.keys(List.of(key), stamp)
-                      .joined(PointWriteTimestamps.vectors(List.of(""), stamp));
-              ids(5, 6).forEach(id -> thrice.add(new ReplicatedPoint(id, stamps, set, Map.of())));
-            }
-            rig.apply(new UpdateOperation.MergePoints(thrice));
-          });
+      disk.beforeForce(_ -> {
+        disk.beforeForce(_ -> {});
+        rig.apply(upsert(200, 300, "b"));
+        rig.apply(new UpdateOperation.DeletePoints(ids(6)));
+        rig.apply(upsert(6, 7, "b"));
+        var thrice = new ArrayList<ReplicatedPoint>();
+        for (var key : List.of("x", "y", "z")) {
+          var set = Payloads.encode(Map.of(key, "c"));
+          var stamp = EngineHarness.stamp(100L + thrice.size());
+          var stamps =
+              PointWriteTimestamps.keys(List.of(key), stamp)
+                  .joined(PointWriteTimestamps.vectors(List.of(""), stamp));
+          ids(5, 6).forEach(id -> thrice.add(new ReplicatedPoint(id, stamps, set, Map.of())));
+        }
+        rig.apply(new UpdateOperation.MergePoints(thrice));
+      });
       rig.background().remove().run();
       assertThat(version(rig, 5)).isEqualTo("a");
       assertThat(version(rig, 6)).isEqualTo("none");

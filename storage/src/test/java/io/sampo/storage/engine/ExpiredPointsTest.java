@@ -227,14 +227,13 @@ class ExpiredPointsTest {
       default ->
           new UpdateOperation.Upsert(
               numbers.stream()
-                  .map(
-                      id ->
-                          point(
-                              id,
-                              Map.of(
-                                  "at", time(random.nextInt(SECONDS)),
-                                  "other", time(random.nextInt(SECONDS)),
-                                  "group", 0L)))
+                  .map(id ->
+                      point(
+                          id,
+                          Map.of(
+                              "at", time(random.nextInt(SECONDS)),
+                              "other", time(random.nextInt(SECONDS)),
+                              "group", 0L)))
                   .toList());
     };
   }

@@ -107,11 +107,8 @@ class IndexFilesTest {
     try (var rig = open(SEAL_BYTES)) {
       assertThat(filesOnDisk(rig)).containsExactly(SegmentFiles.INDEXES);
       IndexSample.schemas()
-          .forEach(
-              (field, schema) ->
-                  assertThat(sealed(rig).indexes().fileContent(field, schema))
-                      .as("rebuilt")
-                      .isNull());
+          .forEach((field, schema) ->
+              assertThat(sealed(rig).indexes().fileContent(field, schema)).as("rebuilt").isNull());
       assertResults(rig);
 
       rig.runBackground();
@@ -163,15 +160,14 @@ class IndexFilesTest {
       createIndex(rig, FieldSchema.of(FieldType.KEYWORD));
       upsert(rig);
       var dropping = new Thread(() -> rig.apply(new UpdateOperation.DeleteFieldIndex(KEYWORD)));
-      disk.onCreate(
-          file -> {
-            if (file.endsWith("index-0")) {
-              dropping.start();
-              while (dropping.isAlive() && dropping.getState() != Thread.State.WAITING) {
-                Thread.onSpinWait();
-              }
-            }
-          });
+      disk.onCreate(file -> {
+        if (file.endsWith("index-0")) {
+          dropping.start();
+          while (dropping.isAlive() && dropping.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
+          }
+        }
+      });
 
       maintain(rig);
       dropping.join();
@@ -273,13 +269,12 @@ class IndexFilesTest {
     assertThat(actual.schemas()).containsExactlyEntriesOf(IndexSample.schemas());
     var expected = SegmentPayloadIndexes.empty();
     IndexSample.schemas()
-        .forEach(
-            (field, schema) -> {
-              expected.create(field, schema, POINTS, PAYLOADS::get);
-              assertThat(IndexSample.results(actual, field, POINTS))
-                  .as("%s", field)
-                  .isEqualTo(IndexSample.results(expected, field, POINTS));
-            });
+        .forEach((field, schema) -> {
+          expected.create(field, schema, POINTS, PAYLOADS::get);
+          assertThat(IndexSample.results(actual, field, POINTS))
+              .as("%s", field)
+              .isEqualTo(IndexSample.results(expected, field, POINTS));
+        });
     assertThat(IntStream.range(0, POINTS))
         .allMatch(id -> sealed(rig).ids().newest(PointId.num(id)) == id);
   }

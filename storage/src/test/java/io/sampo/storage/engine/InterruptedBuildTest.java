@@ -101,17 +101,16 @@ class InterruptedBuildTest {
     var rig = filled();
     var closing = new Thread(rig::close, "closing");
     var graphs = new AtomicInteger();
-    disk.onCreate(
-        file -> {
-          if (isNamed(file, SegmentFiles.IDS)) {
-            closing.start();
-            while (closing.getState() != Thread.State.WAITING) {
-              Thread.onSpinWait();
-            }
-          } else if (isNamed(file, "graph")) {
-            graphs.incrementAndGet();
-          }
-        });
+    disk.onCreate(file -> {
+      if (isNamed(file, SegmentFiles.IDS)) {
+        closing.start();
+        while (closing.getState() != Thread.State.WAITING) {
+          Thread.onSpinWait();
+        }
+      } else if (isNamed(file, "graph")) {
+        graphs.incrementAndGet();
+      }
+    });
 
     rig.runBackground();
 
@@ -130,12 +129,11 @@ class InterruptedBuildTest {
   void aProcessThatDiesLosesTheWorkAndNothingElse() {
     var killed = folder.resolve("killed");
     try (var rig = filled()) {
-      disk.beforeForce(
-          file -> {
-            if (isNamed(file, "graph")) {
-              Folders.copy(folder.resolve("shard"), killed);
-            }
-          });
+      disk.beforeForce(file -> {
+        if (isNamed(file, "graph")) {
+          Folders.copy(folder.resolve("shard"), killed);
+        }
+      });
       rig.runBackground();
     }
     assertThat(LocalDisk.INSTANCE.list(killed).stream().filter(SegmentFiles::isSegment))

@@ -103,15 +103,13 @@ class NestedPayloadEditResolverTest {
           NestedPayloadEditResolver.delete(
               rig.engine().view(), ids(1), List.of(JsonPath.of("a.none")), Reservation.UNLIMITED);
       assertThat(List.of(set, delete))
-          .allSatisfy(
-              resolved ->
-                  assertThat(points(resolved))
-                      .singleElement()
-                      .satisfies(
-                          keys -> {
-                            assertThat(keys.set().isEmpty()).isTrue();
-                            assertThat(keys.removed()).isEmpty();
-                          }));
+          .allSatisfy(resolved ->
+              assertThat(points(resolved))
+                  .singleElement()
+                  .satisfies(keys -> {
+                    assertThat(keys.set().isEmpty()).isTrue();
+                    assertThat(keys.removed()).isEmpty();
+                  }));
     }
   }
 

@@ -128,26 +128,24 @@ class OptimizerReportTest {
       assertThat(during.idle()).extracting(SegmentSize::points).containsExactly(0L);
       assertThat(during.running())
           .singleElement()
-          .satisfies(
-              one -> {
-                assertThat(one.why()).isEqualTo(Reason.INDEX);
-                assertThat(one.outcome()).isEqualTo(new Outcome.Running());
-                assertThat(one.segments()).containsExactly(new SegmentSize(0, POINTS));
-                assertThat(one.stages())
-                    .containsExactly(
-                        new Stage(Work.COPY, EngineHarness.NOW, EngineHarness.NOW, POINTS, POINTS),
-                        new Stage(Work.INDEX, EngineHarness.NOW, null, 0, 0));
-              });
+          .satisfies(one -> {
+            assertThat(one.why()).isEqualTo(Reason.INDEX);
+            assertThat(one.outcome()).isEqualTo(new Outcome.Running());
+            assertThat(one.segments()).containsExactly(new SegmentSize(0, POINTS));
+            assertThat(one.stages())
+                .containsExactly(
+                    new Stage(Work.COPY, EngineHarness.NOW, EngineHarness.NOW, POINTS, POINTS),
+                    new Stage(Work.INDEX, EngineHarness.NOW, null, 0, 0));
+          });
       var after = report(rig);
       assertThat(after.running()).isEmpty();
       assertThat(after.completed())
           .singleElement()
-          .satisfies(
-              one -> {
-                assertThat(one.outcome()).isEqualTo(new Outcome.Done());
-                assertThat(one.ended()).isEqualTo(EngineHarness.NOW);
-                assertThat(after.idle()).contains(new SegmentSize(one.segment(), POINTS));
-              });
+          .satisfies(one -> {
+            assertThat(one.outcome()).isEqualTo(new Outcome.Done());
+            assertThat(one.ended()).isEqualTo(EngineHarness.NOW);
+            assertThat(after.idle()).contains(new SegmentSize(one.segment(), POINTS));
+          });
     }
   }
 
@@ -174,11 +172,10 @@ class OptimizerReportTest {
   @Test
   void aRewriteEndsWhenItIsNoLongerWanted() {
     try (var rig = filled(config(null, 16))) {
-      disk.beforeForce(
-          _ -> {
-            disk.beforeForce(_ -> {});
-            rig.engine().configure(config(OFF, 16));
-          });
+      disk.beforeForce(_ -> {
+        disk.beforeForce(_ -> {});
+        rig.engine().configure(config(OFF, 16));
+      });
       rig.runBackground();
       assertThat(graphs(rig)).isEmpty();
       assertThat(status(rig)).isEqualTo(Status.YELLOW);
@@ -186,11 +183,10 @@ class OptimizerReportTest {
           .extracting(OptimizerReport.Optimization::outcome)
           .containsExactly(new Outcome.Cancelled("optimizations were turned off"));
 
-      disk.beforeForce(
-          _ -> {
-            disk.beforeForce(_ -> {});
-            rig.engine().configure(config(AUTO, 7));
-          });
+      disk.beforeForce(_ -> {
+        disk.beforeForce(_ -> {});
+        rig.engine().configure(config(AUTO, 7));
+      });
       rig.engine().configure(config(AUTO, 16));
       rig.runBackground();
       assertThat(graphs(rig)).extracting(GraphSettings::m).containsExactly(7);

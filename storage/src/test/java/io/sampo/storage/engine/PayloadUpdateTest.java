@@ -153,13 +153,12 @@ class PayloadUpdateTest {
     try (var rig = indexedShard(null)) {
       long first = rig.operation();
       var writer =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int round = 1; round <= 20; round++) {
-                  set(rig, 200, "tag", "t" + round);
-                  rig.runBackground();
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int round = 1; round <= 20; round++) {
+              set(rig, 200, "tag", "t" + round);
+              rig.runBackground();
+            }
+          });
       do {
         var view = rig.engine().view();
         long round = view.operation() - first;

@@ -122,12 +122,11 @@ public final class RegisterModel {
   /** Returns the points that exist. */
   public Map<PointId, Content> content() {
     var content = new TreeMap<PointId, Content>();
-    points.forEach(
-        (id, registers) -> {
-          if (value(registers, "exists") != null) {
-            content.put(id, content(registers));
-          }
-        });
+    points.forEach((id, registers) -> {
+      if (value(registers, "exists") != null) {
+        content.put(id, content(registers));
+      }
+    });
     return content;
   }
 

@@ -121,12 +121,11 @@ class RewriteTest {
   void rowsDeletedDuringAMergeStayDeleted() {
     try (var rig = rig()) {
       fill(rig);
-      disk.beforeForce(
-          _ -> {
-            disk.beforeForce(_ -> {});
-            rig.apply(new UpdateOperation.DeletePoints(ids(range(0, 10))));
-            rig.apply(upsert(5, 20));
-          });
+      disk.beforeForce(_ -> {
+        disk.beforeForce(_ -> {});
+        rig.apply(new UpdateOperation.DeletePoints(ids(range(0, 10))));
+        rig.apply(upsert(5, 20));
+      });
       rig.runBackground();
       assertThat(idsOf(rig.all())).isEqualTo(ids(range(5, 2000)));
       assertThat(rig.engine().view().pointCount()).isEqualTo(1995);
@@ -141,12 +140,11 @@ class RewriteTest {
     try (var rig = rig()) {
       fill(rig);
       rig.apply(new UpdateOperation.DeletePoints(ids(range(0, 30))));
-      disk.beforeForce(
-          _ -> {
-            disk.beforeForce(_ -> {});
-            rig.apply(new UpdateOperation.Reset());
-            rig.apply(upsert(5, 20));
-          });
+      disk.beforeForce(_ -> {
+        disk.beforeForce(_ -> {});
+        rig.apply(new UpdateOperation.Reset());
+        rig.apply(upsert(5, 20));
+      });
       rig.runBackground();
       assertThat(idsOf(rig.all())).isEqualTo(ids(range(5, 20)));
       assertThat(rig.engine().view().states(null, 100, EngineHarness.LATE)).hasSize(15);

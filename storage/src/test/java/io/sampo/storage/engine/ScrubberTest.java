@@ -149,12 +149,11 @@ class ScrubberTest {
   void filesThatAMergeDeletesDuringAPassAreNotDamaged() {
     restart();
 
-    scrubber.scrubDue(
-        _ -> {
-          deleteHalfAndMerge();
-          rig.flush();
-          return true;
-        });
+    scrubber.scrubDue(_ -> {
+      deleteHalfAndMerge();
+      rig.flush();
+      return true;
+    });
 
     assertThat(file("rows")).doesNotExist();
     assertThat(reported).isEmpty();
@@ -166,13 +165,12 @@ class ScrubberTest {
     restart();
     var all = LongStream.range(0, POINTS).mapToObj(PointId::num).toList();
 
-    scrubber.scrubDue(
-        _ -> {
-          rig.apply(new UpdateOperation.ClearPayload(all));
-          rig.runBackground();
-          rig.flush();
-          return true;
-        });
+    scrubber.scrubDue(_ -> {
+      rig.apply(new UpdateOperation.ClearPayload(all));
+      rig.runBackground();
+      rig.flush();
+      return true;
+    });
 
     assertThat(file("vectors-0")).doesNotExist();
     assertThat(reported).singleElement().asString().contains("vectors-0");

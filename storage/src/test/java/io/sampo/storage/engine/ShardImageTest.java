@@ -213,16 +213,15 @@ class ShardImageTest {
       var truncated = image.missing().get(1);
 
       image.fetchFrom(
-          source(
-              rest -> {
-                var content = read(rest);
-                if (rest.file().equals(damaged)) {
-                  content[0]++;
-                }
-                return rest.file().equals(truncated)
-                    ? Arrays.copyOf(content, content.length - 1)
-                    : content;
-              }));
+          source(rest -> {
+            var content = read(rest);
+            if (rest.file().equals(damaged)) {
+              content[0]++;
+            }
+            return rest.file().equals(truncated)
+                ? Arrays.copyOf(content, content.length - 1)
+                : content;
+          }));
 
       assertThat(image.missing()).containsExactly(damaged, truncated);
       assertThat(image.fetchFrom(source(this::read))).isTrue();

@@ -51,46 +51,41 @@ public final class ShardModel {
         }
       }
       case UpdateOperation.SetPayload(var ids, var payload, _) ->
-          ids.forEach(
-              id ->
-                  points.computeIfPresent(
-                      id,
-                      (_, old) -> {
-                        var merged =
-                            new HashMap<String, @Nullable Object>(Payloads.decode(old.payload()));
-                        merged.putAll(Payloads.decode(payload));
-                        return new Point(id, old.vectors(), Payloads.encode(merged));
-                      }));
+          ids.forEach(id ->
+              points.computeIfPresent(
+                  id,
+                  (_, old) -> {
+                    var merged =
+                        new HashMap<String, @Nullable Object>(Payloads.decode(old.payload()));
+                    merged.putAll(Payloads.decode(payload));
+                    return new Point(id, old.vectors(), Payloads.encode(merged));
+                  }));
       case UpdateOperation.OverwritePayload(var ids, var payload) ->
           ids.forEach(
               id -> points.computeIfPresent(id, (_, old) -> new Point(id, old.vectors(), payload)));
       case UpdateOperation.ClearPayload(var ids) ->
-          ids.forEach(
-              id ->
-                  points.computeIfPresent(
-                      id, (_, old) -> new Point(id, old.vectors(), Payload.EMPTY)));
+          ids.forEach(id ->
+              points.computeIfPresent(id, (_, old) -> new Point(id, old.vectors(), Payload.EMPTY)));
       case UpdateOperation.DeletePayload(var ids, var keys) ->
-          ids.forEach(
-              id ->
-                  points.computeIfPresent(
-                      id,
-                      (_, old) -> {
-                        var left =
-                            new HashMap<String, @Nullable Object>(Payloads.decode(old.payload()));
-                        keys.forEach(key -> left.remove(key.text()));
-                        return new Point(id, old.vectors(), Payloads.encode(left));
-                      }));
+          ids.forEach(id ->
+              points.computeIfPresent(
+                  id,
+                  (_, old) -> {
+                    var left =
+                        new HashMap<String, @Nullable Object>(Payloads.decode(old.payload()));
+                    keys.forEach(key -> left.remove(key.text()));
+                    return new Point(id, old.vectors(), Payloads.encode(left));
+                  }));
       case UpdateOperation.CreateFieldIndex _,
           UpdateOperation.DeleteFieldIndex _,
           UpdateOperation.SetSchema _,
           UpdateOperation.CreateVectorName _ -> {}
       case UpdateOperation.DeleteVectorName(var name) ->
-          points.replaceAll(
-              (id, old) -> {
-                var vectors = new LinkedHashMap<>(old.vectors());
-                vectors.remove(name);
-                return new Point(id, vectors, old.payload());
-              });
+          points.replaceAll((id, old) -> {
+            var vectors = new LinkedHashMap<>(old.vectors());
+            vectors.remove(name);
+            return new Point(id, vectors, old.payload());
+          });
       case UpdateOperation.PutPayloadKeys _,
           UpdateOperation.MergePoints _,
           UpdateOperation.Reset _ ->

@@ -189,11 +189,10 @@ class ShardStatsTest {
       fill(rig);
       assertThat(rig.engine().stats().segments().size()).isGreaterThan(5);
       var running = new ArrayList<Integer>();
-      disk.beforeForce(
-          _ -> {
-            running.add(rig.engine().stats().runningOptimizations());
-            rig.pass(Duration.ofSeconds(1));
-          });
+      disk.beforeForce(_ -> {
+        running.add(rig.engine().stats().runningOptimizations());
+        rig.pass(Duration.ofSeconds(1));
+      });
       rig.runBackground();
 
       var stats = rig.engine().stats();

@@ -108,16 +108,15 @@ class ShardWalkTest {
      * fsynced.
      */
     private void rewriteWhileOperationsCome() {
-      disk.beforeForce(
-          _ -> {
-            disk.beforeForce(_ -> {});
-            for (int i = random.nextInt(5); i >= 0; i--) {
-              apply(random.nextInt(4) == 0 ? toggleIndex() : operation());
-            }
-            if (random.nextBoolean()) {
-              flush();
-            }
-          });
+      disk.beforeForce(_ -> {
+        disk.beforeForce(_ -> {});
+        for (int i = random.nextInt(5); i >= 0; i--) {
+          apply(random.nextInt(4) == 0 ? toggleIndex() : operation());
+        }
+        if (random.nextBoolean()) {
+          flush();
+        }
+      });
       rig.runBackground();
       disk.beforeForce(_ -> {});
     }

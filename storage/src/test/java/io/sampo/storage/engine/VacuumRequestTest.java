@@ -61,11 +61,8 @@ class VacuumRequestTest {
     rig.apply(
         new UpdateOperation.Upsert(
             LongStream.range(0, 100)
-                .mapToObj(
-                    id ->
-                        id == 7
-                            ? point(id, marked, IN_PAYLOAD)
-                            : point(id, new float[] {1, id}, ""))
+                .mapToObj(id ->
+                    id == 7 ? point(id, marked, IN_PAYLOAD) : point(id, new float[] {1, id}, ""))
                 .toList()));
     return rig;
   }

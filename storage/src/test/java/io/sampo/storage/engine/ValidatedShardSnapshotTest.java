@@ -231,9 +231,8 @@ class ValidatedShardSnapshotTest {
     var file = SegmentFiles.folder(copy, number).resolve(name);
     var content = change.apply(DISK.read(file));
     DISK.replaceWithoutSync(file, content);
-    list(
-        files ->
-            files.put(name, new FileLengthAndChecksums(content.length, List.of(crc(content)))));
+    list(files ->
+        files.put(name, new FileLengthAndChecksums(content.length, List.of(crc(content)))));
   }
 
   /** Modifies the manifest's file list for the indexed segment, whose ids are sorted. */

@@ -165,12 +165,11 @@ class PayloadUpdateModelTest {
 
   private void optimizeDuringWrites() {
     var left = new AtomicInteger(random.nextInt(5));
-    shard.duringRewrites(
-        () -> {
-          if (left.getAndDecrement() > 0) {
-            write();
-          }
-        });
+    shard.duringRewrites(() -> {
+      if (left.getAndDecrement() > 0) {
+        write();
+      }
+    });
     shard.runBackground();
     left.set(0);
     assertThat(shard.engine().info().status()).isEqualTo(CollectionInfo.Status.GREEN);
@@ -212,10 +211,9 @@ class PayloadUpdateModelTest {
               old -> PayloadEditor.delete(old, paths));
       case 6 -> {
         var vectors = known.stream().map(id -> new PointVectors(id, vectors())).toList();
-        vectors.forEach(
-            one ->
-                model.computeIfPresent(
-                    one.id(), (id, old) -> new Point(id, one.vectors(), old.payload())));
+        vectors.forEach(one ->
+            model.computeIfPresent(
+                one.id(), (id, old) -> new Point(id, one.vectors(), old.payload())));
         edit(known, new UpdateOperation.UpdateVectors(vectors), old -> old);
       }
       default ->
@@ -232,10 +230,9 @@ class PayloadUpdateModelTest {
   }
 
   private void edit(List<PointId> ids, UpdateOperation operation, UnaryOperator<Payload> change) {
-    ids.forEach(
-        id ->
-            model.computeIfPresent(
-                id, (_, old) -> new Point(id, old.vectors(), change.apply(old.payload()))));
+    ids.forEach(id ->
+        model.computeIfPresent(
+            id, (_, old) -> new Point(id, old.vectors(), change.apply(old.payload()))));
     apply(operation, upsertOfModel(ids));
   }
 

@@ -64,10 +64,9 @@ class IncrementalFsyncTest {
     var lost = new StorageException(new StorageFailure.Lost(folder, "unplugged"));
     var behind =
         new IncrementalFsync(
-            disk(
-                () -> {
-                  throw lost;
-                }));
+            disk(() -> {
+              throw lost;
+            }));
     behind.wrote(folder, IncrementalFsync.STEP_BYTES);
 
     assertThatThrownBy(() -> behind.wrote(folder, IncrementalFsync.STEP_BYTES)).isSameAs(lost);

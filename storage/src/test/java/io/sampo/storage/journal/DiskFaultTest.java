@@ -70,12 +70,11 @@ class DiskFaultTest {
       assertThat(numbers(journal, "a")).hasSize(9);
     }
     assertThat(
-            JournalFixture.warnings(
-                () -> {
-                  try (var journal = open(folder)) {
-                    assertThat(texts(journal, "a").subList(5, 9)).containsOnly("second try");
-                  }
-                }))
+            JournalFixture.warnings(() -> {
+              try (var journal = open(folder)) {
+                assertThat(texts(journal, "a").subList(5, 9)).containsOnly("second try");
+              }
+            }))
         .isEmpty();
   }
 
@@ -115,12 +114,11 @@ class DiskFaultTest {
       files.usable = settings.reserveBytes() - 1;
 
       var warnings =
-          JournalFixture.warnings(
-              () -> {
-                for (int i = 0; i < 20; i++) {
-                  assertFails(journal, 6, StorageFailure.DiskFull.class);
-                }
-              });
+          JournalFixture.warnings(() -> {
+            for (int i = 0; i < 20; i++) {
+              assertFails(journal, 6, StorageFailure.DiskFull.class);
+            }
+          });
 
       assertThat(warnings).singleElement().asString().contains("no space left");
       get(journal.deleteTo("a", 4));
@@ -201,12 +199,11 @@ class DiskFaultTest {
       files.truncate = null;
     }
     assertThat(
-            JournalFixture.warnings(
-                () -> {
-                  try (var journal = open(folder)) {
-                    assertThat(numbers(journal, "a")).hasSize(5);
-                  }
-                }))
+            JournalFixture.warnings(() -> {
+              try (var journal = open(folder)) {
+                assertThat(numbers(journal, "a")).hasSize(5);
+              }
+            }))
         .isEmpty();
   }
 
@@ -252,16 +249,13 @@ class DiskFaultTest {
           long number = n;
           chain =
               chain
-                  .thenCompose(
-                      _ ->
-                          journal.append(
+                  .thenCompose(_ ->
+                      journal.append(
+                          List.of(
                               List.of(
-                                  List.of(
-                                      TestEvent.of(pid, number, padded(pid, number, crash.size())),
-                                      TestEvent.of(
-                                          pid,
-                                          number + 1,
-                                          padded(pid, number + 1, crash.size()))))))
+                                  TestEvent.of(pid, number, padded(pid, number, crash.size())),
+                                  TestEvent.of(
+                                      pid, number + 1, padded(pid, number + 1, crash.size()))))))
                   .thenRun(() -> crash.acknowledged(pid, number + 1));
           if (n % 8 == 7) {
             chain =
@@ -330,22 +324,21 @@ class DiskFaultTest {
   @ParameterizedTest
   @ValueSource(booleans = true)
   void aRealDiskIsNeverFullBecauseOfHistory(boolean nativeIndex) throws Exception {
-    onSmallDisk(
-        mount -> {
-          var settings = smallDiskSettings(mount, nativeIndex, 3 << 20, NO_HISTORY_IS_GIVEN_UP);
-          try (var journal = open(settings)) {
-            for (long n = 1; n <= 6000; n++) {
-              JournalFixture.writePadded(journal, "a", n, n, n % 7 == 0 ? 40_000 : 500);
-              if (n % 20 == 0) {
-                get(journal.deleteTo("a", n - 5));
-              }
-            }
-            assertThat(assertKept(journal, "a")).isBetween(4000L, 5900L);
+    onSmallDisk(mount -> {
+      var settings = smallDiskSettings(mount, nativeIndex, 3 << 20, NO_HISTORY_IS_GIVEN_UP);
+      try (var journal = open(settings)) {
+        for (long n = 1; n <= 6000; n++) {
+          JournalFixture.writePadded(journal, "a", n, n, n % 7 == 0 ? 40_000 : 500);
+          if (n % 20 == 0) {
+            get(journal.deleteTo("a", n - 5));
           }
-          try (var journal = open(settings)) {
-            assertThat(assertKept(journal, "a")).isBetween(4000L, 5900L);
-          }
-        });
+        }
+        assertThat(assertKept(journal, "a")).isBetween(4000L, 5900L);
+      }
+      try (var journal = open(settings)) {
+        assertThat(assertKept(journal, "a")).isBetween(4000L, 5900L);
+      }
+    });
   }
 
   @ParameterizedTest

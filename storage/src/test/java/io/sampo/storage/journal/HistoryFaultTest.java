@@ -187,19 +187,18 @@ class HistoryFaultTest {
       var reads = new AtomicLong();
       var reader =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    try {
-                      do {
-                        for (String pid : PIDS) {
-                          readOnce(pid);
-                          reads.incrementAndGet();
-                        }
-                      } while (!over.get());
-                    } catch (Throwable e) {
-                      failure.add(e);
+              .start(() -> {
+                try {
+                  do {
+                    for (String pid : PIDS) {
+                      readOnce(pid);
+                      reads.incrementAndGet();
                     }
-                  });
+                  } while (!over.get());
+                } catch (Throwable e) {
+                  failure.add(e);
+                }
+              });
       try {
         action.run();
         letReclaim(journal);

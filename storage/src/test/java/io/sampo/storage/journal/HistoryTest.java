@@ -562,14 +562,13 @@ class HistoryTest {
       db.put(key, Arrays.copyOf(db.get(key), 20));
     }
     assertThat(
-            JournalFixture.warnings(
-                () -> {
-                  try (var journal = open(settings(4))) {
-                    assertThat(assertKept(journal, "a")).isEqualTo(7);
-                    get(journal.deleteTo("a", 8));
-                    assertThat(assertKept(journal, "a")).isEqualTo(7);
-                  }
-                }))
+            JournalFixture.warnings(() -> {
+              try (var journal = open(settings(4))) {
+                assertThat(assertKept(journal, "a")).isEqualTo(7);
+                get(journal.deleteTo("a", 8));
+                assertThat(assertKept(journal, "a")).isEqualTo(7);
+              }
+            }))
         .isEmpty();
   }
 }

@@ -161,11 +161,10 @@ final class JournalCost {
 
   private static long commitThreadNanos() {
     return Arrays.stream(THREADS.getAllThreadIds())
-        .filter(
-            id -> {
-              var info = THREADS.getThreadInfo(id);
-              return info != null && info.getThreadName().startsWith("replica-log-commit");
-            })
+        .filter(id -> {
+          var info = THREADS.getThreadInfo(id);
+          return info != null && info.getThreadName().startsWith("replica-log-commit");
+        })
         .map(THREADS::getThreadCpuTime)
         .sum();
   }

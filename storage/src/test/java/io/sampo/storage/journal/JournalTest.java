@@ -240,12 +240,11 @@ class JournalTest {
       get(journal.deleteTo("a", 100));
     }
     assertThat(
-            JournalFixture.warnings(
-                () -> {
-                  try (var journal = open(settings)) {
-                    assertThat(numbers(journal, "a")).hasSize(200);
-                  }
-                }))
+            JournalFixture.warnings(() -> {
+              try (var journal = open(settings)) {
+                assertThat(numbers(journal, "a")).hasSize(200);
+              }
+            }))
         .isEmpty();
   }
 
@@ -300,13 +299,12 @@ class JournalTest {
       assertThat(numbers(journal, "a")).hasSize(50);
     }
     assertThat(
-            JournalFixture.warnings(
-                () -> {
-                  try (var journal = open(folder)) {
-                    assertThat(numbers(journal, "a")).hasSize(50);
-                    assertThat(get(journal.highest("a"))).isEqualTo(200);
-                  }
-                }))
+            JournalFixture.warnings(() -> {
+              try (var journal = open(folder)) {
+                assertThat(numbers(journal, "a")).hasSize(50);
+                assertThat(get(journal.highest("a"))).isEqualTo(200);
+              }
+            }))
         .as("a node may change from one to the other")
         .singleElement()
         .asString()

@@ -175,15 +175,14 @@ class ReclaimTest {
       var replays = new ArrayList<CompletableFuture<Integer>>();
       for (int reader = 0; reader < 2; reader++) {
         replays.add(
-            CompletableFuture.supplyAsync(
-                () -> {
-                  int count = 0;
-                  do {
-                    assertThat(texts(journal, "idle")).isEqualTo(expected);
-                    count++;
-                  } while (!over.get());
-                  return count;
-                }));
+            CompletableFuture.supplyAsync(() -> {
+              int count = 0;
+              do {
+                assertThat(texts(journal, "idle")).isEqualTo(expected);
+                count++;
+              } while (!over.get());
+              return count;
+            }));
       }
       try {
         for (int round = 0; round < 5; round++) {
@@ -209,14 +208,13 @@ class ReclaimTest {
     Files.write(first, bytes);
 
     List<String> warnings =
-        JournalFixture.warnings(
-            () -> {
-              try (var journal = open(folder)) {
-                churn(journal, "busy", 2, 12);
-                assertThat(first).exists();
-                assertThat(texts(journal, "idle", 2, 3, 9)).containsExactly("idle#2", "idle#3");
-              }
-            });
+        JournalFixture.warnings(() -> {
+          try (var journal = open(folder)) {
+            churn(journal, "busy", 2, 12);
+            assertThat(first).exists();
+            assertThat(texts(journal, "idle", 2, 3, 9)).containsExactly("idle#2", "idle#3");
+          }
+        });
     assertThat(warnings).singleElement().asString().contains("skipping its compaction");
   }
 

@@ -196,58 +196,53 @@ class ReplicaJournalTest {
   @Test
   void aPersistentActorRecoversWhatItWrote() throws Exception {
     var expected = new ArrayList<LoggedOperation>();
-    withSystem(
-        system -> {
-          var keeper = keeper(system, "replica-1");
-          for (long n = 1; n <= 50; n += 2) {
-            assertThat(write(system, keeper, operation(n), operation(n + 1)))
-                .isEqualTo((int) n + 1);
-            expected.add(operation(n));
-            expected.add(operation(n + 1));
-          }
-        });
-    withSystem(
-        system -> {
-          var keeper = keeper(system, "replica-1");
-          assertThat(read(system, keeper)).usingRecursiveComparison().isEqualTo(expected);
-          assertThat(write(system, keeper, operation(51))).isEqualTo(51);
-        });
+    withSystem(system -> {
+      var keeper = keeper(system, "replica-1");
+      for (long n = 1; n <= 50; n += 2) {
+        assertThat(write(system, keeper, operation(n), operation(n + 1))).isEqualTo((int) n + 1);
+        expected.add(operation(n));
+        expected.add(operation(n + 1));
+      }
+    });
+    withSystem(system -> {
+      var keeper = keeper(system, "replica-1");
+      assertThat(read(system, keeper)).usingRecursiveComparison().isEqualTo(expected);
+      assertThat(write(system, keeper, operation(51))).isEqualTo(51);
+    });
   }
 
   @Test
   void manyPersistentActorsShareForces() throws Exception {
     int actors = 100;
     int rounds = 10;
-    withSystem(
-        system -> {
-          var done = new ArrayList<CompletableFuture<Void>>();
-          for (int a = 0; a < actors; a++) {
-            var keeper = keeper(system, "replica-" + a);
-            done.add(
-                CompletableFuture.runAsync(
-                    () -> {
-                      for (int n = 1; n <= rounds; n++) {
-                        write(system, keeper, operation(n));
-                      }
-                    },
-                    command -> Thread.ofVirtual().start(command)));
-          }
-          get(CompletableFuture.allOf(done.toArray(CompletableFuture[]::new)));
+    withSystem(system -> {
+      var done = new ArrayList<CompletableFuture<Void>>();
+      for (int a = 0; a < actors; a++) {
+        var keeper = keeper(system, "replica-" + a);
+        done.add(
+            CompletableFuture.runAsync(
+                () -> {
+                  for (int n = 1; n <= rounds; n++) {
+                    write(system, keeper, operation(n));
+                  }
+                },
+                command -> Thread.ofVirtual().start(command)));
+      }
+      get(CompletableFuture.allOf(done.toArray(CompletableFuture[]::new)));
 
-          System.out.printf(
-              "%d events of %d actors took %d fsyncs%n",
-              stats.events(), actors, stats.forceNanos().getCount());
-          assertThat(stats.events()).isEqualTo((long) actors * rounds);
-          assertThat(stats.forceNanos().getCount()).isLessThan((long) actors * rounds / 2);
-        });
-    withSystem(
-        system -> {
-          for (int a = 0; a < actors; a++) {
-            assertThat(read(system, keeper(system, "replica-" + a)))
-                .extracting(LoggedOperation::number)
-                .isEqualTo(LongStream.rangeClosed(1, rounds).boxed().toList());
-          }
-        });
+      System.out.printf(
+          "%d events of %d actors took %d fsyncs%n",
+          stats.events(), actors, stats.forceNanos().getCount());
+      assertThat(stats.events()).isEqualTo((long) actors * rounds);
+      assertThat(stats.forceNanos().getCount()).isLessThan((long) actors * rounds / 2);
+    });
+    withSystem(system -> {
+      for (int a = 0; a < actors; a++) {
+        assertThat(read(system, keeper(system, "replica-" + a)))
+            .extracting(LoggedOperation::number)
+            .isEqualTo(LongStream.rangeClosed(1, rounds).boxed().toList());
+      }
+    });
   }
 
   /** Sends the journal protocol's messages directly, in place of a persistent actor. */
@@ -315,25 +310,22 @@ class ReplicaJournalTest {
 
   @Test
   void thePluginProtocolIsKept() throws Exception {
-    withSystem(
-        system -> {
-          var talk = JournalProbe.with(system);
-          talk.writeAndWait("a", 1, 5);
-          assertThat(talk.replay("a", 2, 4, Long.MAX_VALUE, 5))
-              .containsExactly("a#2", "a#3", "a#4");
-          assertThat(talk.replay("a", 1, Long.MAX_VALUE, 2, 5)).containsExactly("a#1", "a#2");
-          assertThat(talk.replay("nobody", 1, Long.MAX_VALUE, Long.MAX_VALUE, 0)).isEmpty();
+    withSystem(system -> {
+      var talk = JournalProbe.with(system);
+      talk.writeAndWait("a", 1, 5);
+      assertThat(talk.replay("a", 2, 4, Long.MAX_VALUE, 5)).containsExactly("a#2", "a#3", "a#4");
+      assertThat(talk.replay("a", 1, Long.MAX_VALUE, 2, 5)).containsExactly("a#1", "a#2");
+      assertThat(talk.replay("nobody", 1, Long.MAX_VALUE, Long.MAX_VALUE, 0)).isEmpty();
 
-          talk.delete("a", 3);
-          assertThat(talk.replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5))
-              .containsExactly("a#4", "a#5");
-          talk.delete("a", Long.MAX_VALUE);
-          assertThat(talk.replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5)).isEmpty();
-        });
-    withSystem(
-        system ->
-            assertThat(JournalProbe.with(system).replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5))
-                .isEmpty());
+      talk.delete("a", 3);
+      assertThat(talk.replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5))
+          .containsExactly("a#4", "a#5");
+      talk.delete("a", Long.MAX_VALUE);
+      assertThat(talk.replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5)).isEmpty();
+    });
+    withSystem(system ->
+        assertThat(JournalProbe.with(system).replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5))
+            .isEmpty());
   }
 
   @Test
@@ -354,140 +346,130 @@ class ReplicaJournalTest {
 
   @Test
   void deletedEventsAreReadAsHistory() throws Exception {
-    withSystem(
-        system -> {
-          var log = JournalExtension.get(system);
-          assertThatThrownBy(() -> log.firstRetained("a"))
-              .isInstanceOf(IllegalStateException.class);
-          get(JournalExtension.start(system));
-          var talk = JournalProbe.with(system);
-          talk.writeAndWait("a", 1, 4);
-          talk.write(JournalProbe.event("a", 5, operation(5)));
-          talk.expectWritten(1);
-          talk.delete("a", 4);
+    withSystem(system -> {
+      var log = JournalExtension.get(system);
+      assertThatThrownBy(() -> log.firstRetained("a")).isInstanceOf(IllegalStateException.class);
+      get(JournalExtension.start(system));
+      var talk = JournalProbe.with(system);
+      talk.writeAndWait("a", 1, 4);
+      talk.write(JournalProbe.event("a", 5, operation(5)));
+      talk.expectWritten(1);
+      talk.delete("a", 4);
 
-          assertThat(talk.replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5)).hasSize(1);
-          assertThat(log.firstRetained("a")).isEqualTo(1);
-          var read = new ArrayList<>();
-          var end = log.history("a", 2, Long.MAX_VALUE, (number, event) -> read.add(event));
-          assertThat(end).isEqualTo(new WalHistoryReadResult.Complete(5));
-          assertThat(read)
-              .usingRecursiveComparison()
-              .isEqualTo(List.of("a#2", "a#3", "a#4", operation(5)));
-          assertThat(stats.historyBytes()).isPositive();
+      assertThat(talk.replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5)).hasSize(1);
+      assertThat(log.firstRetained("a")).isEqualTo(1);
+      var read = new ArrayList<>();
+      var end = log.history("a", 2, Long.MAX_VALUE, (number, event) -> read.add(event));
+      assertThat(end).isEqualTo(new WalHistoryReadResult.Complete(5));
+      assertThat(read)
+          .usingRecursiveComparison()
+          .isEqualTo(List.of("a#2", "a#3", "a#4", operation(5)));
+      assertThat(stats.historyBytes()).isPositive();
 
-          talk.delete("a", Long.MAX_VALUE);
-          assertThat(log.firstRetained("a")).isEqualTo(6);
-          assertThat(stats.historyBytes()).isZero();
-        });
+      talk.delete("a", Long.MAX_VALUE);
+      assertThat(log.firstRetained("a")).isEqualTo(6);
+      assertThat(stats.historyBytes()).isZero();
+    });
   }
 
   @Test
   void theManifestWriterAndTimeOfAnEventComeBack() throws Exception {
-    withSystem(
-        system -> {
-          var talk = JournalProbe.with(system);
-          var sent = JournalProbe.event("a", 1, operation(3)).withManifest("adapted");
-          talk.write(sent);
-          talk.expectWritten(1);
-          talk.journal()
-              .tell(
-                  new JournalProtocol.ReplayMessages(1, 1, 1, "a", talk.probe().getRef()),
-                  talk.probe().getRef());
+    withSystem(system -> {
+      var talk = JournalProbe.with(system);
+      var sent = JournalProbe.event("a", 1, operation(3)).withManifest("adapted");
+      talk.write(sent);
+      talk.expectWritten(1);
+      talk.journal()
+          .tell(
+              new JournalProtocol.ReplayMessages(1, 1, 1, "a", talk.probe().getRef()),
+              talk.probe().getRef());
 
-          var back =
-              talk.probe().expectMsgClass(JournalProtocol.ReplayedMessage.class).persistent();
-          assertThat(back.manifest()).isEqualTo("adapted");
-          assertThat(back.writerUuid()).isEqualTo("writer-a");
-          assertThat(back.timestamp()).isPositive();
-          assertThat(back.payload()).usingRecursiveComparison().isEqualTo(operation(3));
-        });
+      var back = talk.probe().expectMsgClass(JournalProtocol.ReplayedMessage.class).persistent();
+      assertThat(back.manifest()).isEqualTo("adapted");
+      assertThat(back.writerUuid()).isEqualTo("writer-a");
+      assertThat(back.timestamp()).isPositive();
+      assertThat(back.payload()).usingRecursiveComparison().isEqualTo(operation(3));
+    });
   }
 
   @Test
   void anEventWithoutSerializerIsRejectedAndTheOthersAreNot() throws Exception {
-    withSystem(
-        system -> {
-          var talk = JournalProbe.with(system);
-          talk.write(
-              List.of(
-                  AtomicWrite.apply(JournalProbe.event("a", 1, "good")),
-                  AtomicWrite.apply(JournalProbe.event("a", 2, new Thread())),
-                  AtomicWrite.apply(JournalProbe.event("a", 3, "good too"))));
+    withSystem(system -> {
+      var talk = JournalProbe.with(system);
+      talk.write(
+          List.of(
+              AtomicWrite.apply(JournalProbe.event("a", 1, "good")),
+              AtomicWrite.apply(JournalProbe.event("a", 2, new Thread())),
+              AtomicWrite.apply(JournalProbe.event("a", 3, "good too"))));
 
-          talk.probe().expectMsgEquals(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
-          talk.probe().expectMsgClass(JournalProtocol.WriteMessageSuccess.class);
-          var rejected = talk.probe().expectMsgClass(JournalProtocol.WriteMessageRejected.class);
-          assertThat(rejected.cause()).hasRootCauseInstanceOf(NotSerializableException.class);
-          talk.probe().expectMsgClass(JournalProtocol.WriteMessageSuccess.class);
-          assertThat(talk.replay("a", 1, 9, 9, 3)).containsExactly("good", "good too");
-        });
+      talk.probe().expectMsgEquals(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
+      talk.probe().expectMsgClass(JournalProtocol.WriteMessageSuccess.class);
+      var rejected = talk.probe().expectMsgClass(JournalProtocol.WriteMessageRejected.class);
+      assertThat(rejected.cause()).hasRootCauseInstanceOf(NotSerializableException.class);
+      talk.probe().expectMsgClass(JournalProtocol.WriteMessageSuccess.class);
+      assertThat(talk.replay("a", 1, 9, 9, 3)).containsExactly("good", "good too");
+    });
   }
 
   @Test
   void serializersOfBothKindsAreUsed() throws Exception {
-    withSystem(
-        system -> {
-          var talk = JournalProbe.with(system);
-          var large = new OperationSerializer.Note(6 << 20);
-          talk.write(JournalProbe.event("a", 1, new OperationSerializer.Note(5)));
-          talk.expectWritten(1);
-          talk.write(JournalProbe.event("a", 2, large), JournalProbe.event("a", 3, operation(1)));
-          talk.expectWritten(2);
+    withSystem(system -> {
+      var talk = JournalProbe.with(system);
+      var large = new OperationSerializer.Note(6 << 20);
+      talk.write(JournalProbe.event("a", 1, new OperationSerializer.Note(5)));
+      talk.expectWritten(1);
+      talk.write(JournalProbe.event("a", 2, large), JournalProbe.event("a", 3, operation(1)));
+      talk.expectWritten(2);
 
-          assertThat(talk.replay("a", 1, 9, 9, 3))
-              .usingRecursiveComparison()
-              .isEqualTo(List.of(new OperationSerializer.Note(5), large, operation(1)));
-        });
+      assertThat(talk.replay("a", 1, 9, 9, 3))
+          .usingRecursiveComparison()
+          .isEqualTo(List.of(new OperationSerializer.Note(5), large, operation(1)));
+    });
   }
 
   @Test
   void aSecondWriterFailsAndIsNotRejected() throws Exception {
-    withSystem(
-        system -> {
-          var talk = JournalProbe.with(system);
-          talk.writeAndWait("a", 1, 2);
-          talk.write(JournalProbe.event("a", 2, "usurper"));
+    withSystem(system -> {
+      var talk = JournalProbe.with(system);
+      talk.writeAndWait("a", 1, 2);
+      talk.write(JournalProbe.event("a", 2, "usurper"));
 
-          talk.probe().expectMsgClass(JournalProtocol.WriteMessagesFailed.class);
-          talk.probe().expectMsgClass(JournalProtocol.WriteMessageFailure.class);
-          assertThat(talk.replay("a", 1, 9, 9, 2)).containsExactly("a#1", "a#2");
-        });
+      talk.probe().expectMsgClass(JournalProtocol.WriteMessagesFailed.class);
+      talk.probe().expectMsgClass(JournalProtocol.WriteMessageFailure.class);
+      assertThat(talk.replay("a", 1, 9, 9, 2)).containsExactly("a#1", "a#2");
+    });
   }
 
   @Test
   void aDamagedLogRejectsEveryRequestWithTheReason() throws Exception {
-    withSystem(
-        system -> {
-          get(JournalExtension.start(system));
-          JournalProbe.with(system).writeAndWait("a", 1, 3);
-        });
+    withSystem(system -> {
+      get(JournalExtension.start(system));
+      JournalProbe.with(system).writeAndWait("a", 1, 3);
+    });
     var segment = JournalFixture.segments(folder).getFirst();
     var bytes = Files.readAllBytes(segment);
     bytes[4] ^= 1;
     Files.write(segment, bytes);
 
-    withSystem(
-        system -> {
-          assertThatThrownBy(() -> get(JournalExtension.start(system)))
-              .hasRootCauseInstanceOf(StorageException.class)
-              .rootCause()
-              .satisfies(
-                  e ->
-                      assertThat(((StorageException) e).failure())
-                          .isInstanceOf(StorageFailure.Corrupt.class));
-          assertThatThrownBy(() -> JournalExtension.get(system).firstRetained("a"))
-              .isInstanceOf(StorageException.class);
-          var talk = JournalProbe.with(system);
-          talk.write(JournalProbe.event("a", 4, "late"));
-          assertThat(talk.probe().expectMsgClass(JournalProtocol.WriteMessagesFailed.class).cause())
-              .isInstanceOf(StorageException.class);
-          talk.probe().expectMsgClass(JournalProtocol.WriteMessageFailure.class);
-          talk.journal()
-              .tell(
-                  new JournalProtocol.ReplayMessages(1, 9, 9, "a", talk.probe().getRef()),
-                  talk.probe().getRef());
-          talk.probe().expectMsgClass(JournalProtocol.ReplayMessagesFailure.class);
-        });
+    withSystem(system -> {
+      assertThatThrownBy(() -> get(JournalExtension.start(system)))
+          .hasRootCauseInstanceOf(StorageException.class)
+          .rootCause()
+          .satisfies(e ->
+              assertThat(((StorageException) e).failure())
+                  .isInstanceOf(StorageFailure.Corrupt.class));
+      assertThatThrownBy(() -> JournalExtension.get(system).firstRetained("a"))
+          .isInstanceOf(StorageException.class);
+      var talk = JournalProbe.with(system);
+      talk.write(JournalProbe.event("a", 4, "late"));
+      assertThat(talk.probe().expectMsgClass(JournalProtocol.WriteMessagesFailed.class).cause())
+          .isInstanceOf(StorageException.class);
+      talk.probe().expectMsgClass(JournalProtocol.WriteMessageFailure.class);
+      talk.journal()
+          .tell(
+              new JournalProtocol.ReplayMessages(1, 9, 9, "a", talk.probe().getRef()),
+              talk.probe().getRef());
+      talk.probe().expectMsgClass(JournalProtocol.ReplayMessagesFailure.class);
+    });
   }
 }

@@ -124,15 +124,14 @@ class WalRecoveryTest {
       long first = whole == 4 ? 3 : 1;
       long last = highest[whole];
       var warnings =
-          JournalFixture.warnings(
-              () -> {
-                try (var journal = open(folder)) {
-                  assertThat(numbers(journal, "a"))
-                      .isEqualTo(LongStream.rangeClosed(first, last).boxed().toList());
-                  assertThat(get(journal.highest("a"))).isEqualTo(last);
-                  write(journal, "a", last + 1, last + 1);
-                }
-              });
+          JournalFixture.warnings(() -> {
+            try (var journal = open(folder)) {
+              assertThat(numbers(journal, "a"))
+                  .isEqualTo(LongStream.rangeClosed(first, last).boxed().toList());
+              assertThat(get(journal.highest("a"))).isEqualTo(last);
+              write(journal, "a", last + 1, last + 1);
+            }
+          });
 
       if (tail == 0) {
         assertThat(warnings).as("cut at %d", length).isEmpty();
@@ -218,12 +217,11 @@ class WalRecoveryTest {
       assertThatExceptionOfType(StorageException.class)
           .as("flipped at %d", at)
           .isThrownBy(() -> open(folder))
-          .satisfies(
-              e -> {
-                var corrupt = (StorageFailure.Corrupt) e.failure();
-                assertThat(corrupt.file()).isEqualTo(last(folder));
-                assertThat(corrupt.offsetBytes()).isLessThanOrEqualTo(at).isGreaterThan(at - 200);
-              });
+          .satisfies(e -> {
+            var corrupt = (StorageFailure.Corrupt) e.failure();
+            assertThat(corrupt.file()).isEqualTo(last(folder));
+            assertThat(corrupt.offsetBytes()).isLessThanOrEqualTo(at).isGreaterThan(at - 200);
+          });
       LogIndex.destroy(folder);
     }
   }
@@ -265,11 +263,10 @@ class WalRecoveryTest {
 
       assertThatExceptionOfType(StorageException.class)
           .isThrownBy(() -> open(folder))
-          .satisfies(
-              e -> {
-                assertThat(e.failure()).isInstanceOf(StorageFailure.Corrupt.class);
-                assertThat(e.getMessage()).contains(first.toString()).doesNotContain("\n");
-              });
+          .satisfies(e -> {
+            assertThat(e.failure()).isInstanceOf(StorageFailure.Corrupt.class);
+            assertThat(e.getMessage()).contains(first.toString()).doesNotContain("\n");
+          });
     }
   }
 

@@ -183,29 +183,27 @@ class OperationCodecTest {
             OperationWireCodes.MEMORY,
             OperationWireCodes.FIELD_TYPE,
             OperationWireCodes.TOKENIZER)
-        .forEach(
-            codes -> {
-              var all = codes.constants().getFirst().getDeclaringClass().getEnumConstants();
-              assertThat(codes.constants().toArray()).containsExactlyInAnyOrder((Object[]) all);
-            });
+        .forEach(codes -> {
+          var all = codes.constants().getFirst().getDeclaringClass().getEnumConstants();
+          assertThat(codes.constants().toArray()).containsExactlyInAnyOrder((Object[]) all);
+        });
   }
 
   @Test
   void orderOfNamedVectorsIsKept() {
     operations()
-        .forEach(
-            operation -> {
-              var back =
-                  OperationCodec.read(ByteBuffer.wrap(OperationCodec.toBytes(operation, STAMP, 1)))
-                      .operation();
-              if (operation instanceof UpdateOperation.Upsert(var points)
-                  && back instanceof UpdateOperation.Upsert(var same)) {
-                for (int i = 0; i < points.size(); i++) {
-                  assertThat(same.get(i).vectors().keySet())
-                      .containsExactlyElementsOf(points.get(i).vectors().keySet());
-                }
-              }
-            });
+        .forEach(operation -> {
+          var back =
+              OperationCodec.read(ByteBuffer.wrap(OperationCodec.toBytes(operation, STAMP, 1)))
+                  .operation();
+          if (operation instanceof UpdateOperation.Upsert(var points)
+              && back instanceof UpdateOperation.Upsert(var same)) {
+            for (int i = 0; i < points.size(); i++) {
+              assertThat(same.get(i).vectors().keySet())
+                  .containsExactlyElementsOf(points.get(i).vectors().keySet());
+            }
+          }
+        });
   }
 
   @ParameterizedTest
@@ -284,20 +282,19 @@ class OperationCodecTest {
     System.out.println("OperationCodecTest seed " + seed);
     var random = new Random(seed);
     operations()
-        .forEach(
-            operation -> {
-              byte[] bytes = OperationCodec.toBytes(operation, STAMP, 5);
-              for (int round = 0; round < 300; round++) {
-                var changed = bytes.clone();
-                changed[random.nextInt(changed.length)] ^= (byte) (1 << random.nextInt(8));
-                changed[random.nextInt(changed.length)] = (byte) random.nextInt();
-                try {
-                  OperationCodec.read(ByteBuffer.wrap(changed));
-                } catch (OperationFormatException expected) {
-                  assertThat(expected.problem().describe()).isNotBlank();
-                }
-              }
-            });
+        .forEach(operation -> {
+          byte[] bytes = OperationCodec.toBytes(operation, STAMP, 5);
+          for (int round = 0; round < 300; round++) {
+            var changed = bytes.clone();
+            changed[random.nextInt(changed.length)] ^= (byte) (1 << random.nextInt(8));
+            changed[random.nextInt(changed.length)] = (byte) random.nextInt();
+            try {
+              OperationCodec.read(ByteBuffer.wrap(changed));
+            } catch (OperationFormatException expected) {
+              assertThat(expected.problem().describe()).isNotBlank();
+            }
+          }
+        });
   }
 
   @Test

@@ -36,12 +36,11 @@ class OperationSplitterTest {
 
     assertThat(OperationSplitter.of(new UpdateOperation.DeletePayload(IDS, keys), MAX_BYTES))
         .hasSizeGreaterThan(1)
-        .allSatisfy(
-            chunk ->
-                assertThat(chunk)
-                    .isInstanceOfSatisfying(
-                        UpdateOperation.DeletePayload.class,
-                        delete -> assertThat(delete.keys()).isEqualTo(keys)));
+        .allSatisfy(chunk ->
+            assertThat(chunk)
+                .isInstanceOfSatisfying(
+                    UpdateOperation.DeletePayload.class,
+                    delete -> assertThat(delete.keys()).isEqualTo(keys)));
   }
 
   @Test

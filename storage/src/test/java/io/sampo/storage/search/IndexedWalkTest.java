@@ -162,12 +162,11 @@ class IndexedWalkTest {
     private void kill() {
       var copy = home.resolve(Integer.toString(++lives));
       int[] left = {random.nextInt(20)};
-      disk.beforeForce(
-          _ -> {
-            if (left[0]-- == 0) {
-              Folders.copy(rig.folder(), copy);
-            }
-          });
+      disk.beforeForce(_ -> {
+        if (left[0]-- == 0) {
+          Folders.copy(rig.folder(), copy);
+        }
+      });
       if (random.nextBoolean()) {
         rig.flush();
       }

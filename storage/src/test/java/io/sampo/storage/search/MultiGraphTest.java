@@ -79,12 +79,11 @@ class MultiGraphTest {
     rig.apply(
         new UpdateOperation.Upsert(
             LongStream.range(from, to)
-                .mapToObj(
-                    id ->
-                        new Point(
-                            PointId.num(id),
-                            id % 100 == 7 ? Map.of() : Map.of("", multi()),
-                            Payload.EMPTY))
+                .mapToObj(id ->
+                    new Point(
+                        PointId.num(id),
+                        id % 100 == 7 ? Map.of() : Map.of("", multi()),
+                        Payload.EMPTY))
                 .toList()));
   }
 

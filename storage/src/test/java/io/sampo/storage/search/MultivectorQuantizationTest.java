@@ -68,12 +68,11 @@ class MultivectorQuantizationTest {
     rig.apply(
         new UpdateOperation.Upsert(
             LongStream.range(0, POINTS)
-                .mapToObj(
-                    id ->
-                        new Point(
-                            PointId.num(id),
-                            id % 100 == 7 ? Map.of() : Map.of("", multi()),
-                            Payload.EMPTY))
+                .mapToObj(id ->
+                    new Point(
+                        PointId.num(id),
+                        id % 100 == 7 ? Map.of() : Map.of("", multi()),
+                        Payload.EMPTY))
                 .toList()));
     rig.runBackground();
     return rig;

@@ -111,10 +111,8 @@ public final class RecallHarness implements AutoCloseable {
     rig.apply(
         new UpdateOperation.Upsert(
             IntStream.range(from, to)
-                .mapToObj(
-                    id ->
-                        new Point(
-                            PointId.num(id), Map.of("", value(points.get(id))), Payload.EMPTY))
+                .mapToObj(id ->
+                    new Point(PointId.num(id), Map.of("", value(points.get(id))), Payload.EMPTY))
                 .toList()));
   }
 

@@ -94,11 +94,10 @@ class SegmentReportTest {
 
     assertThat(segments(replica))
         .hasSizeGreaterThan(1)
-        .allSatisfy(
-            segment ->
-                assertThat(segment.details())
-                    .containsEntry(ProfileDetail.METHOD, "exact_scan")
-                    .containsEntry(ProfileDetail.HAS_GRAPH, false));
+        .allSatisfy(segment ->
+            assertThat(segment.details())
+                .containsEntry(ProfileDetail.METHOD, "exact_scan")
+                .containsEntry(ProfileDetail.HAS_GRAPH, false));
     assertThat(sum(replica, ProfileDetail.ROWS)).isEqualTo(ROWS);
     assertThat(sum(replica, ProfileDetail.HITS)).isEqualTo(LIMIT);
     assertThat(sum(replica, ProfileDetail.WORK_NANOS) + replica.number(ProfileDetail.PLAN_NANOS))

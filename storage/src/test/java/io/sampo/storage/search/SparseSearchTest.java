@@ -111,17 +111,16 @@ class SparseSearchTest {
   /** Returns the expected top scores, summed in the same order as the engine. */
   private List<Float> best(VectorValue.Sparse query, boolean filtered, int limit) {
     var scores = new ArrayList<Float>();
-    vectors.forEach(
-        (id, vector) -> {
-          float score = 0;
-          for (int i = 0; i < query.indices().length; i++) {
-            int at = Arrays.binarySearch(vector.indices(), query.indices()[i]);
-            score += at < 0 ? 0 : query.values()[i] * vector.values()[at];
-          }
-          if (score != 0 && (!filtered || id % KINDS == 3)) {
-            scores.add(score);
-          }
-        });
+    vectors.forEach((id, vector) -> {
+      float score = 0;
+      for (int i = 0; i < query.indices().length; i++) {
+        int at = Arrays.binarySearch(vector.indices(), query.indices()[i]);
+        score += at < 0 ? 0 : query.values()[i] * vector.values()[at];
+      }
+      if (score != 0 && (!filtered || id % KINDS == 3)) {
+        scores.add(score);
+      }
+    });
     scores.sort(Comparator.reverseOrder());
     return scores.subList(0, Math.min(limit, scores.size()));
   }

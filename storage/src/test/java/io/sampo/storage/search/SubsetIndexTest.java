@@ -108,10 +108,9 @@ class SubsetIndexTest {
       var expected =
           times.values().stream()
               .distinct()
-              .map(
-                  time ->
-                      new FacetHit(
-                          new FacetValue.Int(time), Collections.frequency(times.values(), time)))
+              .map(time ->
+                  new FacetHit(
+                      new FacetValue.Int(time), Collections.frequency(times.values(), time)))
               .sorted(FacetHit.ORDER)
               .toList();
       assertThat(

@@ -13,11 +13,10 @@ import org.junit.jupiter.api.Test;
 class ReshardingRowFilterCacheTest {
   private final AtomicInteger hashed = new AtomicInteger();
   private final ReshardingRowFilterCache rows =
-      new ReshardingRowFilterCache(
-          row -> {
-            hashed.incrementAndGet();
-            return PointId.num(row);
-          });
+      new ReshardingRowFilterCache(row -> {
+        hashed.incrementAndGet();
+        return PointId.num(row);
+      });
 
   private static Condition.HashIn half(boolean lower) {
     return new Condition.HashIn(lower, new long[] {0});

@@ -202,11 +202,10 @@ class SnapshotReaderTest {
   void rejectsAnyOtherFile() throws IOException {
     Files.writeString(file, "no archive ".repeat(100));
 
-    assertThatThrownBy(
-            () ->
-                new SnapshotReader(
-                        new ByteArrayInputStream(Files.readAllBytes(file)), Reservation.UNLIMITED)
-                    .first("a"))
+    assertThatThrownBy(() ->
+            new SnapshotReader(
+                    new ByteArrayInputStream(Files.readAllBytes(file)), Reservation.UNLIMITED)
+                .first("a"))
         .isInstanceOf(BadSnapshotException.class)
         .hasMessageStartingWith("it is no tar archive");
   }

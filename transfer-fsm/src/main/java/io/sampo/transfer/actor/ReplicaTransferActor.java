@@ -61,22 +61,20 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
    */
   final CompletionStage<StepResult> catchUp() {
     return prepare()
-        .thenCompose(
-            _ -> {
-              CompletionStage<StepResult> all = CompletableFuture.completedFuture(StepResult.DONE);
-              for (var peer : port.activePeers(transfer)) {
-                all = ifDone(all, () -> port.replayWal(transfer, peer));
-              }
-              return all;
-            });
+        .thenCompose(_ -> {
+          CompletionStage<StepResult> all = CompletableFuture.completedFuture(StepResult.DONE);
+          for (var peer : port.activePeers(transfer)) {
+            all = ifDone(all, () -> port.replayWal(transfer, peer));
+          }
+          return all;
+        });
   }
 
   /** Continues with {@code next} if the step is complete, and otherwise returns its result. */
   static CompletionStage<StepResult> ifDone(
       CompletionStage<StepResult> step, Supplier<CompletionStage<StepResult>> next) {
-    return step.thenCompose(
-        result ->
-            result == StepResult.DONE ? next.get() : CompletableFuture.completedFuture(result));
+    return step.thenCompose(result ->
+        result == StepResult.DONE ? next.get() : CompletableFuture.completedFuture(result));
   }
 
   /**

@@ -115,16 +115,13 @@ public abstract sealed class TransferActor
 
   /** Returns the Pekko behavior that runs this transfer and stops when it ends. */
   public final Behavior<Command> behavior() {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  var mailbox = new PekkoMailbox(context.getSelf(), timers);
-                  start(mailbox);
-                  return Behaviors.receiveMessage(
-                      command ->
-                          receive(command, mailbox) ? Behaviors.same() : Behaviors.stopped());
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          var mailbox = new PekkoMailbox(context.getSelf(), timers);
+          start(mailbox);
+          return Behaviors.receiveMessage(
+              command -> receive(command, mailbox) ? Behaviors.same() : Behaviors.stopped());
+        }));
   }
 
   /** Starts the transfer at its first stage; step results are sent to {@code mailbox}. */
@@ -148,13 +145,11 @@ public abstract sealed class TransferActor
     mailbox.beforeStep(state.stage());
     CompletableFuture.completedFuture(Objects.requireNonNull(steps.get(state.stage())))
         .thenCompose(Supplier::get)
-        .whenComplete(
-            (result, error) ->
-                mailbox.tell(
-                    error == null
-                        ? new StepEnded(state, result, Optional.empty())
-                        : new StepEnded(
-                            state, StepResult.FAILED, Optional.of(Futures.cause(error)))));
+        .whenComplete((result, error) ->
+            mailbox.tell(
+                error == null
+                    ? new StepEnded(state, result, Optional.empty())
+                    : new StepEnded(state, StepResult.FAILED, Optional.of(Futures.cause(error)))));
   }
 
   private void onStepEnded(StepEnded ended, Mailbox mailbox) {

@@ -88,12 +88,11 @@ public final class ReplicaFileCopier {
         () ->
             CompletableFuture.supplyAsync(() -> new Step(source, id, transfer).run(), executor)
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(explain(failure)))
-                .whenComplete(
-                    (_, failure) -> {
-                      if (failure != null) {
-                        report(id, transfer, said -> said.failed(Futures.cause(failure)));
-                      }
-                    }));
+                .whenComplete((_, failure) -> {
+                  if (failure != null) {
+                    report(id, transfer, said -> said.failed(Futures.cause(failure)));
+                  }
+                }));
   }
 
   /**
@@ -192,10 +191,9 @@ public final class ReplicaFileCopier {
     private Path folder() {
       return files
           .folder(id)
-          .orElseThrow(
-              () ->
-                  new RejectedException(
-                      new Rejection.Precondition("no local replica of shard " + id.shard())));
+          .orElseThrow(() ->
+              new RejectedException(
+                  new Rejection.Precondition("no local replica of shard " + id.shard())));
     }
 
     private Path incoming() {

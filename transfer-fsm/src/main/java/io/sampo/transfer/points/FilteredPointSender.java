@@ -48,14 +48,13 @@ public final class FilteredPointSender {
   public CompletionStage<Boolean> send(
       ReplicaId source, long transfer, Target target, Filter filter) {
     return feed.lastDrop(source)
-        .thenCompose(
-            lastDrop ->
-                feed.send(
-                    source,
-                    transfer,
-                    Filter.ALL,
-                    1,
-                    points -> send(source, target, filter, points, lastDrop)));
+        .thenCompose(lastDrop ->
+            feed.send(
+                source,
+                transfer,
+                Filter.ALL,
+                1,
+                points -> send(source, target, filter, points, lastDrop)));
   }
 
   /**
@@ -70,15 +69,14 @@ public final class FilteredPointSender {
             source,
             new ShardReadRequest.MatchingIds(filter.and(Filter.must(new Condition.HasId(alive)))))
         .thenApply(Set::copyOf)
-        .thenCompose(
-            matching -> {
-              var chosen =
-                  points.stream()
-                      .filter(point -> !alive.contains(point.id()) || matching.contains(point.id()))
-                      .toList();
-              return chosen.isEmpty()
-                  ? CompletableFuture.completedFuture(null)
-                  : client.merge(target.peer(), target.replica(), chosen, lastDrop);
-            });
+        .thenCompose(matching -> {
+          var chosen =
+              points.stream()
+                  .filter(point -> !alive.contains(point.id()) || matching.contains(point.id()))
+                  .toList();
+          return chosen.isEmpty()
+              ? CompletableFuture.completedFuture(null)
+              : client.merge(target.peer(), target.replica(), chosen, lastDrop);
+        });
   }
 }

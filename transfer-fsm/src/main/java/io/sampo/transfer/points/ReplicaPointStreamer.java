@@ -166,11 +166,9 @@ public final class ReplicaPointStreamer {
     return replicas
         .find(source)
         .filter(replica -> replica.isOpen() && replica.state().isActive())
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.Precondition(
-                        "no active local replica of shard " + source.shard())));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.Precondition("no active local replica of shard " + source.shard())));
   }
 
   private final class Step {
@@ -198,16 +196,12 @@ public final class ReplicaPointStreamer {
       return source
           .log()
           .fsmState()
-          .thenCompose(
-              now ->
-                  source
-                      .log()
-                      .settled()
-                      .thenCompose(
-                          _ ->
-                              copy(
-                                  new Progress(feed, source, now.lastOperation(), null, false),
-                                  null)));
+          .thenCompose(now ->
+              source
+                  .log()
+                  .settled()
+                  .thenCompose(_ ->
+                      copy(new Progress(feed, source, now.lastOperation(), null, false), null)));
     }
 
     private boolean isLate() {
@@ -229,21 +223,20 @@ public final class ReplicaPointStreamer {
       boolean yields = pacer != null && pacer.isYielding();
       int limit = Math.max(PAGE, parts * (yields ? PART / 2 : PART));
       return read(id, new ShardReadRequest.ReadPointStates(after, limit, among))
-          .thenCompose(
-              page -> {
-                if (page.isEmpty()) {
-                  return taken(begun, 0).thenCompose(_ -> follow(begun.followed(begun.logged())));
-                }
-                if (pacer != null) {
-                  pacer.sent(page);
-                }
-                var last = page.getLast().id();
-                inFlight.add(new Page(last, sink.take(page)));
+          .thenCompose(page -> {
+            if (page.isEmpty()) {
+              return taken(begun, 0).thenCompose(_ -> follow(begun.followed(begun.logged())));
+            }
+            if (pacer != null) {
+              pacer.sent(page);
+            }
+            var last = page.getLast().id();
+            inFlight.add(new Page(last, sink.take(page)));
 
-                return taken(begun, yields ? 0 : Math.ceilDiv(MAX_PAGES_IN_FLIGHT - 1, parts))
-                    .thenCompose(_ -> rest(startNanos))
-                    .thenCompose(_ -> copy(begun, last));
-              });
+            return taken(begun, yields ? 0 : Math.ceilDiv(MAX_PAGES_IN_FLIGHT - 1, parts))
+                .thenCompose(_ -> rest(startNanos))
+                .thenCompose(_ -> copy(begun, last));
+          });
     }
 
     /**
@@ -256,11 +249,10 @@ public final class ReplicaPointStreamer {
       }
       var page = inFlight.remove();
       return page.taken()
-          .thenCompose(
-              _ -> {
-                progress.put(id, begun.copied(page.last()));
-                return taken(begun, left);
-              });
+          .thenCompose(_ -> {
+            progress.put(id, begun.copied(page.last()));
+            return taken(begun, left);
+          });
     }
 
     /**
@@ -275,16 +267,15 @@ public final class ReplicaPointStreamer {
       return source
           .log()
           .loggedAfter(now.logged(), WAL_BATCH_BYTES)
-          .thenCompose(
-              logged ->
-                  switch (logged) {
-                    case WalDelta.Operations portion -> follow(now, portion);
-                    case WalDelta.Truncated() -> {
-                      // the WAL is truncated, so the next step scans all points again
-                      progress.remove(id);
-                      yield CompletableFuture.completedFuture(false);
-                    }
-                  });
+          .thenCompose(logged ->
+              switch (logged) {
+                case WalDelta.Operations portion -> follow(now, portion);
+                case WalDelta.Truncated() -> {
+                  // the WAL is truncated, so the next step scans all points again
+                  progress.remove(id);
+                  yield CompletableFuture.completedFuture(false);
+                }
+              });
     }
 
     private CompletionStage<Boolean> follow(Progress before, WalDelta.Operations portion) {
@@ -299,11 +290,10 @@ public final class ReplicaPointStreamer {
         given = given.thenCompose(_ -> sendByIds(ids));
       }
       var next = before.followed(before.logged() + portion.operations().size());
-      return given.thenCompose(
-          _ -> {
-            progress.put(id, next);
-            return portion.more() ? follow(next) : CompletableFuture.completedFuture(true);
-          });
+      return given.thenCompose(_ -> {
+        progress.put(id, next);
+        return portion.more() ? follow(next) : CompletableFuture.completedFuture(true);
+      });
     }
 
     private CompletionStage<Void> sendByIds(List<PointId> ids) {
@@ -312,9 +302,8 @@ public final class ReplicaPointStreamer {
               id,
               new ShardReadRequest.ReadPointStates(
                   null, PAGE, among.equals(Filter.ALL) ? chosen : chosen.and(among)))
-          .thenCompose(
-              states ->
-                  states.isEmpty() ? CompletableFuture.completedFuture(null) : sink.take(states));
+          .thenCompose(states ->
+              states.isEmpty() ? CompletableFuture.completedFuture(null) : sink.take(states));
     }
   }
 }

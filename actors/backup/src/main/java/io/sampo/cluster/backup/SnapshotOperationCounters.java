@@ -59,10 +59,9 @@ public final class SnapshotOperationCounters implements SnapshotCounts.Source {
   @Override
   public void retainOnly(Set<String> collections) {
     all.entrySet()
-        .removeIf(
-            one ->
-                !collections.contains(one.getKey())
-                    && one.getValue().creating() == 0
-                    && one.getValue().restoring() == 0);
+        .removeIf(one ->
+            !collections.contains(one.getKey())
+                && one.getValue().creating() == 0
+                && one.getValue().restoring() == 0);
   }
 }

@@ -143,25 +143,22 @@ final class SnapshotService implements SnapshotsApi {
 
   @Override
   public CompletionStage<Download> file(SnapshotScope scope, String name) {
-    return runShortTask(
-        () -> {
-          var file = directory(scope).file(name);
-          return new Download(
-              name,
-              file.sizeBytes(),
-              () -> store.read(file.name()),
-              new Stored(
-                  file.written(), (offset, length) -> store.read(file.name(), offset, length)));
-        });
+    return runShortTask(() -> {
+      var file = directory(scope).file(name);
+      return new Download(
+          name,
+          file.sizeBytes(),
+          () -> store.read(file.name()),
+          new Stored(file.written(), (offset, length) -> store.read(file.name(), offset, length)));
+    });
   }
 
   @Override
   public CompletionStage<Boolean> delete(SnapshotScope scope, String name) {
-    return runShortTask(
-        () -> {
-          directory(scope).remove(name);
-          return true;
-        });
+    return runShortTask(() -> {
+      directory(scope).remove(name);
+      return true;
+    });
   }
 
   private <T> CompletionStage<T> runShortTask(Supplier<T> work) {
@@ -198,13 +195,12 @@ final class SnapshotService implements SnapshotsApi {
     try {
       return write
           .apply(file)
-          .map(
-              written ->
-                  new Download(
-                      names.name(scope, now()),
-                      written.sizeBytes(),
-                      () -> ImmutableFileOperations.readAndDelete(file),
-                      null));
+          .map(written ->
+              new Download(
+                  names.name(scope, now()),
+                  written.sizeBytes(),
+                  () -> ImmutableFileOperations.readAndDelete(file),
+                  null));
     } catch (RuntimeException e) {
       DISK.delete(file);
       throw e;
@@ -283,13 +279,12 @@ final class SnapshotService implements SnapshotsApi {
     return switch (source) {
       case SnapshotSource.Upload(var write) ->
           runShortTask(temporary::next)
-              .thenCompose(
-                  file ->
-                      write
-                          .apply(file)
-                          .thenComposeAsync(
-                              _ -> restored(scope, file, recovery), dependencies.shortTasks())
-                          .whenComplete((_, _) -> DISK.delete(file)));
+              .thenCompose(file ->
+                  write
+                      .apply(file)
+                      .thenComposeAsync(
+                          _ -> restored(scope, file, recovery), dependencies.shortTasks())
+                      .whenComplete((_, _) -> DISK.delete(file)));
       case SnapshotSource.StartupFile(var file) -> restored(scope, file, recovery);
       case SnapshotSource.Stored(var name) ->
           restoreInto(

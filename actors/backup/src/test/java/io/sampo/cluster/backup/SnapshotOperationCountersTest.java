@@ -13,13 +13,12 @@ class SnapshotOperationCountersTest {
   @Test
   void aSnapshotCountsWhileItIsMadeAndAfterwardsIfItWas() {
     assertThat(counts.creating("c", () -> counts.of("c"))).isEqualTo(new SnapshotCounts(1, 0, 0));
-    assertThatThrownBy(
-            () ->
-                counts.creating(
-                    "c",
-                    () -> {
-                      throw new IllegalStateException("the disk is full");
-                    }))
+    assertThatThrownBy(() ->
+            counts.creating(
+                "c",
+                () -> {
+                  throw new IllegalStateException("the disk is full");
+                }))
         .hasMessage("the disk is full");
     assertThat(counts.of("c")).isEqualTo(new SnapshotCounts(0, 0, 1));
   }

@@ -190,11 +190,10 @@ final class SampleValues {
     return missing(type).stream()
         .findFirst()
         .or(() -> kinds.stream().filter(kind -> !shown.containsAll(constants(kind))).findFirst())
-        .or(
-            () ->
-                kinds.stream()
-                    .filter(kind -> depth < MAX_DEPTH && !shown.containsAll(TypeVariants.in(kind)))
-                    .findFirst())
+        .or(() ->
+            kinds.stream()
+                .filter(kind -> depth < MAX_DEPTH && !shown.containsAll(TypeVariants.in(kind)))
+                .findFirst())
         .or(() -> kinds.stream().min(Comparator.comparingInt(kind -> TypeVariants.in(kind).size())))
         .orElseThrow();
   }

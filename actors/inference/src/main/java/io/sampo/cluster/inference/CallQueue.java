@@ -98,11 +98,10 @@ final class CallQueue {
                 },
                 threads);
     var _ =
-        result.whenComplete(
-            (_, _) -> {
-              done.cancel(false);
-              workers.forEach(worker -> worker.cancel(true));
-            });
+        result.whenComplete((_, _) -> {
+          done.cancel(false);
+          workers.forEach(worker -> worker.cancel(true));
+        });
     return result;
   }
 

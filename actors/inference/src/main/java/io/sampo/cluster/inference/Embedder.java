@@ -100,12 +100,11 @@ final class Embedder {
     CompletionStage<Void> run() {
       var runs = missing.entrySet().stream().map(own -> run(own.getKey(), own.getValue())).toList();
       return Futures.all(runs)
-          .thenRun(
-              () -> {
-                if (use == Use.POINT) {
-                  vectors.keySet().forEach(input -> cache.remove(input, context));
-                }
-              });
+          .thenRun(() -> {
+            if (use == Use.POINT) {
+              vectors.keySet().forEach(input -> cache.remove(input, context));
+            }
+          });
     }
 
     private CompletableFuture<Void> run(Provider provider, Set<InferenceInput> inputs) {
@@ -122,12 +121,11 @@ final class Embedder {
       return provider
           .queue(use)
           .run(calls, context, timeout, this::mustWait)
-          .whenComplete(
-              (_, failure) -> {
-                if (failure != null) {
-                  hasFailed = true;
-                }
-              });
+          .whenComplete((_, failure) -> {
+            if (failure != null) {
+              hasFailed = true;
+            }
+          });
     }
 
     /** An update waits if its client has said how long, or if a repeat would be billed again. */

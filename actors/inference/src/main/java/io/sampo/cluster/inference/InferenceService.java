@@ -72,15 +72,14 @@ public final class InferenceService implements InferenceApi {
   @Override
   public CompletionStage<VectorValue> embed(
       InferenceInput input, @Nullable InferenceContext context) {
-    return catching(
-        () -> {
-          var vector = BuiltInModels.embed(input, Use.POINT);
-          return vector instanceof VectorValue.Pending
-              ? embedder
-                  .embed(List.of(input), Use.POINT, orAnonymous(context), null)
-                  .thenApply(vectors -> vectors.apply(input))
-              : CompletableFuture.completedStage(vector);
-        });
+    return catching(() -> {
+      var vector = BuiltInModels.embed(input, Use.POINT);
+      return vector instanceof VectorValue.Pending
+          ? embedder
+              .embed(List.of(input), Use.POINT, orAnonymous(context), null)
+              .thenApply(vectors -> vectors.apply(input))
+          : CompletableFuture.completedStage(vector);
+    });
   }
 
   @Override
@@ -100,19 +99,18 @@ public final class InferenceService implements InferenceApi {
       return Optional.empty();
     }
     return Optional.of(
-        catching(
-            () -> {
-              var schema = new VectorWriteValidator(collection);
-              schema.check(names);
-              var context = orAnonymous(options.context().inference());
-              return embedInStep(
-                      inputs,
-                      Use.POINT,
-                      context,
-                      options.write().timeout(),
-                      options.context().profile())
-                  .thenApply(vectors -> replace(updates, vectors, schema, context.memory()));
-            }));
+        catching(() -> {
+          var schema = new VectorWriteValidator(collection);
+          schema.check(names);
+          var context = orAnonymous(options.context().inference());
+          return embedInStep(
+                  inputs,
+                  Use.POINT,
+                  context,
+                  options.write().timeout(),
+                  options.context().profile())
+              .thenApply(vectors -> replace(updates, vectors, schema, context.memory()));
+        }));
   }
 
   /** Checks all vectors now, so that a batch does not fail on one after its first update. */
@@ -147,24 +145,21 @@ public final class InferenceService implements InferenceApi {
       return Optional.empty();
     }
     return Optional.of(
-        catching(
-            () -> {
-              var context = orAnonymous(options.context().inference());
-              var bound =
-                  queries.stream()
-                      .map(
-                          request ->
-                              request.mapStages(stage -> bindReranker(stage.query(), context)))
-                      .toList();
-              var timeout = Objects.requireNonNullElse(options.timeout(), searchTimeout);
-              return embedInStep(
-                      PendingVectors.of(bound),
-                      Use.QUERY,
-                      context,
-                      timeout,
-                      options.context().profile())
-                  .thenApply(vectors -> replace(bound, vectors, context.memory()));
-            }));
+        catching(() -> {
+          var context = orAnonymous(options.context().inference());
+          var bound =
+              queries.stream()
+                  .map(request -> request.mapStages(stage -> bindReranker(stage.query(), context)))
+                  .toList();
+          var timeout = Objects.requireNonNullElse(options.timeout(), searchTimeout);
+          return embedInStep(
+                  PendingVectors.of(bound),
+                  Use.QUERY,
+                  context,
+                  timeout,
+                  options.context().profile())
+              .thenApply(vectors -> replace(bound, vectors, context.memory()));
+        }));
   }
 
   private static List<QueryRequest> replace(

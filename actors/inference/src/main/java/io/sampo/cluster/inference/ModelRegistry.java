@@ -97,14 +97,13 @@ final class ModelRegistry {
                   + " and name the model as NAME/MODEL"));
     }
     var known =
-        names(
-            settings ->
-                Stream.concat(
-                        settings.embeddingModels().isEmpty()
-                            ? Stream.of("*")
-                            : settings.embeddingModels().stream(),
-                        settings.rerankModels().stream())
-                    .toList());
+        names(settings ->
+            Stream.concat(
+                    settings.embeddingModels().isEmpty()
+                        ? Stream.of("*")
+                        : settings.embeddingModels().stream(),
+                    settings.rerankModels().stream())
+                .toList());
     return Provider.badInput(
         "Unknown model `" + model + "`; this server has qdrant/bm25, " + String.join(", ", known));
   }

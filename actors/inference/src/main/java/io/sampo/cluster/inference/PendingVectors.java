@@ -45,10 +45,8 @@ final class PendingVectors {
       case UpdateRequest.Upsert(var points, var mode, var filter, var shardKey) ->
           new UpdateRequest.Upsert(
               points.stream()
-                  .map(
-                      point ->
-                          new Point(
-                              point.id(), replace(point.vectors(), embedding), point.payload()))
+                  .map(point ->
+                      new Point(point.id(), replace(point.vectors(), embedding), point.payload()))
                   .toList(),
               mode,
               filter,
@@ -73,11 +71,8 @@ final class PendingVectors {
   private static Map<String, VectorValue> replace(
       Map<String, VectorValue> vectors, BiFunction<String, InferenceInput, VectorValue> embedding) {
     var result = new LinkedHashMap<>(vectors);
-    result.replaceAll(
-        (name, vector) ->
-            vector instanceof VectorValue.Pending(var input)
-                ? embedding.apply(name, input)
-                : vector);
+    result.replaceAll((name, vector) ->
+        vector instanceof VectorValue.Pending(var input) ? embedding.apply(name, input) : vector);
     return result;
   }
 

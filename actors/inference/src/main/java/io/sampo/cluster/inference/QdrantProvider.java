@@ -52,16 +52,14 @@ final class QdrantProvider extends Provider {
     body.put("token", token.orElse(null));
     var secrets = new ArrayList<>(headers.values());
     token.ifPresent(secrets::add);
-    batch.forEach(
-        input ->
-            input
-                .options()
-                .forEach(
-                    (name, value) -> {
-                      if (isKeyOption(name) && value instanceof String key) {
-                        secrets.add(key);
-                      }
-                    }));
+    batch.forEach(input ->
+        input
+            .options()
+            .forEach((name, value) -> {
+              if (isKeyOption(name) && value instanceof String key) {
+                secrets.add(key);
+              }
+            }));
     return client.post(
         new ProviderClient.Request(settings.url(), headers, body, secrets),
         context.memory(),

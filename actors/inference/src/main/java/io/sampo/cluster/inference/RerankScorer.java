@@ -49,12 +49,11 @@ final class RerankScorer implements TextScorer {
         (input.options().get(FIELD) instanceof String path
                 ? JsonPath.parse(path)
                 : Optional.<JsonPath>empty())
-            .orElseThrow(
-                () ->
-                    Provider.badInput(
-                        "Reranking with "
-                            + input.model()
-                            + " needs the option `field`: the path of the payload field with the text"));
+            .orElseThrow(() ->
+                Provider.badInput(
+                    "Reranking with "
+                        + input.model()
+                        + " needs the option `field`: the path of the payload field with the text"));
     var query = provider.check(input.withoutOptions(FIELD::equals), context);
     return new Query.Rerank(field, new RerankScorer(provider, query, field, context));
   }
@@ -74,14 +73,13 @@ final class RerankScorer implements TextScorer {
     return provider
         .reranks
         .run(calls, context, timeout, () -> false)
-        .thenApply(
-            _ -> {
-              var result = new float[texts.size()];
-              for (int i = 0; i < result.length; i++) {
-                result[i] = scores.getOrDefault(texts.get(i), Float.NaN);
-              }
-              return result;
-            });
+        .thenApply(_ -> {
+          var result = new float[texts.size()];
+          for (int i = 0; i < result.length; i++) {
+            result[i] = scores.getOrDefault(texts.get(i), Float.NaN);
+          }
+          return result;
+        });
   }
 
   private void fetch(List<String> batch) {

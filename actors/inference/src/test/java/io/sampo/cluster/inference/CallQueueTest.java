@@ -78,10 +78,9 @@ class CallQueueTest {
         new CallRun(
             List.of(
                 call(this::block),
-                call(
-                    () -> {
-                      throw Provider.badInput("broken");
-                    })),
+                call(() -> {
+                  throw Provider.badInput("broken");
+                })),
             Duration.ofHours(1),
             () -> false,
             SystemScheduler.INSTANCE);
@@ -108,13 +107,12 @@ class CallQueueTest {
     var calls = new ArrayList<String>();
     var nanos = new AtomicLong();
     var limited =
-        call(
-            () -> {
-              calls.add("limited");
-              if (calls.size() == 2) {
-                throw rateLimit(Duration.ofSeconds(delay));
-              }
-            });
+        call(() -> {
+          calls.add("limited");
+          if (calls.size() == 2) {
+            throw rateLimit(Duration.ofSeconds(delay));
+          }
+        });
     // The clock jumps past the pause as soon as that has begun.
     LongSupplier clock =
         () -> calls.size() < 2 ? 0 : nanos.getAndSet(Duration.ofHours(1).toNanos());
@@ -135,11 +133,10 @@ class CallQueueTest {
   @Test
   void aPausedRequestHoldsNoTurn() throws InterruptedException {
     var limited =
-        call(
-            () -> {
-              started.countDown();
-              throw rateLimit(Duration.ofMinutes(30));
-            });
+        call(() -> {
+          started.countDown();
+          throw rateLimit(Duration.ofMinutes(30));
+        });
     var paused = queue.run(List.of(limited), InferenceContext.anonymous(), null, () -> true);
     started.await();
 

@@ -22,22 +22,22 @@ class ProviderErrorTest {
       quoteCharacter = '"',
       textBlock =
           """
-      400 | {'object': 'error', 'message': 'too many tokens'}           | Inference   | true  | 400: too many tokens
-      413 | <h1>too large</h1>                                          | Inference   | true  | 413: <h1>too large</h1>
-      422 | {'detail': [{'msg': 'too long'}]}                           | Inference   | true  | too long
-      429 | {'error': {'message': 'Request too large for m'}}           | Inference   | true  | Request too large
-      404 | ""                                                          | Inference   | false | 404; check the model
-      429 | {'error': 'overloaded'}                                     | RateLimited | false | 429: overloaded
-      429 | [{'error': {'message': 'check your plan and billing'}}]     | RateLimited | false | 429: check your plan
-      429 | {'error': {'message': 'empty', 'code': 'insufficient_quota'}} | Internal  | false | 429: empty
-      429 | {'error': {'message': 'empty', 'type': 'insufficient_quota'}} | Internal  | false | 429: empty
-      400 | [{'error': {'details': [{'reason': 'API_KEY_INVALID'}]}}]   | Internal    | false | rejected the credentials
-      402 | {'detail': 'no balance'}                                    | Internal    | false | 402: no balance
-      405 | ""                                                          | Internal    | false | 405
-      407 | ""                                                          | Internal    | false | 407
-      408 | ""                                                          | Internal    | false | 408
-      424 | {'error': 'out of memory', 'error_type': 'Backend'}         | Internal    | false | 424: out of memory
-      """)
+          400 | {'object': 'error', 'message': 'too many tokens'}           | Inference   | true  | 400: too many tokens
+          413 | <h1>too large</h1>                                          | Inference   | true  | 413: <h1>too large</h1>
+          422 | {'detail': [{'msg': 'too long'}]}                           | Inference   | true  | too long
+          429 | {'error': {'message': 'Request too large for m'}}           | Inference   | true  | Request too large
+          404 | ""                                                          | Inference   | false | 404; check the model
+          429 | {'error': 'overloaded'}                                     | RateLimited | false | 429: overloaded
+          429 | [{'error': {'message': 'check your plan and billing'}}]     | RateLimited | false | 429: check your plan
+          429 | {'error': {'message': 'empty', 'code': 'insufficient_quota'}} | Internal  | false | 429: empty
+          429 | {'error': {'message': 'empty', 'type': 'insufficient_quota'}} | Internal  | false | 429: empty
+          400 | [{'error': {'details': [{'reason': 'API_KEY_INVALID'}]}}]   | Internal    | false | rejected the credentials
+          402 | {'detail': 'no balance'}                                    | Internal    | false | 402: no balance
+          405 | ""                                                          | Internal    | false | 405
+          407 | ""                                                          | Internal    | false | 407
+          408 | ""                                                          | Internal    | false | 408
+          424 | {'error': 'out of memory', 'error_type': 'Backend'}         | Internal    | false | 424: out of memory
+          """)
   void blamesTheInputOnlyIfAnotherCanSucceed(
       int status, String body, String kind, boolean isHalved, String text) {
     var error = translate(status, body, null);
@@ -53,17 +53,17 @@ class ProviderErrorTest {
       quoteCharacter = '"',
       textBlock =
           """
-      20                            | {} | 20
-      2.5                           | {} | 3
-      0                             | {} | 1
-      -5                            | {} | 1
-      soon                          | {} | 1
-      99999999999999999999          | {} | 86400
-      Thu, 01 Jan 2026 00:01:00 GMT | {} | 60
-      Wed, 31 Dec 2025 00:00:00 GMT | {} | 1
-                                    | {} | 1
-                                    | [{'error': {'details': [{'retryDelay': '41.5s'}]}}] | 42
-      """)
+          20                            | {} | 20
+          2.5                           | {} | 3
+          0                             | {} | 1
+          -5                            | {} | 1
+          soon                          | {} | 1
+          99999999999999999999          | {} | 86400
+          Thu, 01 Jan 2026 00:01:00 GMT | {} | 60
+          Wed, 31 Dec 2025 00:00:00 GMT | {} | 1
+                                        | {} | 1
+                                        | [{'error': {'details': [{'retryDelay': '41.5s'}]}}] | 42
+          """)
   void passesOnTheDelayOfARateLimit(@Nullable String header, String body, long seconds) {
     assertThat(translate(429, body, header).rejection().retryAfterSeconds()).hasValue(seconds);
   }

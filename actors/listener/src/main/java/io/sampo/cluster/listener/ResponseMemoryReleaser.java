@@ -53,19 +53,17 @@ public final class ResponseMemoryReleaser {
     var started =
         new CompletableFuture<Boolean>()
             .completeOnTimeout(false, START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    started.thenAcceptAsync(
-        inTime -> {
-          // Leave the reservation open: a pipelined response may still start later.
-          if (!inTime) {
-            memory.shrink(Long.MAX_VALUE);
-          }
-        });
+    started.thenAcceptAsync(inTime -> {
+      // Leave the reservation open: a pipelined response may still start later.
+      if (!inTime) {
+        memory.shrink(Long.MAX_VALUE);
+      }
+    });
     return Flow.of(ByteString.class)
-        .watchTermination(
-            (notUsed, done) -> {
-              started.complete(true);
-              done.whenComplete((_, _) -> memory.close());
-              return notUsed;
-            });
+        .watchTermination((notUsed, done) -> {
+          started.complete(true);
+          done.whenComplete((_, _) -> memory.close());
+          return notUsed;
+        });
   }
 }

@@ -54,12 +54,11 @@ class SocketAcceptorTest {
     try (var client = connect(bind(0, 1, ECHO));
         var threads = Executors.newSingleThreadExecutor()) {
       var sending =
-          threads.submit(
-              () -> {
-                client.getOutputStream().write(sent);
-                client.shutdownOutput();
-                return true;
-              });
+          threads.submit(() -> {
+            client.getOutputStream().write(sent);
+            client.shutdownOutput();
+            return true;
+          });
 
       assertThat(Arrays.mismatch(client.getInputStream().readAllBytes(), sent)).isEqualTo(-1);
       sending.get();
@@ -99,10 +98,9 @@ class SocketAcceptorTest {
   @Test
   void resetsTheConnectionIfTheStreamFails() throws IOException {
     var failing =
-        ECHO.<ByteString>map(
-            _ -> {
-              throw new IOException("the response is incomplete");
-            });
+        ECHO.<ByteString>map(_ -> {
+          throw new IOException("the response is incomplete");
+        });
     try (var client = connect(bind(0, 1, failing))) {
       client.getOutputStream().write(1);
 

@@ -26,17 +26,16 @@ final class ClockSkewLogger implements Runnable {
   @Override
   public void run() {
     var skews = clocks.skews(clock.millis(), nanoTime.getAsLong());
-    skews.forEach(
-        (peer, ahead) -> {
-          if (!reported.contains(peer)) {
-            LOG.warn(
-                "The clock of peer {} is {} s {} this peer's. Writes get their timestamps from the"
-                    + " median clock of the cluster until the clocks are synchronized",
-                peer,
-                ahead.abs().toSeconds(),
-                ahead.isNegative() ? "behind" : "ahead of");
-          }
-        });
+    skews.forEach((peer, ahead) -> {
+      if (!reported.contains(peer)) {
+        LOG.warn(
+            "The clock of peer {} is {} s {} this peer's. Writes get their timestamps from the"
+                + " median clock of the cluster until the clocks are synchronized",
+            peer,
+            ahead.abs().toSeconds(),
+            ahead.isNegative() ? "behind" : "ahead of");
+      }
+    });
     reported = skews.keySet();
   }
 }

@@ -220,12 +220,11 @@ final class ClusterMetadataServices implements MetadataServices {
     // Relayed heartbeats keep their pace, so that a burst of changes does not multiply them.
     metadata
         .catalog()
-        .listenToCollections(
-            _ -> {
-              if (!isRelayed()) {
-                heartbeatSender.soon();
-              }
-            });
+        .listenToCollections(_ -> {
+          if (!isRelayed()) {
+            heartbeatSender.soon();
+          }
+        });
     this.membership =
         MembershipService.start(
             new MembershipService.Dependencies(
@@ -248,12 +247,11 @@ final class ClusterMetadataServices implements MetadataServices {
   /** Registers this peer in the log, retrying until it is committed. */
   void announce(PeerRegistry.Peer peer) {
     log.submit(new RaftLogOperation.Announce(peer), PROPOSAL_TIMEOUT)
-        .whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                announce(peer);
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            announce(peer);
+          }
+        });
   }
 
   @Override
@@ -291,9 +289,8 @@ final class ClusterMetadataServices implements MetadataServices {
 
   private List<PeerId> activePeers(ReplicaId shard) {
     return metadata.catalog().state().collection(shard.collection()).stream()
-        .flatMap(
-            entry ->
-                entry.shards().getOrDefault(shard.shard().value(), Map.of()).entrySet().stream())
+        .flatMap(entry ->
+            entry.shards().getOrDefault(shard.shard().value(), Map.of()).entrySet().stream())
         .filter(replica -> replica.getValue().isActive())
         .map(replica -> new PeerId(replica.getKey()))
         .toList();
@@ -316,15 +313,14 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public void observePeers(Consumer<PeerLivenessSnapshot> observer) {
-    liveness.onBeat(
-        () -> {
-          // Skip this right after startup or a process pause, when all other peers seem down.
-          if (!liveness.hasJustResumed(settings.scheduler().nanoTime())) {
-            observer.accept(
-                new PeerLivenessSnapshot(
-                    peers.known(), peers.alive(), group.view().leader().map(MemberId::peer)));
-          }
-        });
+    liveness.onBeat(() -> {
+      // Skip this right after startup or a process pause, when all other peers seem down.
+      if (!liveness.hasJustResumed(settings.scheduler().nanoTime())) {
+        observer.accept(
+            new PeerLivenessSnapshot(
+                peers.known(), peers.alive(), group.view().leader().map(MemberId::peer)));
+      }
+    });
   }
 
   @Override
@@ -373,12 +369,11 @@ final class ClusterMetadataServices implements MetadataServices {
     var replication = data.replication();
     liveness.onStall(replication.caughtUp()::markAllStale);
     liveness.onBeat(replication.partitionHealing()::check);
-    group.listen(
-        view -> {
-          if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
-            replication.caughtUp().markAllStale();
-          }
-        });
+    group.listen(view -> {
+      if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
+        replication.caughtUp().markAllStale();
+      }
+    });
     status.serve(data.registry(), executors.management());
     care.balancer().start();
     LocalPeerRemovalDetector.start(group, metadata, status, settings.scheduler(), this::leave);
@@ -488,11 +483,10 @@ final class ClusterMetadataServices implements MetadataServices {
     return registered
         .address(leader)
         .map(at -> RaftProposalForwarder.ask(controlCalls, at, operation, limit))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new ConsensusException(
-                        ConsensusException.Kind.NOT_NOW, "no address of " + leader)));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                new ConsensusException(
+                    ConsensusException.Kind.NOT_NOW, "no address of " + leader)));
   }
 
   @Override
@@ -535,11 +529,10 @@ final class ClusterMetadataServices implements MetadataServices {
             .max(Map.Entry.comparingByValue());
     return heir.map(member -> group.transferLeadership(member.getKey()))
         .orElseGet(() -> CompletableFuture.completedStage(null))
-        .handleAsync(
-            (_, _) -> { // if the transfer failed, an election replaces this leader
-              control.leave();
-              return null;
-            });
+        .handleAsync((_, _) -> { // if the transfer failed, an election replaces this leader
+          control.leave();
+          return null;
+        });
   }
 
   @Override

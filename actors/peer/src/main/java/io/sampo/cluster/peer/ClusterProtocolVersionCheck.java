@@ -81,9 +81,7 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
   private int protocolOf(PeerRegistry.Peer peer) {
     return network
         .announcedProtocol(network.at(peer.uri()))
-        .orElseGet(
-            () ->
-                stored.getOrDefault(
-                    Long.toString(peer.member()), PeerProtocolVersions.MIN_SUPPORTED));
+        .orElseGet(() ->
+            stored.getOrDefault(Long.toString(peer.member()), PeerProtocolVersions.MIN_SUPPORTED));
   }
 }

@@ -126,12 +126,11 @@ public final class JitWarmupDataSource {
             null);
     return points(target)
         .read(target.collection(), scroll, ReadOptions.DEFAULT)
-        .thenApply(
-            page ->
-                page.points().stream()
-                    .flatMap(point -> Objects.requireNonNull(point.vectors()).values().stream())
-                    .map(vector -> ((VectorValue.Dense) vector).values())
-                    .toList());
+        .thenApply(page ->
+            page.points().stream()
+                .flatMap(point -> Objects.requireNonNull(point.vectors()).values().stream())
+                .map(vector -> ((VectorValue.Dense) vector).values())
+                .toList());
   }
 
   /**
@@ -211,12 +210,11 @@ public final class JitWarmupDataSource {
   static boolean isMovingData(CatalogState catalog, PeerId peer) {
     long self = peer.value();
     return catalog.busyCollections().stream()
-        .anyMatch(
-            entry ->
-                entry.resharding() != null
-                    || entry.peersWithDeadReplicas().contains(self)
-                    || entry.transfers().stream()
-                        .anyMatch(transfer -> transfer.from() == self || transfer.to() == self));
+        .anyMatch(entry ->
+            entry.resharding() != null
+                || entry.peersWithDeadReplicas().contains(self)
+                || entry.transfers().stream()
+                    .anyMatch(transfer -> transfer.from() == self || transfer.to() == self));
   }
 
   /**

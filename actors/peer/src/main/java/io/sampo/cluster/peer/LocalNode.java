@@ -462,12 +462,11 @@ public final class LocalNode {
     catalog.listenToCollections(openings::know);
     data.registry().onOpened(openings::opened);
     data.openShards(loaded);
-    loaded.whenComplete(
-        (_, _) -> {
-          standby.start();
-          backups.start();
-          serving.complete(null);
-        });
+    loaded.whenComplete((_, _) -> {
+      standby.start();
+      backups.start();
+      serving.complete(null);
+    });
   }
 
   /**

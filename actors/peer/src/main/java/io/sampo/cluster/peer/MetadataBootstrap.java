@@ -84,10 +84,8 @@ final class MetadataBootstrap {
     }
     try (var store = LevelDbStore.open(folder)) {
       return RaftStoreInitializer.storedMember(store)
-          .map(
-              member ->
-                  new LocalNode.StoredRaftState(
-                      new MetadataStore(store).peers().uriOf(member.self())));
+          .map(member ->
+              new LocalNode.StoredRaftState(new MetadataStore(store).peers().uriOf(member.self())));
     }
   }
 

@@ -96,13 +96,11 @@ record NodeExecutors(
   private static ThreadPoolExecutor pool(String name, int threads, ThreadPriority priority) {
     var pool = pool(name, threads);
     var plain = pool.getThreadFactory();
-    pool.setThreadFactory(
-        work ->
-            plain.newThread(
-                () -> {
-                  priority.adopt();
-                  work.run();
-                }));
+    pool.setThreadFactory(work ->
+        plain.newThread(() -> {
+          priority.adopt();
+          work.run();
+        }));
     return pool;
   }
 

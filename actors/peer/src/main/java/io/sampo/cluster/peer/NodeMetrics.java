@@ -110,22 +110,20 @@ public final class NodeMetrics {
 
   void watch(NodeExecutors threads, MemoryBudget budget) {
     samplers.add(new MemoryMetrics(kamon, budget)::refresh);
-    samplers.add(
-        () -> {
-          readsQueued.update(threads.readsQueued());
-          readsRunning.update(threads.readsRunning());
-        });
+    samplers.add(() -> {
+      readsQueued.update(threads.readsQueued());
+      readsRunning.update(threads.readsRunning());
+    });
   }
 
   void watch(ReplicaRegistry registry) {
-    samplers.add(
-        () -> {
-          var counts = registry.counts();
-          replicasOpen.update(counts.open());
-          replicasClosed.update(counts.closed());
-          replicaClosings.increment(counts.closings() - reportedClosings);
-          reportedClosings = counts.closings();
-        });
+    samplers.add(() -> {
+      var counts = registry.counts();
+      replicasOpen.update(counts.open());
+      replicasClosed.update(counts.closed());
+      replicaClosings.increment(counts.closings() - reportedClosings);
+      reportedClosings = counts.closings();
+    });
   }
 
   /** Samples the gauges. Call it before each scrape. */

@@ -47,11 +47,10 @@ final class PeerAuthActivator {
     } else {
       auth.whenEnforced()
           .thenRunAsync(() -> disk.replace(mark, TEXT), writes)
-          .exceptionally(
-              failure -> {
-                LOG.warn("Cannot write {}: {}", mark, failure.getMessage());
-                return null;
-              });
+          .exceptionally(failure -> {
+            LOG.warn("Cannot write {}: {}", mark, failure.getMessage());
+            return null;
+          });
     }
     if (!auth.keys().isEmpty()) {
       metadata.listen(state -> notifyMembers(auth, self, state.peers()));

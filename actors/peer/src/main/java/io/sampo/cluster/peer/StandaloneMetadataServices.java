@@ -102,14 +102,13 @@ record StandaloneMetadataServices(
     group
         .confirmLeadership(Duration.ofSeconds(1))
         .thenCompose(index -> group.awaitApplied(index, RECOVERY_TIMEOUT))
-        .whenComplete(
-            (_, failure) -> {
-              if (failure == null) {
-                done.complete(null);
-              } else if (!done.isDone()) {
-                scheduler.later(Duration.ofMillis(5), () -> check(group, scheduler, done));
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure == null) {
+            done.complete(null);
+          } else if (!done.isDone()) {
+            scheduler.later(Duration.ofMillis(5), () -> check(group, scheduler, done));
+          }
+        });
   }
 
   @Override

@@ -160,11 +160,10 @@ class ActorChaosTest {
   private boolean strikeWhile(BooleanSupplier isRunning, Runnable start, Strike strike) {
     start.run();
     var struck = new AtomicBoolean();
-    await(
-        () -> {
-          struck.set(chaos.strike(strike.victim(), strike.fault()));
-          return struck.get() || !isRunning.getAsBoolean();
-        });
+    await(() -> {
+      struck.set(chaos.strike(strike.victim(), strike.fault()));
+      return struck.get() || !isRunning.getAsBoolean();
+    });
     await(this::isWhole);
     return struck.get();
   }
@@ -180,11 +179,9 @@ class ActorChaosTest {
     Runnable start =
         () -> {
           var _ = peers.getFirst().node().snapshots().backups().restore(backup.name(), List.of());
-          await(
-              () ->
-                  peers.stream()
-                      .noneMatch(
-                          peer -> Objects.equals(BackupsTest.entry(peer).restore(), earlier)));
+          await(() ->
+              peers.stream()
+                  .noneMatch(peer -> Objects.equals(BackupsTest.entry(peer).restore(), earlier)));
         };
 
     boolean struck = strikeWhile(() -> !isWhole(), start, strike);
@@ -251,11 +248,10 @@ class ActorChaosTest {
     return peers.stream().allMatch(peer -> BackupsTest.entry(peer).runningRestore().isEmpty())
         && peers.stream()
             .map(ActorChaosTest::report)
-            .allMatch(
-                now ->
-                    now.resharding() == null
-                        && now.transfers().isEmpty()
-                        && now.local().stream().allMatch(replica -> replica.state().isActive()));
+            .allMatch(now ->
+                now.resharding() == null
+                    && now.transfers().isEmpty()
+                    && now.local().stream().allMatch(replica -> replica.state().isActive()));
   }
 
   private boolean areEqual(String collection) {

@@ -60,11 +60,10 @@ class ArchiveCostTest extends ArchiveFixture {
   private void awaitRounds(TestNode peer, int rounds) {
     for (int round = 0; round < rounds; round++) {
       long since = clock.millis();
-      Polling.await(
-          () ->
-              clock.millis() - since
-                  > Objects.requireNonNull(archives(peer).localStatus().getFirst().ageSec()) * 1e3
-                      + 100);
+      Polling.await(() ->
+          clock.millis() - since
+              > Objects.requireNonNull(archives(peer).localStatus().getFirst().ageSec()) * 1e3
+                  + 100);
     }
   }
 

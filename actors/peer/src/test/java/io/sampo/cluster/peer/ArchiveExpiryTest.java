@@ -229,16 +229,14 @@ class ArchiveExpiryTest extends ArchiveFixture {
     assertRestores(node, retained);
     get(node.node().collections().delete("c", null));
     get(node.node().collections().delete("r1", null));
-    Polling.await(
-        () ->
-            get(archives(node).list()).stream()
-                .flatMap(archive -> archive.ranges().stream())
-                .allMatch(range -> range.endReason() != null));
-    Polling.await(
-        () -> {
-          clockOffsetMillis.addAndGet(Duration.ofMinutes(5).toMillis());
-          return node.node().catalog().keys().isEmpty();
-        });
+    Polling.await(() ->
+        get(archives(node).list()).stream()
+            .flatMap(archive -> archive.ranges().stream())
+            .allMatch(range -> range.endReason() != null));
+    Polling.await(() -> {
+      clockOffsetMillis.addAndGet(Duration.ofMinutes(5).toMillis());
+      return node.node().catalog().keys().isEmpty();
+    });
     assertThat(storedFiles("")).isEmpty();
   }
 }

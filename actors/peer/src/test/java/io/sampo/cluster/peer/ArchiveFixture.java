@@ -93,11 +93,10 @@ abstract class ArchiveFixture {
     int threads = ((ThreadPoolExecutor) pool).getCorePoolSize();
     for (int i = 0; i < threads; i++) {
       var _ =
-          pool.submit(
-              () -> {
-                running.incrementAndGet();
-                return release.get();
-              });
+          pool.submit(() -> {
+            running.incrementAndGet();
+            return release.get();
+          });
     }
     Polling.await(() -> running.get() == threads);
     return release;

@@ -108,14 +108,13 @@ class ArchivesTest extends ArchiveFixture {
     // By number of chunks: the writes that were acknowledged while the bucket had no more.
     var written = new TreeMap<Integer, Integer>();
     var surviving = new ArrayList<SnapshotStore.StoredFile>();
-    Polling.await(
-        () -> {
-          int points = acknowledged.get();
-          surviving.clear();
-          surviving.addAll(store.list(chunks));
-          written.put(surviving.size(), points);
-          return surviving.size() >= written.firstKey() + 5;
-        });
+    Polling.await(() -> {
+      int points = acknowledged.get();
+      surviving.clear();
+      surviving.addAll(store.list(chunks));
+      written.put(surviving.size(), points);
+      return surviving.size() >= written.firstKey() + 5;
+    });
     ends.set(true);
     writes.join();
     stopPeers();

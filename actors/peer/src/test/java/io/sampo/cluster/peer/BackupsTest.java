@@ -128,13 +128,12 @@ class BackupsTest {
     try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
       create(node, "stays");
       var changes =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < 10; i++) {
-                  create(node, "brief");
-                  TestNode.get(node.node().collections().delete("brief", null));
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 10; i++) {
+              create(node, "brief");
+              TestNode.get(node.node().collections().delete("brief", null));
+            }
+          });
       do {
         assertThat(backup(node).collections()).contains("stays");
       } while (!changes.isDone());
@@ -373,17 +372,16 @@ class BackupsTest {
   private static void whenCopying(TestNode peer, Runnable action) {
     var done = new AtomicBoolean();
     catalog(peer)
-        .guardCollections(
-            state -> {
-              if (state
-                      .resolve("c")
-                      .flatMap(CollectionEntry::runningRestore)
-                      .filter(restore -> restore.stage() == RestoreStage.COPYING)
-                      .isPresent()
-                  && !done.getAndSet(true)) {
-                action.run();
-              }
-            });
+        .guardCollections(state -> {
+          if (state
+                  .resolve("c")
+                  .flatMap(CollectionEntry::runningRestore)
+                  .filter(restore -> restore.stage() == RestoreStage.COPYING)
+                  .isPresent()
+              && !done.getAndSet(true)) {
+            action.run();
+          }
+        });
   }
 
   /** Sets a schedule that keeps one backup, and waits for the end of its next run. */
@@ -484,12 +482,11 @@ class BackupsTest {
   static void write(TestNode peer, String collection, long from, long to, float x) {
     var points =
         LongStream.range(from, to)
-            .mapToObj(
-                id ->
-                    new Point(
-                        PointId.num(id),
-                        Map.of("", new VectorValue.Dense(new float[] {x, id})),
-                        Payload.EMPTY))
+            .mapToObj(id ->
+                new Point(
+                    PointId.num(id),
+                    Map.of("", new VectorValue.Dense(new float[] {x, id})),
+                    Payload.EMPTY))
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
     TestNode.get(peer.node().points().update(collection, upsert, UpdateFixtures.WAIT));

@@ -36,12 +36,11 @@ class BatchedTransfersTest {
       first.create(SHARDS, 1, null);
       var points =
           LongStream.range(0, 20 * SHARDS)
-              .mapToObj(
-                  id ->
-                      new Point(
-                          PointId.num(id),
-                          Map.of("", new VectorValue.Dense(new float[] {1, id})),
-                          Payload.EMPTY))
+              .mapToObj(id ->
+                  new Point(
+                      PointId.num(id),
+                      Map.of("", new VectorValue.Dense(new float[] {1, id})),
+                      Payload.EMPTY))
               .toList();
       var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
       TestNode.get(first.node().points().update("c", upsert, UpdateFixtures.WAIT));

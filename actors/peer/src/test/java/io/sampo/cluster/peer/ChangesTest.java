@@ -295,12 +295,11 @@ class ChangesTest {
     configure("sampo_expiry", Map.of("field", "at", "after_sec", 60));
     clockAhead = Duration.ofMinutes(5);
     var before = peer.node().feed().head(entry().uuid(), null);
-    Polling.await(
-        () -> {
-          peer.node().dataPlane().expiredPoints().runRound();
-          drain();
-          return copy.size() == 10;
-        });
+    Polling.await(() -> {
+      peer.node().dataPlane().expiredPoints().runRound();
+      drain();
+      return copy.size() == 10;
+    });
     assertCopyIsEqual();
     assertThat(readFeed(before)).extracting(FeedOperation::origin).containsOnly(Origin.EXPIRY);
   }
@@ -494,9 +493,8 @@ class ChangesTest {
 
     changes =
         node ->
-            node.changesFrom(
-                (_, _, known, _, _) ->
-                    archived.stream().filter(operation -> !known.has(operation.stamp())).toList());
+            node.changesFrom((_, _, known, _, _) ->
+                archived.stream().filter(operation -> !known.has(operation.stamp())).toList());
     drain();
     assertCopyIsEqual();
   }

@@ -69,12 +69,11 @@ class CopiedPointsTest {
 
   private static List<Point> points(int tenant, long from, long to) {
     return LongStream.range(from, to)
-        .mapToObj(
-            id ->
-                new Point(
-                    PointId.num(id),
-                    Map.of("", new VectorValue.Dense(new float[] {id, 1})),
-                    Payloads.encode(Map.of("tenant", (long) tenant))))
+        .mapToObj(id ->
+            new Point(
+                PointId.num(id),
+                Map.of("", new VectorValue.Dense(new float[] {id, 1})),
+                Payloads.encode(Map.of("tenant", (long) tenant))))
         .toList();
   }
 
@@ -146,14 +145,13 @@ class CopiedPointsTest {
           .metadataPlane()
           .metadata()
           .catalog()
-          .guardCollections(
-              state -> {
-                if (isTenant(state, ReplicaState.RECOVERY)) {
-                  beforeRecovery.join();
-                } else if (isTenant(state, ReplicaState.ACTIVE_READ)) {
-                  beforeActiveRead.join();
-                }
-              });
+          .guardCollections(state -> {
+            if (isTenant(state, ReplicaState.RECOVERY)) {
+              beforeRecovery.join();
+            } else if (isTenant(state, ReplicaState.ACTIVE_READ)) {
+              beforeActiveRead.join();
+            }
+          });
 
       copy(first, SHARED, TENANT);
       awaitTenant(first, ReplicaState.RECOVERY);
@@ -267,12 +265,10 @@ class CopiedPointsTest {
         peer.node()
             .collections()
             .reshard("c", ReshardingControlRequest.Start.to(shards, key), null));
-    Polling.await(
-        () -> {
-          var entry = peer.node().catalog().resolve("c").orElseThrow();
-          return entry.resharding() == null
-              && entry.key(key).orElseThrow().shards().size() == shards;
-        });
+    Polling.await(() -> {
+      var entry = peer.node().catalog().resolve("c").orElseThrow();
+      return entry.resharding() == null && entry.key(key).orElseThrow().shards().size() == shards;
+    });
   }
 
   private static void awaitTenant(TestNode peer, ReplicaState state) {

@@ -122,12 +122,11 @@ class CopiedPointsVisibilityTest {
   }
 
   private void assertAllVisibleUntil(Predicate<CollectionEntry> isOver) {
-    Polling.await(
-        () -> {
-          boolean wasOver = isOver.test(entry());
-          assertThat(count()).isEqualTo(POINTS);
-          return wasOver;
-        });
+    Polling.await(() -> {
+      boolean wasOver = isOver.test(entry());
+      assertThat(count()).isEqualTo(POINTS);
+      return wasOver;
+    });
   }
 
   private CollectionEntry entry() {
@@ -168,12 +167,11 @@ class CopiedPointsVisibilityTest {
   private void write(long from, long to) {
     var points =
         LongStream.range(from, to)
-            .mapToObj(
-                id ->
-                    new Point(
-                        PointId.num(id),
-                        Map.of("", new VectorValue.Dense(new float[] {id, 1})),
-                        Payload.EMPTY))
+            .mapToObj(id ->
+                new Point(
+                    PointId.num(id),
+                    Map.of("", new VectorValue.Dense(new float[] {id, 1})),
+                    Payload.EMPTY))
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, CLIENT);
     // A write that waits for hidden points would time out.

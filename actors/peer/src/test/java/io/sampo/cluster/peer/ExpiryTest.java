@@ -154,21 +154,19 @@ class ExpiryTest {
   }
 
   private void awaitStored(long points) {
-    Polling.await(
-        () -> {
-          runDeletion();
-          return peers.stream().allMatch(peer -> stored(peer) == points);
-        });
+    Polling.await(() -> {
+      runDeletion();
+      return peers.stream().allMatch(peer -> stored(peer) == points);
+    });
   }
 
   private void awaitActive() {
-    Polling.await(
-        () ->
-            peers.stream()
-                .map(peer -> peer.node().catalog().resolve("c").orElseThrow())
-                .flatMap(entry -> entry.shards().values().stream())
-                .flatMap(replicas -> replicas.values().stream())
-                .allMatch(ReplicaState.ACTIVE::equals));
+    Polling.await(() ->
+        peers.stream()
+            .map(peer -> peer.node().catalog().resolve("c").orElseThrow())
+            .flatMap(entry -> entry.shards().values().stream())
+            .flatMap(replicas -> replicas.values().stream())
+            .allMatch(ReplicaState.ACTIVE::equals));
   }
 
   @Test
@@ -249,12 +247,11 @@ class ExpiryTest {
             new UpdateRequest.ClearPayload(all, null),
             Map.of("meta", at));
 
-    payloadLeft.forEach(
-        (deletion, left) ->
-            assertThat(expiredPointAfter(peer, deletion))
-                .as(deletion.toString())
-                .map(point -> (Object) Payloads.decode(requireNonNull(point.payload())))
-                .contains(left));
+    payloadLeft.forEach((deletion, left) ->
+        assertThat(expiredPointAfter(peer, deletion))
+            .as(deletion.toString())
+            .map(point -> (Object) Payloads.decode(requireNonNull(point.payload())))
+            .contains(left));
     var vectors = new UpdateRequest.DeleteVectors(null, Filter.ALL, List.of(""), null);
     assertThat(expiredPointAfter(peer, vectors).orElseThrow().vectors()).isEmpty();
     assertThat(expiredPointAfter(peer, new UpdateRequest.Delete(all, null))).isEmpty();
@@ -353,11 +350,10 @@ class ExpiryTest {
             .applied());
 
     expireAfter(HOUR);
-    Polling.await(
-        () -> {
-          runDeletion();
-          return stored(leader) < 21;
-        });
+    Polling.await(() -> {
+      runDeletion();
+      return stored(leader) < 21;
+    });
 
     peers.forEach(peer -> assertThat(visible(peer)).isEqualTo(ids(0, 10)));
   }

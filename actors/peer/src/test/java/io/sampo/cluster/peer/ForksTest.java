@@ -98,10 +98,9 @@ class ForksTest {
             TestNode.forkRequest(null, Map.of("sampo_fork_of", "c", "sampo_min_in_sync", 2L)),
                 "sampo_min_in_sync");
 
-    requests.forEach(
-        (request, error) ->
-            assertThatThrownBy(() -> get(collections.create("b", request, null)))
-                .hasMessageContaining(error));
+    requests.forEach((request, error) ->
+        assertThatThrownBy(() -> get(collections.create("b", request, null)))
+            .hasMessageContaining(error));
 
     assertThatThrownBy(() -> get(peers.getFirst().fork("c")))
         .hasMessageContaining("already exists");
@@ -129,15 +128,14 @@ class ForksTest {
     var writers =
         IntStream.rangeClosed(1, 4)
             .mapToObj(client -> new VerifyingPointWriter(client, peers, key))
-            .map(
-                writer ->
-                    CompletableFuture.runAsync(
-                        () -> {
-                          while (!ends.get()) {
-                            writer.insist();
-                          }
-                        },
-                        Thread::startVirtualThread))
+            .map(writer ->
+                CompletableFuture.runAsync(
+                    () -> {
+                      while (!ends.get()) {
+                        writer.insist();
+                      }
+                    },
+                    Thread::startVirtualThread))
             .toList();
 
     try {
@@ -175,16 +173,14 @@ class ForksTest {
     write(first, "b", 100, 110, 2);
     peers.add(TestNode.start(folder, 3, absent.port(), Optional.of(first.uri()), 0));
 
-    Polling.await(
-        () ->
-            peers.stream()
-                .allMatch(
-                    peer ->
-                        peer.node()
-                            .catalog()
-                            .resolve("b")
-                            .filter(entry -> entry.unsettledShards().isEmpty())
-                            .isPresent()));
+    Polling.await(() ->
+        peers.stream()
+            .allMatch(peer ->
+                peer.node()
+                    .catalog()
+                    .resolve("b")
+                    .filter(entry -> entry.unsettledShards().isEmpty())
+                    .isPresent()));
     assertThat(peers.stream().map(peer -> get(peer.node().cluster().digests("b"))).distinct())
         .hasSize(1);
     assertThat(points(peers.getLast(), "b")).hasSize(110);

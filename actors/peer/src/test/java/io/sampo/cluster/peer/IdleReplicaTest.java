@@ -196,14 +196,13 @@ class IdleReplicaTest {
 
     try (var clients = Executors.newFixedThreadPool(3)) {
       LongStream.range(0, 60)
-          .mapToObj(
-              round ->
-                  CompletableFuture.runAsync(
-                      () -> {
-                        upsert(peer, round * 3, round * 3 + 3);
-                        assertThat(count(peer)).isGreaterThanOrEqualTo(3);
-                      },
-                      clients))
+          .mapToObj(round ->
+              CompletableFuture.runAsync(
+                  () -> {
+                    upsert(peer, round * 3, round * 3 + 3);
+                    assertThat(count(peer)).isGreaterThanOrEqualTo(3);
+                  },
+                  clients))
           .toList()
           .forEach(TestNode::get);
     }
@@ -226,11 +225,10 @@ class IdleReplicaTest {
     assertThat(replicas(restarted).counts().open()).isZero();
 
     clockAhead = Duration.ofHours(2);
-    Polling.await(
-        () -> {
-          deleter.runRound();
-          return get(restarted.node().collections().info("c")).pointsCount() == 0;
-        });
+    Polling.await(() -> {
+      deleter.runRound();
+      return get(restarted.node().collections().info("c")).pointsCount() == 0;
+    });
   }
 
   @Test
@@ -243,13 +241,12 @@ class IdleReplicaTest {
 
     var returned = peers.restart(third);
 
-    Polling.await(
-        () ->
-            replicas(returned).all().values().stream()
-                    .filter(replica -> replica.state().isActive() && replica.isCaughtUp())
-                    .mapToLong(replica -> replica.stats().summary().points())
-                    .sum()
-                == 101);
+    Polling.await(() ->
+        replicas(returned).all().values().stream()
+                .filter(replica -> replica.state().isActive() && replica.isCaughtUp())
+                .mapToLong(replica -> replica.stats().summary().points())
+                .sum()
+            == 101);
     assertThat(replicas(returned).counts().open()).isOne();
   }
 }

@@ -186,26 +186,23 @@ class IncarnationsTest {
 
   /** Waits until all replicas are Active and equal, and checks their number of points. */
   private void awaitPoints(long expected) {
-    Polling.await(
-        () ->
-            replicas(1).stream()
-                .allMatch(
-                    one ->
-                        one.state().equals("Active")
-                            && one.isOpen()
-                            && Objects.equals(one.operationsBehind(), 0L)));
+    Polling.await(() ->
+        replicas(1).stream()
+            .allMatch(one ->
+                one.state().equals("Active")
+                    && one.isOpen()
+                    && Objects.equals(one.operationsBehind(), 0L)));
     assertThat(replicas(1)).allSatisfy(one -> assertThat(one.pointsCount()).isEqualTo(expected));
   }
 
   private void upsert(int id, long from, long to) {
     var points =
         LongStream.range(from, to)
-            .mapToObj(
-                number ->
-                    new Point(
-                        PointId.num(number),
-                        Map.of("", new VectorValue.Dense(new float[] {1, number})),
-                        Payload.EMPTY))
+            .mapToObj(number ->
+                new Point(
+                    PointId.num(number),
+                    Map.of("", new VectorValue.Dense(new float[] {1, number})),
+                    Payload.EMPTY))
             .toList();
     update(id, new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null));
   }

@@ -299,17 +299,16 @@ class LocalSnapshotsTest {
         .metadataPlane()
         .metadata()
         .catalog()
-        .guardCollections(
-            state -> {
-              if (state
-                  .resolve("c")
-                  .flatMap(CollectionEntry::runningRestore)
-                  .filter(restore -> restore.step().done() == 1)
-                  .isPresent()) {
-                steps.shutdown();
-                halfway.complete(null);
-              }
-            });
+        .guardCollections(state -> {
+          if (state
+              .resolve("c")
+              .flatMap(CollectionEntry::runningRestore)
+              .filter(restore -> restore.step().done() == 1)
+              .isPresent()) {
+            steps.shutdown();
+            halfway.complete(null);
+          }
+        });
     var _ =
         node()
             .snapshots()

@@ -46,12 +46,11 @@ class MovedFilesTest {
   private static void write(TestNode peer, long from, long to) {
     var points =
         LongStream.range(from, to)
-            .mapToObj(
-                id ->
-                    new Point(
-                        PointId.num(id),
-                        Map.of("", new VectorValue.Dense(new float[] {id, 1})),
-                        Payload.EMPTY))
+            .mapToObj(id ->
+                new Point(
+                    PointId.num(id),
+                    Map.of("", new VectorValue.Dense(new float[] {id, 1})),
+                    Payload.EMPTY))
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
     TestNode.get(peer.node().points().update("c", upsert, UpdateFixtures.WAIT));
@@ -103,13 +102,12 @@ class MovedFilesTest {
           .metadataPlane()
           .metadata()
           .catalog()
-          .listenToCollections(
-              state ->
-                  state
-                      .resolve("c")
-                      .orElseThrow()
-                      .transfers()
-                      .forEach(transfer -> method.set(transfer.method())));
+          .listenToCollections(state ->
+              state
+                  .resolve("c")
+                  .orElseThrow()
+                  .transfers()
+                  .forEach(transfer -> method.set(transfer.method())));
       for (int round = 0; round < rounds; round++) {
         var from = holder(first).equals(first.id()) ? first : second;
         var to = from.equals(first) ? second : first;
@@ -164,17 +162,16 @@ class MovedFilesTest {
 
   /** Waits until the transfer has copied some but not all files. */
   private static void awaitSome(TestNode peer) {
-    Polling.await(
-        () -> {
-          var report = report(peer);
-          assertThat(report.transfers()).hasSize(1);
-          var copied =
-              Optional.ofNullable(report.progress().get(report.transfers().getFirst().number()))
-                  .flatMap(TransferProgress::files)
-                  .filter(files -> files.bytes() > 0);
-          copied.ifPresent(files -> assertThat(files.bytes()).isLessThan(files.ofBytes()));
-          return copied.isPresent();
-        });
+    Polling.await(() -> {
+      var report = report(peer);
+      assertThat(report.transfers()).hasSize(1);
+      var copied =
+          Optional.ofNullable(report.progress().get(report.transfers().getFirst().number()))
+              .flatMap(TransferProgress::files)
+              .filter(files -> files.bytes() > 0);
+      copied.ifPresent(files -> assertThat(files.bytes()).isLessThan(files.ofBytes()));
+      return copied.isPresent();
+    });
   }
 
   private static boolean isCopied(TestNode peer) {

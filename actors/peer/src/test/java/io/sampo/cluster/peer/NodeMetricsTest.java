@@ -21,11 +21,10 @@ class NodeMetricsTest {
       for (var n = 0; n < 3; n++) {
         executors
             .reads()
-            .execute(
-                () -> {
-                  begun.countDown();
-                  awaitQuietly(end);
-                });
+            .execute(() -> {
+              begun.countDown();
+              awaitQuietly(end);
+            });
       }
       begun.await();
       assertThat(instruments.level("sampo_reads_queued")).as("not asked yet").isZero();

@@ -213,14 +213,13 @@ class PagedReadsTest {
   void aResultThatIsNeededAtOnceIsRejectedIfItCanNeverFit() {
     assertThat(ids(get(points().read("c", nearest(40, PayloadSelector.ALL), options()))))
         .isEqualTo(IDS.subList(0, 40));
-    assertThatThrownBy(
-            () ->
-                get(
-                    points()
-                        .read(
-                            "c",
-                            nearest(ALL, PayloadSelector.ALL),
-                            options(null, new MemoryBudget(20 << 20, Duration.ZERO)))))
+    assertThatThrownBy(() ->
+            get(
+                points()
+                    .read(
+                        "c",
+                        nearest(ALL, PayloadSelector.ALL),
+                        options(null, new MemoryBudget(20 << 20, Duration.ZERO)))))
         .hasMessageContaining("Too large");
   }
 

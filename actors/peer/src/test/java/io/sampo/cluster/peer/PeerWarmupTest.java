@@ -70,26 +70,19 @@ class PeerWarmupTest {
         peer.node().warmup().points(new JitWarmupDataSource.Target("c", own.shard(), "", 2, true));
 
     // A read that fails, as on a busy machine, falls back to the replica itself.
-    Polling.await(
-        () -> {
-          var recorder = new ProfileRecorder("test", peer.id(), ProfileStep.Level.EXPLAINED);
-          var context =
-              new RequestContext(
-                  Rights.ALL,
-                  RequestHeaders.NONE,
-                  Reservation.UNLIMITED,
-                  null,
-                  recorder.root(),
-                  null);
-          assertThat(get(warmup.read("c", QUERY, new ReadOptions(null, null, context)))).hasSize(5);
-          var steps = recorder.snapshot().root().all();
-          assertThat(steps).map(Profile.Step::peer).containsOnly(peer.id());
-          return steps.stream()
-              .filter(step -> step.number(ProfileDetail.TO_PEER) == peer.id().value())
-              .anyMatch(
-                  step ->
-                      !step.details().containsKey(ProfileDetail.ERROR) && !step.steps().isEmpty());
-        });
+    Polling.await(() -> {
+      var recorder = new ProfileRecorder("test", peer.id(), ProfileStep.Level.EXPLAINED);
+      var context =
+          new RequestContext(
+              Rights.ALL, RequestHeaders.NONE, Reservation.UNLIMITED, null, recorder.root(), null);
+      assertThat(get(warmup.read("c", QUERY, new ReadOptions(null, null, context)))).hasSize(5);
+      var steps = recorder.snapshot().root().all();
+      assertThat(steps).map(Profile.Step::peer).containsOnly(peer.id());
+      return steps.stream()
+          .filter(step -> step.number(ProfileDetail.TO_PEER) == peer.id().value())
+          .anyMatch(
+              step -> !step.details().containsKey(ProfileDetail.ERROR) && !step.steps().isEmpty());
+    });
 
     assertThat(comparedBytes()).isZero();
     get(peer.node().points().read("c", QUERY, ReadOptions.DEFAULT));

@@ -76,16 +76,15 @@ class ReshardingTest {
               .toList();
       work =
           clients.stream()
-              .map(
-                  client ->
-                      CompletableFuture.runAsync(
-                          () -> {
-                            while (!ends.get()) {
-                              client.step();
-                              steps.release();
-                            }
-                          },
-                          Executors.newVirtualThreadPerTaskExecutor()))
+              .map(client ->
+                  CompletableFuture.runAsync(
+                      () -> {
+                        while (!ends.get()) {
+                          client.step();
+                          steps.release();
+                        }
+                      },
+                      Executors.newVirtualThreadPerTaskExecutor()))
               .toList();
     }
 
@@ -147,10 +146,9 @@ class ReshardingTest {
   /** A peer that has a replica of that shard. */
   private TestNode holder(int number) {
     return peers.stream()
-        .filter(
-            peer ->
-                get(peer.node().cluster().collection("c")).local().stream()
-                    .anyMatch(shard -> shard.shard() == number))
+        .filter(peer ->
+            get(peer.node().cluster().collection("c")).local().stream()
+                .anyMatch(shard -> shard.shard() == number))
         .findFirst()
         .orElseThrow();
   }
@@ -235,12 +233,11 @@ class ReshardingTest {
   private static void awaitVoter(TestNode peer) {
     var group = peer.node().metadataPlane().group();
     var promoted = new CompletableFuture<Void>();
-    group.listen(
-        status -> {
-          if (status.votes()) {
-            promoted.complete(null);
-          }
-        });
+    group.listen(status -> {
+      if (status.votes()) {
+        promoted.complete(null);
+      }
+    });
     if (!group.view().votes()) {
       get(promoted);
     }

@@ -94,9 +94,8 @@ class RestoresTest {
 
     assertThat(restores.list())
         .singleElement()
-        .extracting(
-            status ->
-                List.of(status.peerId(), status.stage(), status.shardsDone(), status.shardsTotal()))
+        .extracting(status ->
+            List.of(status.peerId(), status.stage(), status.shardsDone(), status.shardsTotal()))
         .isEqualTo(List.of(first.id().value(), "validating", 0, 2));
     assertThatThrownBy(() -> write(second, "c", 500, 501, 1))
         .hasMessageContaining("c is being restored");
@@ -138,9 +137,8 @@ class RestoresTest {
       var _ = downloads.submit(() -> release.get());
     }
     var call = peer.node().snapshots().backups().restore(backup.name(), List.of());
-    Polling.await(
-        () ->
-            peers.stream().noneMatch(each -> each.node().snapshots().restores().list().isEmpty()));
+    Polling.await(() ->
+        peers.stream().noneMatch(each -> each.node().snapshots().restores().list().isEmpty()));
     return call;
   }
 }

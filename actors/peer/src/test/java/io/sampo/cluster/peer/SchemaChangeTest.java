@@ -84,17 +84,15 @@ class SchemaChangeTest {
     index(first, FieldSchema.FieldType.DATETIME);
     var returned = peers.restart(absent);
 
-    Polling.await(
-        () ->
-            replicas(returned).all().values().stream()
-                .allMatch(one -> one.isResident() && !one.stats().isOutdated()));
+    Polling.await(() ->
+        replicas(returned).all().values().stream()
+            .allMatch(one -> one.isResident() && !one.stats().isOutdated()));
     assertThat(storedPoints(returned)).hasSize(20).noneMatch(SchemaChangeTest::hasImage);
     assertThat(replicas(returned).all().values())
         .flatMap(replica -> replica.stats().engine().segments())
-        .allMatch(
-            segment ->
-                Objects.requireNonNull(segment.fieldIndexes().get(AT)).schema().type()
-                    == FieldSchema.FieldType.DATETIME);
+        .allMatch(segment ->
+            Objects.requireNonNull(segment.fieldIndexes().get(AT)).schema().type()
+                == FieldSchema.FieldType.DATETIME);
   }
 
   @Test
@@ -127,10 +125,9 @@ class SchemaChangeTest {
     expireAfter(first, Duration.ofDays(10));
     var returned = peers.restart(absent, EAGER);
 
-    Polling.await(
-        () ->
-            replicas(returned).all().values().stream()
-                .allMatch(replica -> replica.stats().earliestDatetimeMicros().isPresent()));
+    Polling.await(() ->
+        replicas(returned).all().values().stream()
+            .allMatch(replica -> replica.stats().earliestDatetimeMicros().isPresent()));
   }
 
   @Test
@@ -193,11 +190,10 @@ class SchemaChangeTest {
 
     var upgraded = peers.restart(peer);
 
-    Polling.await(
-        () ->
-            replicas(upgraded).counts().open() > 0
-                && get(upgraded.node().collections().info("c")).status()
-                    == CollectionInfo.Status.GREEN);
+    Polling.await(() ->
+        replicas(upgraded).counts().open() > 0
+            && get(upgraded.node().collections().info("c")).status()
+                == CollectionInfo.Status.GREEN);
     assertThat(replicas(upgraded).counts().open()).isOne();
     peers.stopLast();
     assertThat(new ClosedShard(LocalDisk.INSTANCE, peers.shardFolder(0)).readSchema().vectors())
@@ -239,9 +235,8 @@ class SchemaChangeTest {
         new ShardReadRequest.Scroll(
             null, 100, Filter.ALL, PayloadSelector.NONE, VectorSelector.ALL);
     return replicas(peer).all().values().stream()
-        .flatMap(
-            replica ->
-                replica.reads().data().readSync(scroll, Deadline.in("Scroll", PATIENCE)).stream())
+        .flatMap(replica ->
+            replica.reads().data().readSync(scroll, Deadline.in("Scroll", PATIENCE)).stream())
         .toList();
   }
 

@@ -252,9 +252,8 @@ record TestNode(
 
   /** Waits until all peers vote. Before that, stopping one of three can cost the majority. */
   void awaitVoters() {
-    Polling.await(
-        () ->
-            node().cluster().status().orElseThrow().peers().values().stream()
-                .allMatch(ClusterStatus.Peer::voter));
+    Polling.await(() ->
+        node().cluster().status().orElseThrow().peers().values().stream()
+            .allMatch(ClusterStatus.Peer::voter));
   }
 }

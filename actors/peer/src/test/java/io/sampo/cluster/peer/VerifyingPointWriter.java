@@ -111,12 +111,11 @@ final class VerifyingPointWriter {
   private void upsert(List<Long> ids, UpdateRequest.UpdateMode mode) {
     var points =
         ids.stream()
-            .map(
-                id ->
-                    new Point(
-                        PointId.num(id),
-                        Map.of("", new VectorValue.Dense(new float[] {id % 1000, 1})),
-                        payload(id)))
+            .map(id ->
+                new Point(
+                    PointId.num(id),
+                    Map.of("", new VectorValue.Dense(new float[] {id % 1000, 1})),
+                    payload(id)))
             .toList();
     update(new UpdateRequest.Upsert(points, mode, null, keys));
     for (var id : ids) {

@@ -269,37 +269,33 @@ final class LargeClusterSimulation implements AutoCloseable {
   /** Returns true if every running peer hears exactly the running peers. */
   boolean agreesOnLiveness() {
     return running().stream()
-        .allMatch(
-            one ->
-                peers.values().stream().allMatch(other -> one.hears(other) == other.member.runs()));
+        .allMatch(one ->
+            peers.values().stream().allMatch(other -> one.hears(other) == other.member.runs()));
   }
 
   /** Returns true if every running peer has applied the leader's whole log. */
   boolean agreesOnLog() {
     return leader()
-        .filter(
-            leader ->
-                running().stream().allMatch(peer -> peer.view().applied() == leader.view().last()))
+        .filter(leader ->
+            running().stream().allMatch(peer -> peer.view().applied() == leader.view().last()))
         .isPresent();
   }
 
   /** Runs a balancing round, whose commands take effect once Raft has committed an entry. */
   void balance() {
     leader()
-        .ifPresent(
-            leader -> {
-              var commands = catalog.nextCommands();
-              var entry = "round " + proposals++;
-              leader
-                  .member
-                  .group()
-                  .propose(entry.getBytes(StandardCharsets.UTF_8))
-                  .thenAccept(
-                      applied -> {
-                        history.acknowledged(applied.index(), entry);
-                        scheduler.after(0, () -> catalog.execute(commands));
-                      });
-            });
+        .ifPresent(leader -> {
+          var commands = catalog.nextCommands();
+          var entry = "round " + proposals++;
+          leader
+              .member
+              .group()
+              .propose(entry.getBytes(StandardCharsets.UTF_8))
+              .thenAccept(applied -> {
+                history.acknowledged(applied.index(), entry);
+                scheduler.after(0, () -> catalog.execute(commands));
+              });
+        });
   }
 
   /** Advances until the condition holds, and returns the virtual time that took. */

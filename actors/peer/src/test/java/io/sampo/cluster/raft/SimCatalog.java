@@ -148,10 +148,9 @@ final class SimCatalog {
       for (var replicas : entry.shards().values()) {
         long active =
             replicas.entrySet().stream()
-                .filter(
-                    replica ->
-                        replica.getValue().isActive()
-                            && !zone(new PeerId(replica.getKey())).equals(lostZone))
+                .filter(replica ->
+                    replica.getValue().isActive()
+                        && !zone(new PeerId(replica.getKey())).equals(lostZone))
                 .count();
         if (active < REPLICAS - 1) {
           throw new AssertionError(

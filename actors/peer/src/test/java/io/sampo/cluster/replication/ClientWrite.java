@@ -64,19 +64,17 @@ final class ClientWrite {
   Run acknowledgedRun(SimulatedCluster cluster) {
     return runs.reversed().stream()
         .max(
-            Comparator.comparingLong(
-                run ->
-                    cluster.peers().stream()
-                        .filter(peer -> peer.has(run.shard(), run.stamp()))
-                        .flatMap(
-                            peer ->
-                                cluster
-                                    .consensus()
-                                    .collection()
-                                    .stateAt(peer.id(), run.shard().shard())
-                                    .stream())
-                        .filter(ReplicaState::mayLeadWrites)
-                        .count()))
+            Comparator.comparingLong(run ->
+                cluster.peers().stream()
+                    .filter(peer -> peer.has(run.shard(), run.stamp()))
+                    .flatMap(peer ->
+                        cluster
+                            .consensus()
+                            .collection()
+                            .stateAt(peer.id(), run.shard().shard())
+                            .stream())
+                    .filter(ReplicaState::mayLeadWrites)
+                    .count()))
         .orElseThrow(() -> new AssertionError("nobody stamped the " + this));
   }
 

@@ -102,16 +102,15 @@ final class ClientWrites {
     changedPoint(taken.update()).stream()
         .flatMap(point -> clients.getOrDefault(point, List.of()).stream())
         .filter(client -> client.write.isSourceOf(taken.update()))
-        .forEach(
-            client ->
-                client.ran(
-                    taken.tag().receipts(),
-                    new ClientWrite.Run(
-                        shard,
-                        taken.stamp(),
-                        leader.knows().index(),
-                        !isLinearizable() && !cluster.consensus().hasMajority(leader),
-                        cluster.time().nowNanos())));
+        .forEach(client ->
+            client.ran(
+                taken.tag().receipts(),
+                new ClientWrite.Run(
+                    shard,
+                    taken.stamp(),
+                    leader.knows().index(),
+                    !isLinearizable() && !cluster.consensus().hasMajority(leader),
+                    cluster.time().nowNanos())));
   }
 
   private static Optional<PointId> changedPoint(UpdateOperation operation) {
@@ -156,12 +155,10 @@ final class ClientWrites {
       cluster.trace("peer", entry.id(), "receives request", number, "of the", write);
       var response = new CompletableFuture<Boolean>();
       var life = entry.life();
-      life.process.run(
-          () ->
-              life.write(write.request, write.options)
-                  .whenComplete(
-                      (result, failure) ->
-                          cluster.check(() -> responded(number, result, failure, response))));
+      life.process.run(() ->
+          life.write(write.request, write.options)
+              .whenComplete((result, failure) ->
+                  cluster.check(() -> responded(number, result, failure, response))));
       if (write.options.idempotencyKey() != null) {
         cluster.time().after(CLIENT_TIMEOUT, () -> repeatUnless(number, response.isDone()));
       }
@@ -243,10 +240,9 @@ final class ClientWrites {
       write.alone =
           !isLinearizable()
               && cluster.peers().stream()
-                  .anyMatch(
-                      peer ->
-                          peer.wasAloneSince(write.begunNanos)
-                              && (write.runs.isEmpty() || write.hasReached(peer)));
+                  .anyMatch(peer ->
+                      peer.wasAloneSince(write.begunNanos)
+                          && (write.runs.isEmpty() || write.hasReached(peer)));
 
       write.outcome.complete(applied);
       write.listener.run();

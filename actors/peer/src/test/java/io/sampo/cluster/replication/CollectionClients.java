@@ -135,24 +135,22 @@ final class CollectionClients {
 
   private void read(Consumer<Consumer<SimulatedPeer>> way) {
     long begunNanos = cluster.time().nowNanos();
-    way.accept(
-        entry -> {
-          var life = entry.life();
-          var found =
-              cluster.lacks(SafetyMechanism.REREAD)
-                  ? scan(entry)
-                  : new ReshardingReadRetrier(life.routes, life.view, life.process)
-                      .read("c", () -> scan(entry));
-          found.thenAccept(
-              points -> {
-                cluster.trace("peer", entry.id(), "reads by the metadata", entry.knows().index());
-                if (receivesMetadataUpdates(entry)
-                    && cluster.peers().stream()
-                        .noneMatch(peer -> peer.lackedOwnMetadataSince(begunNanos))) {
-                  life.process.run(() -> history.read(begunNanos, points));
-                }
-              });
-        });
+    way.accept(entry -> {
+      var life = entry.life();
+      var found =
+          cluster.lacks(SafetyMechanism.REREAD)
+              ? scan(entry)
+              : new ReshardingReadRetrier(life.routes, life.view, life.process)
+                  .read("c", () -> scan(entry));
+      found.thenAccept(points -> {
+        cluster.trace("peer", entry.id(), "reads by the metadata", entry.knows().index());
+        if (receivesMetadataUpdates(entry)
+            && cluster.peers().stream()
+                .noneMatch(peer -> peer.lackedOwnMetadataSince(begunNanos))) {
+          life.process.run(() -> history.read(begunNanos, points));
+        }
+      });
+    });
   }
 
   private boolean receivesMetadataUpdates(SimulatedPeer entry) {

@@ -28,13 +28,12 @@ class LateClaimTest {
     var dead = new TreeSet<Long>();
     cluster
         .consensus()
-        .listen(
-            event -> {
-              if (event instanceof ReplicaStateSet(_, _, _, var peer, var state)
-                  && state == ReplicaState.DEAD) {
-                dead.add(peer);
-              }
-            });
+        .listen(event -> {
+          if (event instanceof ReplicaStateSet(_, _, _, var peer, var state)
+              && state == ReplicaState.DEAD) {
+            dead.add(peer);
+          }
+        });
     ReplicationSimulation.begin(cluster, 3, 1);
     var clients = new SimulatedShardClients(cluster, new SplittableRandom(1));
     var alone = cluster.peers().getLast();

@@ -257,15 +257,12 @@ final class PointContests {
       entry
           .life()
           .retrieve(PointId.num(id))
-          .thenAccept(
-              found ->
-                  reads.add(
-                      observation(
-                          "peer %s reads".formatted(entry.id()),
-                          begunNanos,
-                          found.isEmpty()
-                              ? Map.of()
-                              : Payloads.decode(found.getFirst().payload()))));
+          .thenAccept(found ->
+              reads.add(
+                  observation(
+                      "peer %s reads".formatted(entry.id()),
+                      begunNanos,
+                      found.isEmpty() ? Map.of() : Payloads.decode(found.getFirst().payload()))));
     }
 
     private Call observation(String text, long begunNanos, Map<String, Object> payload) {

@@ -79,11 +79,10 @@ final class PointHistory {
 
   private Stream<Write> of(PointId point, @Nullable Payload value) {
     return writes.getOrDefault(point, List.of()).stream()
-        .filter(
-            write ->
-                write.value == null
-                    ? value == null
-                    : value != null && Arrays.equals(write.value.cbor(), value.cbor()));
+        .filter(write ->
+            write.value == null
+                ? value == null
+                : value != null && Arrays.equals(write.value.cbor(), value.cbor()));
   }
 
   private void acknowledge(Write write) {
@@ -151,15 +150,13 @@ final class PointHistory {
   void survives(List<PointRecord> found) {
     read(cluster.time().nowNanos(), found);
     var there = found.stream().map(PointRecord::id).collect(Collectors.toSet());
-    writes.forEach(
-        (point, all) -> {
-          if (!there.contains(point)
-              && all.stream()
-                  .allMatch(
-                      write ->
-                          write.sent.isAcknowledged() && !write.orphaned && write.value != null)) {
-            throw new AssertionError("AckedWritesSurvive: there is no " + all.getLast());
-          }
-        });
+    writes.forEach((point, all) -> {
+      if (!there.contains(point)
+          && all.stream()
+              .allMatch(
+                  write -> write.sent.isAcknowledged() && !write.orphaned && write.value != null)) {
+        throw new AssertionError("AckedWritesSurvive: there is no " + all.getLast());
+      }
+    });
   }
 }

@@ -229,10 +229,9 @@ final class ReplicationInvariants {
   private boolean isDiscarded(Acknowledged done) {
     return done.mayBeMissing()
         && restores.stream()
-            .anyMatch(
-                restore ->
-                    !restore.inherited().containsKey(done.stamp().peer().value())
-                        && done.write().runs.getFirst().index() < restore.index());
+            .anyMatch(restore ->
+                !restore.inherited().containsKey(done.stamp().peer().value())
+                    && done.write().runs.getFirst().index() < restore.index());
   }
 
   private void see(Acknowledged done, ModelledPoints points, String otherwise) {
@@ -254,10 +253,9 @@ final class ReplicationInvariants {
    */
   private boolean isDeletedAfter(PointId point, Stamp stamp) {
     return writes.stream()
-        .anyMatch(
-            other ->
-                other.isDelete()
-                    && other.point.equals(point)
-                    && other.runs.stream().anyMatch(later -> later.stamp().isAfter(stamp)));
+        .anyMatch(other ->
+            other.isDelete()
+                && other.point.equals(point)
+                && other.runs.stream().anyMatch(later -> later.stamp().isAfter(stamp)));
   }
 }

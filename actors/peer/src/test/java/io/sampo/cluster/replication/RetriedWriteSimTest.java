@@ -50,13 +50,12 @@ class RetriedWriteSimTest {
     var contests = new PointContests(cluster, random);
     cluster
         .consensus()
-        .onStage(
-            stage -> {
-              for (int i = 0; stage == TransferStage.FINISHING && i < 12; i++) {
-                cluster.time().after(i * MILLI, clients::write);
-                cluster.time().after(i * MILLI, contests::start);
-              }
-            });
+        .onStage(stage -> {
+          for (int i = 0; stage == TransferStage.FINISHING && i < 12; i++) {
+            cluster.time().after(i * MILLI, clients::write);
+            cluster.time().after(i * MILLI, contests::start);
+          }
+        });
 
     for (int move = 0; move < 3; move++) {
       clients.ask(
@@ -87,12 +86,10 @@ class RetriedWriteSimTest {
       for (var entry : cluster.peers()) {
         responses.add(
             send(entry, upsert(point, UpdateMode.UPSERT), options)
-                .thenApply(
-                    _ ->
-                        cluster.peers().stream()
-                            .allMatch(
-                                peer ->
-                                    peer.disk().points(SHARD).orElseThrow().containsKey(point))));
+                .thenApply(_ ->
+                    cluster.peers().stream()
+                        .allMatch(
+                            peer -> peer.disk().points(SHARD).orElseThrow().containsKey(point))));
       }
       cluster.pass(50 * MILLI);
     }
@@ -118,12 +115,11 @@ class RetriedWriteSimTest {
     cluster.pass(10 * SECOND);
 
     assertThat(responses)
-        .allSatisfy(
-            response ->
-                assertThat(response)
-                    .failsWithin(Duration.ZERO)
-                    .withThrowableThat()
-                    .withMessageContaining("No point with id"));
+        .allSatisfy(response ->
+            assertThat(response)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("No point with id"));
   }
 
   @Test
@@ -196,12 +192,11 @@ class RetriedWriteSimTest {
     skewed.pass(SECOND / 10);
     var repeated = send(other, upsert(POINT, UpdateMode.UPSERT), keyed);
     var deleted =
-        repeated.thenCompose(
-            _ ->
-                send(
-                    other,
-                    new UpdateRequest.Delete(new PointSelector.Ids(List.of(POINT)), null),
-                    UpdateFixtures.WAIT));
+        repeated.thenCompose(_ ->
+            send(
+                other,
+                new UpdateRequest.Delete(new PointSelector.Ids(List.of(POINT)), null),
+                UpdateFixtures.WAIT));
     skewed.pass(8 * SECOND);
     skewed.network().heal();
     var healing = new ConvergenceCheck(skewed);
@@ -260,13 +255,12 @@ class RetriedWriteSimTest {
     var dead = new ArrayList<Long>();
     cluster
         .consensus()
-        .listen(
-            event -> {
-              if (event instanceof CatalogEvent.ReplicaStateSet set
-                  && set.state() == ReplicaState.DEAD) {
-                dead.add(set.peer());
-              }
-            });
+        .listen(event -> {
+          if (event instanceof CatalogEvent.ReplicaStateSet set
+              && set.state() == ReplicaState.DEAD) {
+            dead.add(set.peer());
+          }
+        });
     cluster.pass(12 * SECOND);
 
     assertThat(response).isCompletedExceptionally();

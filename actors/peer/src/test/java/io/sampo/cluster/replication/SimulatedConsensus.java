@@ -270,14 +270,13 @@ final class SimulatedConsensus {
       }
       running
           .entrySet()
-          .removeIf(
-              child -> {
-                boolean over = !wanted.contains(child.getKey());
-                if (over) {
-                  child.getValue().stop();
-                }
-                return over;
-              });
+          .removeIf(child -> {
+            boolean over = !wanted.contains(child.getKey());
+            if (over) {
+              child.getValue().stop();
+            }
+            return over;
+          });
       latest.collections().values().forEach(recoveries::check);
       latest.collections().values().forEach(this::followResharding);
     }

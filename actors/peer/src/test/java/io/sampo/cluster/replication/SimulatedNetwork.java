@@ -113,12 +113,11 @@ final class SimulatedNetwork {
     } else if (!arrives(from.id(), to.id())) {
       call.broken = true;
       if (cut.contains(new DirectedLink(from.id(), to.id())) && random.nextBoolean()) {
-        held.add(
-            () -> {
-              if (call.asker.runs()) {
-                call.at.run(() -> call.respond(work, 0, false));
-              }
-            });
+        held.add(() -> {
+          if (call.asker.runs()) {
+            call.at.run(() -> call.respond(work, 0, false));
+          }
+        });
       }
     } else {
       time.after(
@@ -155,27 +154,25 @@ final class SimulatedNetwork {
         var response = responses.get(i);
         stages
             .get(i)
-            .whenComplete(
-                (result, failure) -> {
-                  if (!at.runs()) {
-                    return;
-                  }
-                  if (!comesBack) {
-                    broken = true;
-                    return;
-                  }
-                  time.after(
-                      back,
-                      () ->
-                          asker.run(
-                              () -> {
-                                if (failure == null) {
-                                  response.complete(result);
-                                } else {
-                                  response.completeExceptionally(failure);
-                                }
-                              }));
-                });
+            .whenComplete((result, failure) -> {
+              if (!at.runs()) {
+                return;
+              }
+              if (!comesBack) {
+                broken = true;
+                return;
+              }
+              time.after(
+                  back,
+                  () ->
+                      asker.run(() -> {
+                        if (failure == null) {
+                          response.complete(result);
+                        } else {
+                          response.completeExceptionally(failure);
+                        }
+                      }));
+            });
       }
     }
 

@@ -203,12 +203,11 @@ final class SimulatedPeer {
   }
 
   void write(UpdateOperation update, Runnable acknowledged) {
-    life.process.run(
-        () ->
-            life.routes
-                .router(ReplicationSimulation.SHARD)
-                .write(new ShardWriteRequest.Schema(update), WriteOptions.WAIT)
-                .thenRun(acknowledged));
+    life.process.run(() ->
+        life.routes
+            .router(ReplicationSimulation.SHARD)
+            .write(new ShardWriteRequest.Schema(update), WriteOptions.WAIT)
+            .thenRun(acknowledged));
   }
 
   /** Applies committed metadata, if the peer is healthy and the state is not older than its own. */

@@ -240,11 +240,10 @@ final class SimulatedPeerProcess {
   }
 
   private static CompletionStage<?> unclaimed(CompletionStage<?> offered) {
-    return offered.thenApply(
-        offer -> {
-          var delta = (ReplicaClient.DeltaResponse) offer;
-          return new ReplicaClient.DeltaResponse(delta.missing(), Optional.empty(), delta.index());
-        });
+    return offered.thenApply(offer -> {
+      var delta = (ReplicaClient.DeltaResponse) offer;
+      return new ReplicaClient.DeltaResponse(delta.missing(), Optional.empty(), delta.index());
+    });
   }
 
   private MetadataCommandClient commands() {
@@ -434,14 +433,13 @@ final class SimulatedPeerProcess {
             other -> List.of(other.life().replicas.freeze(replica)),
             30 * FILES_NANOS)
         .getFirst()
-        .thenCompose(
-            frozen -> {
-              var name = Path.of("incoming-" + come.size());
-              come.put(name, frozen);
-              return process
-                  .pause(Duration.ofNanos(random.nextLong(FILES_NANOS)))
-                  .thenCompose(_ -> files.adopt(replica, name, () -> isFilled(replica)));
-            });
+        .thenCompose(frozen -> {
+          var name = Path.of("incoming-" + come.size());
+          come.put(name, frozen);
+          return process
+              .pause(Duration.ofNanos(random.nextLong(FILES_NANOS)))
+              .thenCompose(_ -> files.adopt(replica, name, () -> isFilled(replica)));
+        });
   }
 
   /** Delivers requests to the current process of the target peer. */
@@ -507,13 +505,12 @@ final class SimulatedPeerProcess {
 
     private static List<OperationLogged> withoutReceipts(List<OperationLogged> operations) {
       return operations.stream()
-          .map(
-              taken ->
-                  new OperationLogged(
-                      taken.operation(),
-                      taken.stamp(),
-                      taken.update(),
-                      new WriteTag(taken.tag().epoch(), List.of())))
+          .map(taken ->
+              new OperationLogged(
+                  taken.operation(),
+                  taken.stamp(),
+                  taken.update(),
+                  new WriteTag(taken.tag().epoch(), List.of())))
           .toList();
     }
   }

@@ -121,14 +121,13 @@ final class SimulatedRestore {
         .thenCompose(_ -> update(router, upsert(ids(true), RESTORED)))
         .thenCompose(_ -> router.view().read(others, SimulatedPeerProcess.noDeadline()))
         .thenCompose(found -> update(router, delete(found.stream().map(PointRecord::id).toList())))
-        .whenComplete(
-            (_, failure) -> {
-              cluster.trace("the restore ends with", failure == null ? "success" : failure);
-              complete = failure == null && !entry.wasAloneSince(begunNanos);
-              if (!complete && attempts < MAX_ATTEMPTS) {
-                cluster.time().after(SECOND, this::attempt);
-              }
-            });
+        .whenComplete((_, failure) -> {
+          cluster.trace("the restore ends with", failure == null ? "success" : failure);
+          complete = failure == null && !entry.wasAloneSince(begunNanos);
+          if (!complete && attempts < MAX_ATTEMPTS) {
+            cluster.time().after(SECOND, this::attempt);
+          }
+        });
   }
 
   private CompletionStage<?> begin(SimulatedPeer entry) {
@@ -174,22 +173,20 @@ final class SimulatedRestore {
     var restored = new HashMap<PointId, Boolean>();
     points
         .matching(Filter.ALL)
-        .forEach(
-            point ->
-                restored.put(point.id(), Arrays.equals(point.payload().cbor(), RESTORED.cbor())));
+        .forEach(point ->
+            restored.put(point.id(), Arrays.equals(point.payload().cbor(), RESTORED.cbor())));
     Stream.concat(
             ids(true).stream().filter(id -> !restored.getOrDefault(id, false)),
             ids(false).stream().filter(restored::containsKey))
         .filter(id -> !unsettled.contains(id))
         .findFirst()
-        .ifPresent(
-            id -> {
-              throw new AssertionError(
-                  "RestoreStays: point %s has changed since the restore at %d ms, by one of %s"
-                      .formatted(
-                          id,
-                          begunNanos / 1_000_000,
-                          writes.stream().filter(write -> write.point.equals(id)).toList()));
-            });
+        .ifPresent(id -> {
+          throw new AssertionError(
+              "RestoreStays: point %s has changed since the restore at %d ms, by one of %s"
+                  .formatted(
+                      id,
+                      begunNanos / 1_000_000,
+                      writes.stream().filter(write -> write.point.equals(id)).toList()));
+        });
   }
 }

@@ -93,18 +93,17 @@ final class SimulatedShardClients {
         random.nextBoolean()
             ? null
             : new Consistency.Level(any(Arrays.asList(Consistency.Name.values())));
-    byAnyPeer(
-        entry -> {
-          var set = entry.life().sets.of(SHARD);
-          int responses = ReadQuorum.of(consistency, set.states().size()).responses();
-          var peers =
-              ReplicaRoutingAndConsistencyRules.readers(
-                  set,
-                  new ArrayList<>(set.states().keySet()),
-                  entry.life().view::isAlive,
-                  random.nextInt(4) > 0);
-          peers.stream().limit(responses).forEach(peer -> read(entry, peer, point));
-        });
+    byAnyPeer(entry -> {
+      var set = entry.life().sets.of(SHARD);
+      int responses = ReadQuorum.of(consistency, set.states().size()).responses();
+      var peers =
+          ReplicaRoutingAndConsistencyRules.readers(
+              set,
+              new ArrayList<>(set.states().keySet()),
+              entry.life().view::isAlive,
+              random.nextInt(4) > 0);
+      peers.stream().limit(responses).forEach(peer -> read(entry, peer, point));
+    });
   }
 
   private void read(SimulatedPeer entry, PeerId peer, PointId point) {

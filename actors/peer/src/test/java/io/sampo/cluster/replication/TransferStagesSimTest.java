@@ -85,13 +85,12 @@ class TransferStagesSimTest {
     var victim = peer(cluster, party);
     cluster
         .consensus()
-        .onStage(
-            begun -> {
-              if (begun.equals(stage) && faults.count() == 0) {
-                cluster.time().after(0, () -> faults.strike(fault, victim));
-              }
-              work(cluster, clients, random, 10, 20);
-            });
+        .onStage(begun -> {
+          if (begun.equals(stage) && faults.count() == 0) {
+            cluster.time().after(0, () -> faults.strike(fault, victim));
+          }
+          work(cluster, clients, random, 10, 20);
+        });
     work(cluster, clients, random, 80, 8_000);
     cluster.pass(1_000 * MILLI);
 

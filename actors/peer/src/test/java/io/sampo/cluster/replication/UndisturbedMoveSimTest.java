@@ -90,13 +90,12 @@ class UndisturbedMoveSimTest {
     var update =
         new UpdateOperation.Upsert(List.of(new Point(PointId.num(1), Map.of(), Payload.EMPTY)));
     at.process()
-        .run(
-            () ->
-                at.life()
-                    .routes
-                    .router(SHARD)
-                    .write(new ShardWriteRequest.Schema(update), options)
-                    .whenComplete(
-                        (_, failure) -> outcomes.add(failure == null ? "" : failure.toString())));
+        .run(() ->
+            at.life()
+                .routes
+                .router(SHARD)
+                .write(new ShardWriteRequest.Schema(update), options)
+                .whenComplete(
+                    (_, failure) -> outcomes.add(failure == null ? "" : failure.toString())));
   }
 }

@@ -59,10 +59,9 @@ final class VolumeRollback {
   private boolean hasDiscardedWrites() {
     return cluster.consensus().collection().config().settings().isLinearizable()
         && copied.entrySet().stream()
-            .anyMatch(
-                old ->
-                    cluster.peers().stream()
-                        .flatMap(other -> other.disk().logged(old.getKey()).stream())
-                        .anyMatch(now -> !now.versionVector().covers(old.getValue())));
+            .anyMatch(old ->
+                cluster.peers().stream()
+                    .flatMap(other -> other.disk().logged(old.getKey()).stream())
+                    .anyMatch(now -> !now.versionVector().covers(old.getValue())));
   }
 }

@@ -83,12 +83,11 @@ public final class ModelledPoints {
           new TreeMap<>(Payloads.decode(payloads.getOrDefault(id, Payload.EMPTY)));
       merged.keySet().removeIf(key -> stamps.ofKey(key).isAfter(known.ofKey(key)));
       Payloads.decode(payload)
-          .forEach(
-              (key, value) -> {
-                if (stamps.ofKey(key).isAfter(known.ofKey(key))) {
-                  merged.put(key, value);
-                }
-              });
+          .forEach((key, value) -> {
+            if (stamps.ofKey(key).isAfter(known.ofKey(key))) {
+              merged.put(key, value);
+            }
+          });
       payloads.put(id, Payloads.encode(merged));
     }
     points.put(id, known.joined(stamps));
@@ -110,13 +109,12 @@ public final class ModelledPoints {
         .entrySet().stream()
             .filter(point -> matches(point.getKey(), among))
             .limit(limit)
-            .map(
-                point ->
-                    new ReplicatedPoint(
-                        point.getKey(),
-                        point.getValue(),
-                        payloads.getOrDefault(point.getKey(), Payload.EMPTY),
-                        Map.of()))
+            .map(point ->
+                new ReplicatedPoint(
+                    point.getKey(),
+                    point.getValue(),
+                    payloads.getOrDefault(point.getKey(), Payload.EMPTY),
+                    Map.of()))
             .toList();
   }
 
@@ -159,12 +157,11 @@ public final class ModelledPoints {
   /** Returns the live points with the stamp of their last write. */
   public Map<PointId, Stamp> alive() {
     var alive = new TreeMap<PointId, Stamp>();
-    points.forEach(
-        (id, stamps) -> {
-          if (stamps.alive()) {
-            alive.put(id, stamps.latest());
-          }
-        });
+    points.forEach((id, stamps) -> {
+      if (stamps.alive()) {
+        alive.put(id, stamps.latest());
+      }
+    });
     return alive;
   }
 

@@ -39,9 +39,8 @@ final class FollowerProgress {
     if (leader != null) {
       leader
           .getFollowerStates()
-          .forEach(
-              (follower, now) ->
-                  values.put(MicroRaftMemberId.member(follower), what.applyAsLong(now)));
+          .forEach((follower, now) ->
+              values.put(MicroRaftMemberId.member(follower), what.applyAsLong(now)));
     }
     return values;
   }

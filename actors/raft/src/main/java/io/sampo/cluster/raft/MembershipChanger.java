@@ -106,13 +106,12 @@ final class MembershipChanger {
           new ConsensusException(Kind.REFUSED, "the only voter cannot be removed"));
     }
     return transferLeadership(successor.get().getKey())
-        .handle(
-            (_, e) -> {
-              throw e == null
-                  ? new ConsensusException(
-                      Kind.NOT_LEADER, "the leadership is handed over: its new holder can do it")
-                  : new ConsensusException(Kind.NOT_NOW, "no leader removes itself: " + e);
-            });
+        .handle((_, e) -> {
+          throw e == null
+              ? new ConsensusException(
+                  Kind.NOT_LEADER, "the leadership is handed over: its new holder can do it")
+              : new ConsensusException(Kind.NOT_NOW, "no leader removes itself: " + e);
+        });
   }
 
   private @Nullable ConsensusException validate(MembershipChange change) {

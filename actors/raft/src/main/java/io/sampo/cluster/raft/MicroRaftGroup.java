@@ -282,11 +282,10 @@ public final class MicroRaftGroup implements RaftGroup {
       waitingRequests.decrementAndGet();
       requests.fail(request, new ConsensusException(Kind.NOT_NOW, "too many operations wait"));
     } else {
-      thread.execute(
-          () -> {
-            waitingRequests.decrementAndGet();
-            put(request, task);
-          });
+      thread.execute(() -> {
+        waitingRequests.decrementAndGet();
+        put(request, task);
+      });
     }
     return request.response().minimalCompletionStage();
   }
@@ -315,16 +314,14 @@ public final class MicroRaftGroup implements RaftGroup {
     // If the future has already failed, MicroRaft appended nothing, so the request had no effect.
     var atOnce = future.isDone();
     request.begun().set(!atOnce);
-    future.whenComplete(
-        (result, e) ->
-            in.afterwards(
-                () -> {
-                  if (e == null) {
-                    requests.complete(request, response.apply(result));
-                  } else {
-                    requests.fail(request, PendingRaftRequests.failure(e, atOnce));
-                  }
-                }));
+    future.whenComplete((result, e) ->
+        in.afterwards(() -> {
+          if (e == null) {
+            requests.complete(request, response.apply(result));
+          } else {
+            requests.fail(request, PendingRaftRequests.failure(e, atOnce));
+          }
+        }));
   }
 
   private <T> CompletionStage<T> rejected(String why) {
@@ -342,13 +339,12 @@ public final class MicroRaftGroup implements RaftGroup {
 
   @Override
   public CompletionStage<Long> confirmLeadership(Duration limit) {
-    return this.<Long>ask(
-        (run, request) -> {
-          request.begun().set(true);
-          limit(request, limit, "no majority answered");
-          run.confirmLeadership()
-              .whenComplete((index, e) -> run.afterwards(() -> confirmed(request, index, e)));
-        });
+    return this.<Long>ask((run, request) -> {
+      request.begun().set(true);
+      limit(request, limit, "no majority answered");
+      run.confirmLeadership()
+          .whenComplete((index, e) -> run.afterwards(() -> confirmed(request, index, e)));
+    });
   }
 
   private void confirmed(
@@ -372,15 +368,14 @@ public final class MicroRaftGroup implements RaftGroup {
   @Override
   public CompletionStage<Void> awaitApplied(long index, Duration limit) {
     var request = requests.<Void>ask();
-    thread.execute(
-        () -> {
-          if (published.view().applied() >= index) {
-            requests.complete(request, null);
-          } else {
-            awaiting.computeIfAbsent(index, _ -> new ArrayList<>()).add(request);
-            thread.schedule(() -> timeOut(index, request, limit), limit.toNanos());
-          }
-        });
+    thread.execute(() -> {
+      if (published.view().applied() >= index) {
+        requests.complete(request, null);
+      } else {
+        awaiting.computeIfAbsent(index, _ -> new ArrayList<>()).add(request);
+        thread.schedule(() -> timeOut(index, request, limit), limit.toNanos());
+      }
+    });
     return request.response().minimalCompletionStage();
   }
 
@@ -432,11 +427,10 @@ public final class MicroRaftGroup implements RaftGroup {
       waitingMessages.decrementAndGet();
       return;
     }
-    thread.execute(
-        () -> {
-          waitingMessages.decrementAndGet();
-          turn(now -> now.handle(message));
-        });
+    thread.execute(() -> {
+      waitingMessages.decrementAndGet();
+      turn(now -> now.handle(message));
+    });
   }
 
   @Override

@@ -273,12 +273,11 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
 
   void start() {
     node.start()
-        .whenComplete(
-            (_, e) -> {
-              if (e != null && failure == null) {
-                failure = e;
-              }
-            });
+        .whenComplete((_, e) -> {
+          if (e != null && failure == null) {
+            failure = e;
+          }
+        });
   }
 
   void handle(RaftMessage message) {

@@ -59,10 +59,9 @@ final class MicroRaftStore implements RaftStore {
       return chunks.size() == any.getSnapshotChunkCount()
           && chunks.lastKey() == chunks.size() - 1
           && chunks.values().stream()
-              .allMatch(
-                  chunk ->
-                      chunk.getSnapshotChunkCount() == any.getSnapshotChunkCount()
-                          && chunk.getTerm() == any.getTerm());
+              .allMatch(chunk ->
+                  chunk.getSnapshotChunkCount() == any.getSnapshotChunkCount()
+                      && chunk.getTerm() == any.getTerm());
     }
 
     SnapshotEntry entry() {
@@ -179,15 +178,11 @@ final class MicroRaftStore implements RaftStore {
   private void dropAllButNewestSnapshot() {
     var newest = newestComplete();
     var left = new KeyValueBatch();
-    snapshots.forEach(
-        (index, parts) -> {
-          if (newest == null || index != newest.longValue()) {
-            parts
-                .chunks
-                .keySet()
-                .forEach(number -> left.delete(RaftStoreKeys.chunk(index, number)));
-          }
-        });
+    snapshots.forEach((index, parts) -> {
+      if (newest == null || index != newest.longValue()) {
+        parts.chunks.keySet().forEach(number -> left.delete(RaftStoreKeys.chunk(index, number)));
+      }
+    });
     snapshots.keySet().removeIf(index -> newest == null || index != newest.longValue());
     if (!left.isEmpty()) {
       store.write(left, false);

@@ -21,10 +21,8 @@ public final class RaftStoreInitializer {
   public static Optional<RaftStartMode.Restored> storedMember(KeyValueStore store) {
     return Optional.ofNullable(store.get(RaftStoreKeys.identity()))
         .map(RaftStoreCodec::reader)
-        .map(
-            in ->
-                new RaftStartMode.Restored(
-                    new MemberId(in.int64()), new UUID(in.int64(), in.int64())));
+        .map(in ->
+            new RaftStartMode.Restored(new MemberId(in.int64()), new UUID(in.int64(), in.int64())));
   }
 
   /** Durably deletes all Raft state: log, votes and member identity. */

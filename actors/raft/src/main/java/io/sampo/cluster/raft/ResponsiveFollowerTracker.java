@@ -35,14 +35,13 @@ final class ResponsiveFollowerTracker {
    */
   void beat(Map<MemberId, Long> responses, long nowMillis) {
     responded.keySet().retainAll(responses.keySet());
-    responses.forEach(
-        (member, atMillis) -> {
-          if (nowMillis - atMillis <= MAX_GAP_MILLIS) {
-            responded.merge(member, 1, Integer::sum);
-          } else {
-            responded.remove(member);
-          }
-        });
+    responses.forEach((member, atMillis) -> {
+      if (nowMillis - atMillis <= MAX_GAP_MILLIS) {
+        responded.merge(member, 1, Integer::sum);
+      } else {
+        responded.remove(member);
+      }
+    });
     members =
         responded.entrySet().stream()
             .filter(entry -> entry.getValue() > heartbeats)

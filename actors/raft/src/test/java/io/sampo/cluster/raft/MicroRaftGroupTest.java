@@ -290,22 +290,20 @@ class MicroRaftGroupTest {
   void aFailureOfTheStoreEndsTheNodeAndItIsBuiltAnew() {
     var disk = new CrashingDisk();
     var broken = new AtomicBoolean();
-    disk.fateOfWrites(
-        () ->
-            broken.get()
-                ? CrashingDisk.InjectedWriteResult.FAILED
-                : CrashingDisk.InjectedWriteResult.WRITTEN);
+    disk.fateOfWrites(() ->
+        broken.get()
+            ? CrashingDisk.InjectedWriteResult.FAILED
+            : CrashingDisk.InjectedWriteResult.WRITTEN);
     var group = start(new RaftStartMode.Bootstrap(member(1), CLUSTER), disk::open);
     await(group, RaftMemberStatus::leads);
     propose(group, "a");
     var news = new AtomicReference<@Nullable RaftMemberStatus>();
-    group.listen(
-        view -> {
-          if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
-            news.compareAndSet(null, view);
-            broken.set(false);
-          }
-        });
+    group.listen(view -> {
+      if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
+        news.compareAndSet(null, view);
+        broken.set(false);
+      }
+    });
     broken.set(true);
 
     assertKind(group.propose("b".getBytes(UTF_8)), Kind.UNKNOWN);

@@ -587,11 +587,10 @@ class MicroRaftWorkaroundFlagTest {
   /** Fails one of the next writes, counted from 1. */
   private void failWrite(int number) {
     var writes = new AtomicInteger();
-    disk.fateOfWrites(
-        () ->
-            writes.incrementAndGet() == number
-                ? InjectedWriteResult.FAILED
-                : InjectedWriteResult.WRITTEN);
+    disk.fateOfWrites(() ->
+        writes.incrementAndGet() == number
+            ? InjectedWriteResult.FAILED
+            : InjectedWriteResult.WRITTEN);
   }
 
   @Test
@@ -806,11 +805,10 @@ class MicroRaftWorkaroundFlagTest {
     var faulty = RaftSimulation.InjectedBug.without(what);
 
     assertThat(LongStream.rangeClosed(1, ENOUGH_SEEDS))
-        .anyMatch(
-            seed ->
-                new RaftSimulation(seed, RaftSimulation.STEPS, faulty, null)
-                    .run()
-                    .violation()
-                    .isPresent());
+        .anyMatch(seed ->
+            new RaftSimulation(seed, RaftSimulation.STEPS, faulty, null)
+                .run()
+                .violation()
+                .isPresent());
   }
 }

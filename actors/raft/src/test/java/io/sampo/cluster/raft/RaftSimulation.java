@@ -296,17 +296,16 @@ final class RaftSimulation {
     var operation = "op" + operations++;
     to.group()
         .propose(operation.getBytes(UTF_8))
-        .whenComplete(
-            (applied, e) -> {
-              trace.add("answer", operation, e == null ? applied.index() : kind(e));
-              if (e == null) {
-                acknowledged++;
-                history.acknowledged(applied.index(), operation);
-                acknowledgement.accept(applied.index());
-              } else if (kind(e) != Kind.UNKNOWN) {
-                history.rejected(operation);
-              }
-            });
+        .whenComplete((applied, e) -> {
+          trace.add("answer", operation, e == null ? applied.index() : kind(e));
+          if (e == null) {
+            acknowledged++;
+            history.acknowledged(applied.index(), operation);
+            acknowledgement.accept(applied.index());
+          } else if (kind(e) != Kind.UNKNOWN) {
+            history.rejected(operation);
+          }
+        });
   }
 
   private static Kind kind(Throwable e) {
@@ -315,25 +314,23 @@ final class RaftSimulation {
 
   private void confirm() {
     leader()
-        .ifPresent(
-            leader -> {
-              var least = history.acknowledged();
-              leader
-                  .group()
-                  .confirmLeadership(LIMIT)
-                  .whenComplete(
-                      (index, e) -> {
-                        trace.add("confirmed", leader.id(), e == null ? index : kind(e));
-                        if (e == null) {
-                          confirmed++;
-                          if (index < least) {
-                            history.violated(
-                                "Linearizable: %s confirmed %d after %d was acknowledged"
-                                    .formatted(leader.id(), index, least));
-                          }
-                        }
-                      });
-            });
+        .ifPresent(leader -> {
+          var least = history.acknowledged();
+          leader
+              .group()
+              .confirmLeadership(LIMIT)
+              .whenComplete((index, e) -> {
+                trace.add("confirmed", leader.id(), e == null ? index : kind(e));
+                if (e == null) {
+                  confirmed++;
+                  if (index < least) {
+                    history.violated(
+                        "Linearizable: %s confirmed %d after %d was acknowledged"
+                            .formatted(leader.id(), index, least));
+                  }
+                }
+              });
+        });
   }
 
   private void changeMembers() {
@@ -381,21 +378,19 @@ final class RaftSimulation {
       return;
     }
     CompletionStage<Void> done = leader.group().change(change);
-    done.whenComplete(
-        (_, e) -> {
-          trace.add("changed", change, e == null ? "done" : kind(e));
-          if (e == null) {
-            changes++;
-          }
-        });
+    done.whenComplete((_, e) -> {
+      trace.add("changed", change, e == null ? "done" : kind(e));
+      if (e == null) {
+        changes++;
+      }
+    });
   }
 
   private void transfer() {
     leader()
-        .ifPresent(
-            leader ->
-                pick(sorted(leader.group().view().voters(), _ -> true))
-                    .ifPresent(to -> leader.group().transferLeadership(to)));
+        .ifPresent(leader ->
+            pick(sorted(leader.group().view().voters(), _ -> true))
+                .ifPresent(to -> leader.group().transferLeadership(to)));
   }
 
   private void crash(SimMember member) {

@@ -128,17 +128,16 @@ final class SimMember {
                 new Random(random.nextLong()),
                 RaftListener.NONE),
             guards);
-    running.listen(
-        view -> {
-          trace.add("view", id, view.role(), view.term(), view.commit());
-          checkTerm(view.term());
-          if (view.leads()) {
-            history.leads(view.term(), id);
-            if (!view.votes() && view.members().contains(id)) {
-              history.violated("OnlyVotersLead: learner %s in term %d".formatted(id, view.term()));
-            }
-          }
-        });
+    running.listen(view -> {
+      trace.add("view", id, view.role(), view.term(), view.commit());
+      checkTerm(view.term());
+      if (view.leads()) {
+        history.leads(view.term(), id);
+        if (!view.votes() && view.members().contains(id)) {
+          history.violated("OnlyVotersLead: learner %s in term %d".formatted(id, view.term()));
+        }
+      }
+    });
     group = running;
     all.add(running);
   }

@@ -56,10 +56,9 @@ record AbsentReplicas(Site site, UUID collection) {
   private Stream<PeerId> absent(CollectionEntry entry, ShardId shard) {
     var set = site.replicas().sets().of(entry.replica(shard));
     return set.states().entrySet().stream()
-        .filter(
-            replica ->
-                replica.getValue() != ReplicaState.LISTENER
-                    && replica.getValue() != ReplicaState.INITIALIZING)
+        .filter(replica ->
+            replica.getValue() != ReplicaState.LISTENER
+                && replica.getValue() != ReplicaState.INITIALIZING)
         .map(Map.Entry::getKey)
         .filter(peer -> !set.isInSync(peer) || !site.peers().isAlive(peer));
   }

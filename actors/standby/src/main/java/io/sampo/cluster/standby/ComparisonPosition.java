@@ -26,10 +26,9 @@ record ComparisonPosition(int shard, @Nullable ShardKey key, @Nullable PointId a
     return entry.keys().stream()
         .filter(key -> key.firstShard() >= shard)
         .findFirst()
-        .map(
-            key ->
-                new ComparisonPosition(
-                    key.firstShard(), key.key(), key.firstShard() == shard ? after : null));
+        .map(key ->
+            new ComparisonPosition(
+                key.firstShard(), key.key(), key.firstShard() == shard ? after : null));
   }
 
   /** Returns the text of the position after {@code last} or, without it, after this shard key. */

@@ -82,13 +82,12 @@ record DefinitionMirror(Site site, UUID collection, long term) {
     own.keySet().stream()
         .filter(name -> !wanted.containsKey(name))
         .forEach(name -> write(new UpdateOperation.DeleteVectorName(name)));
-    wanted.forEach(
-        (name, vector) -> {
-          if (!isSame(vector, own.get(name))) {
-            write(new UpdateOperation.DeleteVectorName(name));
-            write(new UpdateOperation.CreateVectorName(name, vector));
-          }
-        });
+    wanted.forEach((name, vector) -> {
+      if (!isSame(vector, own.get(name))) {
+        write(new UpdateOperation.DeleteVectorName(name));
+        write(new UpdateOperation.CreateVectorName(name, vector));
+      }
+    });
   }
 
   /** A sparse vector's settings change without losing its values. */
@@ -105,13 +104,12 @@ record DefinitionMirror(Site site, UUID collection, long term) {
         commands.add(new CatalogCommand.DropIndex(entry.name(), JsonPath.of(field)));
       }
     }
-    wanted.forEach(
-        (field, schema) -> {
-          if (!schema.equals(entry.indexes().get(field))) {
-            write(new UpdateOperation.CreateFieldIndex(JsonPath.of(field), schema));
-            commands.add(new CatalogCommand.CreateIndex(entry.name(), JsonPath.of(field), schema));
-          }
-        });
+    wanted.forEach((field, schema) -> {
+      if (!schema.equals(entry.indexes().get(field))) {
+        write(new UpdateOperation.CreateFieldIndex(JsonPath.of(field), schema));
+        commands.add(new CatalogCommand.CreateIndex(entry.name(), JsonPath.of(field), schema));
+      }
+    });
   }
 
   /**

@@ -19,11 +19,10 @@ record Failback(CatalogState catalog, Listing listing) {
     var sources = listing.byName();
     return catalog.collections().values().stream()
         .filter(entry -> followed.includes(entry.name()))
-        .filter(
-            entry -> {
-              var source = sources.get(entry.name());
-              return source == null || !entry.uuid().equals(source.promotedFrom());
-            })
+        .filter(entry -> {
+          var source = sources.get(entry.name());
+          return source == null || !entry.uuid().equals(source.promotedFrom());
+        })
         .toList();
   }
 

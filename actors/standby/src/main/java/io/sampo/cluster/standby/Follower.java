@@ -191,10 +191,8 @@ final class Follower implements Runnable {
         var ids = late.ids().subList(0, Math.min(pageLimit, late.ids().size()));
         return states(
             late.key(),
-            source.copy(
-                () ->
-                    source.call(
-                        new SourceRequest.Fetch(known(batch.end().cursor()), late.key(), ids))),
+            source.copy(() ->
+                source.call(new SourceRequest.Fetch(known(batch.end().cursor()), late.key(), ids))),
             null);
       }
       case FollowerAction.Compare(var cursor, var position) -> {

@@ -277,13 +277,12 @@ final class LinkDriver implements ClaimedJob.Worker {
 
   private void updateFollowers() {
     var state = site.state();
-    followers.forEach(
-        (id, follower) -> {
-          if (StandbyRules.writerTerm(state, id) != follower.term()) {
-            follower.stop();
-            followers.remove(id);
-          }
-        });
+    followers.forEach((id, follower) -> {
+      if (StandbyRules.writerTerm(state, id) != follower.term()) {
+        follower.stop();
+        followers.remove(id);
+      }
+    });
     state.collections().values().forEach(this::follow);
     channel.setFollowers(followers.size());
   }
@@ -322,13 +321,12 @@ final class LinkDriver implements ClaimedJob.Worker {
     points.differences().stream()
         .filter(one -> !counted.contains(one.name()))
         .forEach(differences::add);
-    diverged.forEach(
-        (collection, divergence) -> {
-          if (isCurrent(collection, divergence)) {
-            unsent.put(collection, divergence.unsent());
-            divergence.definition().ifPresent(differences::add);
-          }
-        });
+    diverged.forEach((collection, divergence) -> {
+      if (isCurrent(collection, divergence)) {
+        unsent.put(collection, divergence.unsent());
+        divergence.definition().ifPresent(differences::add);
+      }
+    });
     return new StatusReporter.Observed(
         site.self().value(),
         known == null && error == null ? "The remote has not responded yet" : error,

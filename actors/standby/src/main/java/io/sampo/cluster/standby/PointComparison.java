@@ -58,12 +58,10 @@ record PointComparison(Site site, Remote remote, Follower follower) {
     var sourceLogs = byKey(source);
     var versions = new HashMap<Optional<ShardKey>, Version>();
     byKey(site.feed().head(follower.collection(), null))
-        .forEach(
-            (key, own) ->
-                versions.put(
-                    key,
-                    new Version(
-                        own, sourceLogs.getOrDefault(key, Map.of()), source.vectorVersion())));
+        .forEach((key, own) ->
+            versions.put(
+                key,
+                new Version(own, sourceLogs.getOrDefault(key, Map.of()), source.vectorVersion())));
     return versions;
   }
 

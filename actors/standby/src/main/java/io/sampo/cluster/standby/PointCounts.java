@@ -20,12 +20,11 @@ record PointCounts(String collection, long own, long source) {
   /** Returns the counts if both are known and differ. Blocks. */
   static Optional<PointCounts> ifUnequal(Site site, Remote remote, UUID collection) {
     return StandbyRules.role(site.state(), collection)
-        .map(
-            role ->
-                new PointCounts(
-                    site.entry(collection).name(),
-                    count(site, collection),
-                    remote.call(new SourceRequest.Count(role.source()))))
+        .map(role ->
+            new PointCounts(
+                site.entry(collection).name(),
+                count(site, collection),
+                remote.call(new SourceRequest.Count(role.source()))))
         .filter(both -> both.own != both.source && both.own != UNKNOWN && both.source != UNKNOWN);
   }
 

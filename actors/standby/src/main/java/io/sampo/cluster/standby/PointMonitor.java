@@ -99,11 +99,10 @@ final class PointMonitor {
   private Optional<Follower> findUnfinished() {
     return scans.entrySet().stream()
         .filter(known -> known.getKey().received().isPresent())
-        .flatMap(
-            known ->
-                known.getValue().values().stream()
-                    .filter(scan -> !scan.ended())
-                    .map(scan -> Map.entry(known.getKey(), scan.atNanos())))
+        .flatMap(known ->
+            known.getValue().values().stream()
+                .filter(scan -> !scan.ended())
+                .map(scan -> Map.entry(known.getKey(), scan.atNanos())))
         .min(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey);
   }
@@ -145,11 +144,10 @@ final class PointMonitor {
     for (var follower : followers.values()) {
       if (follower.progress().comparison() == null) {
         scans.getOrDefault(follower, Map.of()).entrySet().stream()
-            .flatMap(
-                scan ->
-                    Optional.ofNullable(scan.getValue().differing())
-                        .map(point -> difference(follower.name(), scan.getKey(), point))
-                        .stream())
+            .flatMap(scan ->
+                Optional.ofNullable(scan.getValue().differing())
+                    .map(point -> difference(follower.name(), scan.getKey(), point))
+                    .stream())
             .findFirst()
             .ifPresent(differences::add);
       }

@@ -59,14 +59,13 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
     var commands = new ArrayList<CatalogCommand>();
     request
         .copies()
-        .forEach(
-            (own, copy) -> {
-              if (of(site.entry(own).uuid()).isEmpty()) {
-                commands.add(StandbyKey.checkpoint(own).remove());
-                commands.add(
-                    StandbyKey.role(own).set(site.newRole(link, copy, StandbyRole.State.FENCED)));
-              }
-            });
+        .forEach((own, copy) -> {
+          if (of(site.entry(own).uuid()).isEmpty()) {
+            commands.add(StandbyKey.checkpoint(own).remove());
+            commands.add(
+                StandbyKey.role(own).set(site.newRole(link, copy, StandbyRole.State.FENCED)));
+          }
+        });
     site.commitAll(link, commands);
     request.copies().keySet().forEach(versions::awaitQuiet);
     return Listing.of(site.state(), -1);
@@ -111,21 +110,20 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
     var copies = standby.byName();
     catalog
         .aliases()
-        .forEach(
-            (alias, target) -> {
-              var holder = copies.get(standby.aliases().getOrDefault(alias, alias));
-              boolean followed =
-                  catalog
-                      .resolve(target)
-                      .filter(one -> request.copies().containsKey(one.uuid()))
-                      .isPresent();
-              if (followed
-                  && holder != null
-                  && (holder.follows() == null || holder.name().equals(alias))) {
-                throw StandbyErrors.rejected(
-                    "alias `%s` points at `%s`, but the standby uses this name for `%s`. Delete the name there"
-                        .formatted(alias, target, holder.name()));
-              }
-            });
+        .forEach((alias, target) -> {
+          var holder = copies.get(standby.aliases().getOrDefault(alias, alias));
+          boolean followed =
+              catalog
+                  .resolve(target)
+                  .filter(one -> request.copies().containsKey(one.uuid()))
+                  .isPresent();
+          if (followed
+              && holder != null
+              && (holder.follows() == null || holder.name().equals(alias))) {
+            throw StandbyErrors.rejected(
+                "alias `%s` points at `%s`, but the standby uses this name for `%s`. Delete the name there"
+                    .formatted(alias, target, holder.name()));
+          }
+        });
   }
 }

@@ -27,15 +27,14 @@ record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
   Optional<Difference> difference() {
     return shortages()
         .findFirst()
-        .map(
-            found ->
-                new Difference(
-                    Difference.Kind.REPLICAS,
-                    entry.name(),
-                    "Shard key %s of collection `%s` has %d replicas on its source, but %d here"
-                        .formatted(
-                            found.key().key().shown(), entry.name(), found.source(), found.own()),
-                    null));
+        .map(found ->
+            new Difference(
+                Difference.Kind.REPLICAS,
+                entry.name(),
+                "Shard key %s of collection `%s` has %d replicas on its source, but %d here"
+                    .formatted(
+                        found.key().key().shown(), entry.name(), found.source(), found.own()),
+                null));
   }
 
   /**
@@ -70,13 +69,11 @@ record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
 
   private Stream<Shortage> shortages() {
     return Objects.requireNonNullElse(source.keys(), List.<ShardKeyProperties>of()).stream()
-        .flatMap(
-            key ->
-                entry.key(key.key()).stream()
-                    .map(
-                        own ->
-                            new Shortage(
-                                own, replicas(own), Objects.requireNonNullElse(key.replicas(), 0))))
+        .flatMap(key ->
+            entry.key(key.key()).stream()
+                .map(own ->
+                    new Shortage(
+                        own, replicas(own), Objects.requireNonNullElse(key.replicas(), 0))))
         .filter(found -> found.own() < Math.min(found.source(), peers));
   }
 

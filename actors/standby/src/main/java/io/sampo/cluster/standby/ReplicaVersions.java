@@ -29,10 +29,9 @@ record ReplicaVersions(Site site) {
                 replicas
                     .replicas()
                     .find(id)
-                    .orElseThrow(
-                        () ->
-                            StandbyErrors.unavailable(
-                                "the replica of shard " + id.shard() + " is not open"))
+                    .orElseThrow(() ->
+                        StandbyErrors.unavailable(
+                            "the replica of shard " + id.shard() + " is not open"))
                     .log())
             : replicas.client().fence(peer, id, site.state().index(), LEVEL_TIMEOUT));
   }
@@ -66,19 +65,16 @@ record ReplicaVersions(Site site) {
     }
     entry
         .shards()
-        .forEach(
-            (shard, replicas) ->
-                replicas.forEach(
-                    (peer, state) -> {
-                      if (state != ReplicaState.LISTENER
-                          && !(state == ReplicaState.ACTIVE
-                              && site.peers().isAlive(new PeerId(peer)))) {
-                        throw StandbyErrors.rejected(
-                            ("the replica of shard %s of collection `%s` on peer %s is not active, and may have writes that the"
-                                    + " others lack. Let it recover, or drop it")
-                                .formatted(shard, entry.name(), peer));
-                      }
-                    }));
+        .forEach((shard, replicas) ->
+            replicas.forEach((peer, state) -> {
+              if (state != ReplicaState.LISTENER
+                  && !(state == ReplicaState.ACTIVE && site.peers().isAlive(new PeerId(peer)))) {
+                throw StandbyErrors.rejected(
+                    ("the replica of shard %s of collection `%s` on peer %s is not active, and may have writes that the"
+                            + " others lack. Let it recover, or drop it")
+                        .formatted(shard, entry.name(), peer));
+              }
+            }));
   }
 
   private long awaitLevel(CollectionEntry entry, ShardId shard) {

@@ -42,11 +42,9 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
     for (var entry : site.state().collections().values()) {
       StandbyRules.role(site.state(), entry.uuid())
           .filter(role -> role.state() == State.FENCED)
-          .ifPresent(
-              role ->
-                  commands.addAll(
-                      release(
-                          entry, role.source(), fence.switchover().equals(listing.promotedBy()))));
+          .ifPresent(role ->
+              commands.addAll(
+                  release(entry, role.source(), fence.switchover().equals(listing.promotedBy()))));
     }
     commands.add(StandbyKey.FENCED_MILLIS.remove());
     commands.add(StandbyKey.LINK.set(link.withTakeover(null)));

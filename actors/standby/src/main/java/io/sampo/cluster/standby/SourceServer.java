@@ -79,12 +79,11 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
     long index = site.state().index();
     var entry = site.entry(collection);
     RestoreRules.unfinished(entry)
-        .ifPresent(
-            _ -> {
-              throw StandbyErrors.unavailable(
-                  "collection `%s` is being restored, or its restore has failed"
-                      .formatted(entry.name()));
-            });
+        .ifPresent(_ -> {
+          throw StandbyErrors.unavailable(
+              "collection `%s` is being restored, or its restore has failed"
+                  .formatted(entry.name()));
+        });
     return Definition.of(index, entry);
   }
 

@@ -112,18 +112,16 @@ public final class StandbyService implements StandbyApi {
 
   @Override
   public CompletionStage<Boolean> follow(String name, List<String> collections) {
-    return run(
-        () -> {
-          if (collections.size() > MAX_SELECTED) {
-            throw StandbyErrors.rejected(
-                "At most %d collections can be named; name none to follow all"
-                    .formatted(MAX_SELECTED));
-          }
-          var listing = remote(name).call(new SourceRequest.ListCollections(-1));
-          var names = collections.stream().distinct().sorted().toList();
-          checkSource(name, listing, names);
-          return change(now -> relink(now, name, names, listing));
-        });
+    return run(() -> {
+      if (collections.size() > MAX_SELECTED) {
+        throw StandbyErrors.rejected(
+            "At most %d collections can be named; name none to follow all".formatted(MAX_SELECTED));
+      }
+      var listing = remote(name).call(new SourceRequest.ListCollections(-1));
+      var names = collections.stream().distinct().sorted().toList();
+      checkSource(name, listing, names);
+      return change(now -> relink(now, name, names, listing));
+    });
   }
 
   private List<CatalogCommand> relink(
@@ -180,54 +178,47 @@ public final class StandbyService implements StandbyApi {
 
   @Override
   public CompletionStage<Boolean> overwrite(String collection) {
-    return run(
-        () -> {
-          var link = checkNotSwitching(requireLink(site.link()));
-          var remote = remote(link.remote());
-          var entry = site.state().require(collection);
-          new RoleAssigner(site, remote, link, remote.call(new SourceRequest.ListCollections(-1)))
-              .overwrite(entry);
-          site.awaitPropagation();
-          return true;
-        });
+    return run(() -> {
+      var link = checkNotSwitching(requireLink(site.link()));
+      var remote = remote(link.remote());
+      var entry = site.state().require(collection);
+      new RoleAssigner(site, remote, link, remote.call(new SourceRequest.ListCollections(-1)))
+          .overwrite(entry);
+      site.awaitPropagation();
+      return true;
+    });
   }
 
   @Override
   public CompletionStage<Boolean> switchOver() {
-    return run(
-        () -> {
-          checkReady(checkNotSwitching(requireLink(site.link())), currentStatus());
-          var id = site.ids().get();
-          change(
-              now ->
-                  List.of(
-                      StandbyKey.LINK.set(checkNotSwitching(requireLink(now)).withTakeover(id))));
-          StandbyWaits.await(
-              site.catalog()
-                  .await(
-                      state ->
-                          StandbyKey.LINK
-                              .get(state)
-                              .filter(link -> id.equals(link.takeover()))
-                              .isEmpty(),
-                      SWITCHOVER_WAIT)
-                  .exceptionally(
-                      _ -> {
-                        throw new RejectedException(
-                            new Rejection.Timeout("switchover", SWITCHOVER_WAIT));
-                      }));
-          if (StandbyKey.PROMOTION
-              .get(site.state())
-              .filter(promotion -> id.equals(promotion.switchover()))
-              .isEmpty()) {
-            throw StandbyErrors.rejected(
-                "The switchover was aborted: "
-                    + Objects.requireNonNullElse(
-                        currentStatus().switchoverError(), "see the logs"));
-          }
-          site.awaitPropagation();
-          return true;
-        });
+    return run(() -> {
+      checkReady(checkNotSwitching(requireLink(site.link())), currentStatus());
+      var id = site.ids().get();
+      change(now ->
+          List.of(StandbyKey.LINK.set(checkNotSwitching(requireLink(now)).withTakeover(id))));
+      StandbyWaits.await(
+          site.catalog()
+              .await(
+                  state ->
+                      StandbyKey.LINK
+                          .get(state)
+                          .filter(link -> id.equals(link.takeover()))
+                          .isEmpty(),
+                  SWITCHOVER_WAIT)
+              .exceptionally(_ -> {
+                throw new RejectedException(new Rejection.Timeout("switchover", SWITCHOVER_WAIT));
+              }));
+      if (StandbyKey.PROMOTION
+          .get(site.state())
+          .filter(promotion -> id.equals(promotion.switchover()))
+          .isEmpty()) {
+        throw StandbyErrors.rejected(
+            "The switchover was aborted: "
+                + Objects.requireNonNullElse(currentStatus().switchoverError(), "see the logs"));
+      }
+      site.awaitPropagation();
+      return true;
+    });
   }
 
   /** Rejects what is known before the fence; the {@link Takeover} compares again behind it. */
@@ -261,62 +252,56 @@ public final class StandbyService implements StandbyApi {
 
   @Override
   public CompletionStage<Boolean> promote() {
-    return run(
-        () -> {
-          change(
-              now ->
-                  List.of(
-                      StandbyKey.PROMOTION.set(new Promotion(requireLink(now).id(), null)),
-                      StandbyKey.SELECTION.remove(),
-                      StandbyKey.LINK.remove()));
-          LOG.warn("This cluster was promoted without its source, and accepts writes");
-          return true;
-        });
+    return run(() -> {
+      change(now ->
+          List.of(
+              StandbyKey.PROMOTION.set(new Promotion(requireLink(now).id(), null)),
+              StandbyKey.SELECTION.remove(),
+              StandbyKey.LINK.remove()));
+      LOG.warn("This cluster was promoted without its source, and accepts writes");
+      return true;
+    });
   }
 
   @Override
   public CompletionStage<Comparison> compare(String collection) {
-    return run(
-        () -> {
-          var remote = remote(requireLink(site.link()).remote());
-          var entry = site.state().require(collection);
-          var role =
-              StandbyRules.role(site.state(), entry.uuid())
-                  .orElseThrow(
-                      () ->
-                          StandbyErrors.rejected(
-                              "Collection `%s` has no source".formatted(entry.name())));
-          var source = run(() -> remote.call(new SourceRequest.GetDigest(role.source())));
-          var own = new StoredPoints(site, entry.uuid(), null, Reservation.UNLIMITED).digest();
-          var theirs = StandbyWaits.await(source);
-          return new Comparison(
-              own.summary().equals(theirs.summary()),
-              own.points(),
-              own.summary(),
-              theirs.points(),
-              theirs.summary());
-        });
+    return run(() -> {
+      var remote = remote(requireLink(site.link()).remote());
+      var entry = site.state().require(collection);
+      var role =
+          StandbyRules.role(site.state(), entry.uuid())
+              .orElseThrow(() ->
+                  StandbyErrors.rejected("Collection `%s` has no source".formatted(entry.name())));
+      var source = run(() -> remote.call(new SourceRequest.GetDigest(role.source())));
+      var own = new StoredPoints(site, entry.uuid(), null, Reservation.UNLIMITED).digest();
+      var theirs = StandbyWaits.await(source);
+      return new Comparison(
+          own.summary().equals(theirs.summary()),
+          own.points(),
+          own.summary(),
+          theirs.points(),
+          theirs.summary());
+    });
   }
 
   @Override
   public CompletionStage<byte[]> serve(byte[] body, boolean mayChange, Reservation memory) {
-    return run(
-        () -> {
-          if (!served.tryAcquire()) {
-            throw new RejectedException(
-                new Rejection.Overloaded("too many requests of standby clusters"));
-          }
-          try {
-            memory.grow((long) HEAP_PER_BYTE * body.length);
-            var request = SourceCodec.readRequest(body);
-            if (request instanceof SourceRequest.Control && !mayChange) {
-              throw StandbyErrors.rejected("This request belongs to /standby/control");
-            }
-            return SourceCodec.write(server.respond(request, memory));
-          } finally {
-            served.release();
-          }
-        });
+    return run(() -> {
+      if (!served.tryAcquire()) {
+        throw new RejectedException(
+            new Rejection.Overloaded("too many requests of standby clusters"));
+      }
+      try {
+        memory.grow((long) HEAP_PER_BYTE * body.length);
+        var request = SourceCodec.readRequest(body);
+        if (request instanceof SourceRequest.Control && !mayChange) {
+          throw StandbyErrors.rejected("This request belongs to /standby/control");
+        }
+        return SourceCodec.write(server.respond(request, memory));
+      } finally {
+        served.release();
+      }
+    });
   }
 
   /**

@@ -67,14 +67,11 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
     }
     for (var entry : catalog.collections().values()) {
       StandbyRules.role(catalog, entry.uuid())
-          .ifPresent(
-              role ->
-                  copies.put(
-                      entry.name(),
-                      report(
-                          entry,
-                          role,
-                          link.covers(entry.name()) ? listed.get(entry.name()) : null)));
+          .ifPresent(role ->
+              copies.put(
+                  entry.name(),
+                  report(
+                      entry, role, link.covers(entry.name()) ? listed.get(entry.name()) : null)));
     }
     // A fenced primary's listing may be older than the last changes that the remote has received.
     var comparison =

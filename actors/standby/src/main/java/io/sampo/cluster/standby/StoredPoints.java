@@ -187,11 +187,10 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
         .filter(peer -> versions.of(entry.replica(shard), peer).versionVector().covers(wanted))
         .findFirst()
         .map(router::viewOn)
-        .orElseThrow(
-            () ->
-                StandbyErrors.unavailable(
-                    "no live replica of shard %s of collection `%s` is up to date"
-                        .formatted(shard, entry.name())));
+        .orElseThrow(() ->
+            StandbyErrors.unavailable(
+                "no live replica of shard %s of collection `%s` is up to date"
+                    .formatted(shard, entry.name())));
   }
 
   private static RejectedException resharding(CollectionEntry entry) {

@@ -83,10 +83,8 @@ record Takeover(
     var copies = new HashMap<UUID, UUID>();
     followers
         .keySet()
-        .forEach(
-            own ->
-                StandbyRules.role(site.state(), own)
-                    .ifPresent(role -> copies.put(role.source(), own)));
+        .forEach(own ->
+            StandbyRules.role(site.state(), own).ifPresent(role -> copies.put(role.source(), own)));
     var request =
         new SourceRequest.Fence(
             id,

@@ -21,10 +21,9 @@ class CommandSizesTest {
     var random = new Random(1);
     var commands =
         IntStream.range(0, 500)
-            .mapToObj(
-                n ->
-                    StandbyKey.switchover(new UUID(0, n))
-                        .set(new SwitchoverPoint(cursor(random, 600), n)))
+            .mapToObj(n ->
+                StandbyKey.switchover(new UUID(0, n))
+                    .set(new SwitchoverPoint(cursor(random, 600), n)))
             .toList();
 
     var parts = CommandSizes.split(commands);

@@ -104,15 +104,14 @@ final class FollowerSimulation {
   static Stream<String> failures(long from, long seeds, Set<Guard> without) {
     return LongStream.range(from, from + seeds)
         .boxed()
-        .flatMap(
-            seed -> {
-              try {
-                new FollowerSimulation(seed, without).run();
-                return Stream.empty();
-              } catch (AssertionError e) {
-                return Stream.of("seed " + seed + ": " + e.getMessage());
-              }
-            });
+        .flatMap(seed -> {
+          try {
+            new FollowerSimulation(seed, without).run();
+            return Stream.empty();
+          } catch (AssertionError e) {
+            return Stream.of("seed " + seed + ": " + e.getMessage());
+          }
+        });
   }
 
   private void run() {

@@ -100,13 +100,12 @@ final class SimulatedPrimary {
     replica(0)
         .alive(IDS.get(random.nextInt(IDS.size())))
         .filter(point -> point.stamps().equals(replica(1).alive(point.id()).orElseThrow().stamps()))
-        .ifPresent(
-            point ->
-                log(
-                    0,
-                    ReplicatedPoint.of(
-                        point.id(),
-                        PointWriteTimestamps.deleted(point.stamps().latest().successor()))));
+        .ifPresent(point ->
+            log(
+                0,
+                ReplicatedPoint.of(
+                    point.id(),
+                    PointWriteTimestamps.deleted(point.stamps().latest().successor()))));
     level();
   }
 
@@ -172,11 +171,10 @@ final class SimulatedPrimary {
     var states = new ArrayList<ReplicatedPoint>();
     missing.stream()
         .limit(1 + random.nextInt(4))
-        .forEach(
-            operation -> {
-              next.set(operation);
-              states.add(operations.get(operation));
-            });
+        .forEach(operation -> {
+          next.set(operation);
+          states.add(operations.get(operation));
+        });
     var end =
         new FollowerEvent.Position(
             cursor(next),

@@ -42,12 +42,11 @@ final class SimulatedStore {
     points
         .values()
         .removeIf(point -> !point.stamps().alive() && point.stamps().latest().hlt() < before);
-    points.replaceAll(
-        (id, point) ->
-            point.stamps().alive()
-                ? new ReplicatedPoint(
-                    id, point.stamps().since(before), point.payload(), point.vectors())
-                : point);
+    points.replaceAll((id, point) ->
+        point.stamps().alive()
+            ? new ReplicatedPoint(
+                id, point.stamps().since(before), point.payload(), point.vectors())
+            : point);
   }
 
   /** Raises all stamps, as a resharding does for the points that it moves. */

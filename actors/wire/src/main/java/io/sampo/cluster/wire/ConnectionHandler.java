@@ -140,12 +140,11 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   public void channelActive(ChannelHandlerContext context) {
     if (self.isPresent()) {
       write(greeting(self.get()))
-          .addListener(
-              greeted -> {
-                if (greeted.isSuccess() && handshake.maySend()) {
-                  outbox.open();
-                }
-              });
+          .addListener(greeted -> {
+            if (greeted.isSuccess() && handshake.maySend()) {
+              outbox.open();
+            }
+          });
     } else {
       outbox.open();
       var timeout =

@@ -207,13 +207,12 @@ final class ConnectionSendQueue {
       last = write(Unpooled.wrappedBuffer(frame.toBuffers()));
     }
     channel.flush();
-    last.addListener(
-        done -> {
-          if (done.isSuccess()) {
-            draining.set(false);
-            pump();
-          }
-        });
+    last.addListener(done -> {
+      if (done.isSuccess()) {
+        draining.set(false);
+        pump();
+      }
+    });
   }
 
   private ChannelFuture write(ByteBuf bytes) {

@@ -168,17 +168,15 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
       return List.of(new Frame(kind, service, number, 0, 1, body));
     }
     return IntStream.range(0, parts)
-        .mapToObj(
-            part ->
-                new Frame(
-                    kind,
-                    service,
-                    number,
-                    part,
-                    parts,
-                    body.slice(
-                        body.position() + part * size,
-                        Math.min(size, body.remaining() - part * size))))
+        .mapToObj(part ->
+            new Frame(
+                kind,
+                service,
+                number,
+                part,
+                parts,
+                body.slice(
+                    body.position() + part * size, Math.min(size, body.remaining() - part * size))))
         .toList();
   }
 }

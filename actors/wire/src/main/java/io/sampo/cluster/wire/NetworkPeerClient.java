@@ -51,22 +51,20 @@ final class NetworkPeerClient implements PeerClient {
 
   private CompletionStage<byte[]> route(PeerRpcService service, byte[] body) {
     return CompletableFuture.supplyAsync(() -> JsonMessages.nameOf(body), executor)
-        .thenCompose(
-            name ->
-                Optional.ofNullable(named.get(new Route(service, name)))
-                    .orElseThrow(() -> ServiceRegistry.notServed(service))
-                    .apply(body));
+        .thenCompose(name ->
+            Optional.ofNullable(named.get(new Route(service, name)))
+                .orElseThrow(() -> ServiceRegistry.notServed(service))
+                .apply(body));
   }
 
   private <Q, R> CompletionStage<byte[]> respond(
       PeerCall<Q, R> call, Function<Q, CompletionStage<R>> handler, byte[] body) {
     return CompletableFuture.supplyAsync(() -> call.request().read(body), executor)
-        .thenCompose(
-            request ->
-                handler
-                    .apply(request)
-                    .thenApplyAsync(call.response()::write, executor)
-                    .exceptionally(failure -> writeFailure(call, Futures.cause(failure))));
+        .thenCompose(request ->
+            handler
+                .apply(request)
+                .thenApplyAsync(call.response()::write, executor)
+                .exceptionally(failure -> writeFailure(call, Futures.cause(failure))));
   }
 
   private byte[] writeFailure(PeerCall<?, ?> call, Throwable cause) {

@@ -140,14 +140,11 @@ final class OutboundPeerConnection {
     current = connection;
     dependencies
         .connects()
-        .execute(
-            () ->
-                dependencies
-                    .sockets()
-                    .connect(
-                        to,
-                        channel -> started(connection, channel),
-                        why -> ended(connection, why)));
+        .execute(() ->
+            dependencies
+                .sockets()
+                .connect(
+                    to, channel -> started(connection, channel), why -> ended(connection, why)));
     return connection;
   }
 

@@ -263,27 +263,24 @@ public final class PeerNetwork implements AutoCloseable {
     var last = new CompletableFuture<byte[]>();
     CoarseTimeoutScheduler.limit(first, limit);
     CoarseTimeoutScheduler.limit(last, limit);
-    Thread.startVirtualThread(
-        () ->
-            services
-                .respond(Optional.of(service), self, body)
-                .ifPresent(
-                    responses -> {
-                      pass(responses.first(), first);
-                      responses.last().ifPresent(stage -> pass(stage, last));
-                    }));
+    Thread.startVirtualThread(() ->
+        services
+            .respond(Optional.of(service), self, body)
+            .ifPresent(responses -> {
+              pass(responses.first(), first);
+              responses.last().ifPresent(stage -> pass(stage, last));
+            }));
     return new InterimAndFinalResponse(first, last);
   }
 
   private static void pass(CompletionStage<ByteBuffer> from, CompletableFuture<byte[]> to) {
-    from.whenComplete(
-        (response, failure) -> {
-          if (failure == null) {
-            to.complete(Frame.array(response));
-          } else {
-            to.completeExceptionally(new PeerRequestException(reason(failure)));
-          }
-        });
+    from.whenComplete((response, failure) -> {
+      if (failure == null) {
+        to.complete(Frame.array(response));
+      } else {
+        to.completeExceptionally(new PeerRequestException(reason(failure)));
+      }
+    });
   }
 
   private void send(
@@ -308,11 +305,10 @@ public final class PeerNetwork implements AutoCloseable {
       failureDetector.watch(to, response, maxSilence);
     }
     CoarseTimeoutScheduler.limit(response, limit);
-    return response.whenComplete(
-        (_, _) -> {
-          waiting.remove(number);
-          link(to, service.lane()).forget(number);
-        });
+    return response.whenComplete((_, _) -> {
+      waiting.remove(number);
+      link(to, service.lane()).forget(number);
+    });
   }
 
   private void lost(long number, PeerRequestException error) {
@@ -374,13 +370,10 @@ public final class PeerNetwork implements AutoCloseable {
         case QUESTION ->
             services
                 .respond(PeerRpcService.of(frame.service()), sender, Frame.array(body))
-                .ifPresent(
-                    steps -> {
-                      replyTo(from, frame, frame.number(), steps.first());
-                      steps
-                          .last()
-                          .ifPresent(last -> replyTo(from, frame, frame.number() + 1, last));
-                    });
+                .ifPresent(steps -> {
+                  replyTo(from, frame, frame.number(), steps.first());
+                  steps.last().ifPresent(last -> replyTo(from, frame, frame.number() + 1, last));
+                });
         case ANSWER -> responded(frame, body);
         case FAILURE ->
             lost(frame.number(), new PeerRequestException(new String(Frame.array(body), UTF_8)));
@@ -406,25 +399,24 @@ public final class PeerNetwork implements AutoCloseable {
 
     private void replyTo(
         ConnectionHandler asker, Frame request, long number, CompletionStage<ByteBuffer> stage) {
-      stage.whenComplete(
-          (response, failure) -> {
-            boolean good = failure == null && response.remaining() <= MAX_MESSAGE_BYTES;
-            var body =
-                good
-                    ? response
-                    : UTF_8.encode(failure == null ? "the response is too large" : reason(failure));
-            var lane =
-                PeerRpcService.of(request.service())
-                    .map(PeerRpcService::lane)
-                    .orElse(PeerRpcService.Lane.SMALL);
-            asker.send(
-                Frame.parts(
-                    good ? Frame.Kind.ANSWER : Frame.Kind.FAILURE,
-                    request.service(),
-                    lane,
-                    number,
-                    body));
-          });
+      stage.whenComplete((response, failure) -> {
+        boolean good = failure == null && response.remaining() <= MAX_MESSAGE_BYTES;
+        var body =
+            good
+                ? response
+                : UTF_8.encode(failure == null ? "the response is too large" : reason(failure));
+        var lane =
+            PeerRpcService.of(request.service())
+                .map(PeerRpcService::lane)
+                .orElse(PeerRpcService.Lane.SMALL);
+        asker.send(
+            Frame.parts(
+                good ? Frame.Kind.ANSWER : Frame.Kind.FAILURE,
+                request.service(),
+                lane,
+                number,
+                body));
+      });
     }
   }
 

@@ -134,16 +134,13 @@ final class PeerSocketManager implements AutoCloseable {
                     _ -> settings.security().map(tls -> tls.connecting(to.host(), to.port())),
                     begun))
             .connect(address);
-    connecting.addListener(
-        (ChannelFuture done) -> {
-          if (done.isSuccess()) {
-            done.channel()
-                .closeFuture()
-                .addListener(_ -> ended.accept("the connection was closed"));
-          } else {
-            ended.accept(String.valueOf(done.cause().getMessage()));
-          }
-        });
+    connecting.addListener((ChannelFuture done) -> {
+      if (done.isSuccess()) {
+        done.channel().closeFuture().addListener(_ -> ended.accept("the connection was closed"));
+      } else {
+        ended.accept(String.valueOf(done.cause().getMessage()));
+      }
+    });
   }
 
   /** Completes, on an event loop, once every event loop has polled its sockets again. */

@@ -42,13 +42,10 @@ final class ServiceRegistry {
 
   /** Passes a request or message to its handler; returns empty for an unknown service. */
   Optional<Responses> respond(Optional<PeerRpcService> asked, PeerAddress from, byte[] body) {
-    return asked.map(
-        service -> {
-          var known = servers.get(service);
-          return known == null
-              ? respondUnregistered(service, from, body)
-              : respond(known, from, body);
-        });
+    return asked.map(service -> {
+      var known = servers.get(service);
+      return known == null ? respondUnregistered(service, from, body) : respond(known, from, body);
+    });
   }
 
   /**

@@ -157,10 +157,9 @@ class ConnectionSendQueueTest {
   @Test
   void nothingFollowsAPartialFrameAfterAWriterThrows() {
     outbox.open();
-    channel.whileWriting(
-        () -> {
-          throw new IllegalStateException("stumbles");
-        });
+    channel.whileWriting(() -> {
+      throw new IllegalStateException("stumbles");
+    });
     assertThatThrownBy(() -> send(outbox, 1)).hasMessage("stumbles");
     assertThat(channel.isOpen()).isFalse();
     channel.whileWriting(() -> {});
@@ -195,12 +194,11 @@ class ConnectionSendQueueTest {
     outbox.open();
     long last = 10 * ConnectionSendQueue.MAX_DRAIN_BYTES / FRAME_BYTES;
     var numbers = new AtomicInteger(1);
-    channel.whileWriting(
-        () -> {
-          if (numbers.get() < last) {
-            send(outbox, numbers.incrementAndGet());
-          }
-        });
+    channel.whileWriting(() -> {
+      if (numbers.get() < last) {
+        send(outbox, numbers.incrementAndGet());
+      }
+    });
 
     send(outbox, 1);
 
@@ -321,23 +319,21 @@ class ConnectionSendQueueTest {
     outbox.open();
     var writers = new AtomicInteger();
     var most = new AtomicInteger();
-    channel.whileWriting(
-        () -> {
-          most.accumulateAndGet(writers.incrementAndGet(), Math::max);
-          Thread.onSpinWait();
-          writers.decrementAndGet();
-        });
+    channel.whileWriting(() -> {
+      most.accumulateAndGet(writers.incrementAndGet(), Math::max);
+      Thread.onSpinWait();
+      writers.decrementAndGet();
+    });
     var threads = new ArrayList<Thread>();
     for (int thread = 0; thread < THREADS; thread++) {
       long first = (long) thread * FRAMES;
       threads.add(
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    for (long number = first; number < first + FRAMES; number++) {
-                      outbox.send(List.of(empty(number)));
-                    }
-                  }));
+              .start(() -> {
+                for (long number = first; number < first + FRAMES; number++) {
+                  outbox.send(List.of(empty(number)));
+                }
+              }));
     }
     for (var thread : threads) {
       thread.join();

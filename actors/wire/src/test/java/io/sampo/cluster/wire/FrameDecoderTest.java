@@ -187,11 +187,10 @@ class FrameDecoderTest {
   void manyFramesInChunksOfAnySizeComeInTheirOrder() {
     var random = new Random(2);
     var frames = new ArrayList<>(Collections.nCopies(200, BARE));
-    frames.replaceAll(
-        _ -> {
-          var body = random(random.nextInt(1 << random.nextInt(12)));
-          return new Frame(Frame.Kind.MESSAGE, (byte) 1, random.nextLong(), 0, 1, body);
-        });
+    frames.replaceAll(_ -> {
+      var body = random(random.nextInt(1 << random.nextInt(12)));
+      return new Frame(Frame.Kind.MESSAGE, (byte) 1, random.nextLong(), 0, 1, body);
+    });
     var bytes = bytes(frames.toArray(Frame[]::new));
     while (bytes.isReadable()) {
       int chunkBytes = 1 + random.nextInt(1 << random.nextInt(14));

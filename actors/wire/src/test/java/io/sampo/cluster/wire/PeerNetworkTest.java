@@ -322,18 +322,17 @@ class PeerNetworkTest {
       var random = new Random(seed);
       threads.add(
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    try {
-                      for (int i = 0; i < REQUESTS; i++) {
-                        var body = new byte[random.nextInt(1 << random.nextInt(1, 22))];
-                        random.nextBytes(body);
-                        assertThat(get(ask(PeerRpcService.SHARD, body, PATIENCE))).isEqualTo(body);
-                      }
-                    } catch (Exception | AssertionError e) {
-                      failures.add(e);
-                    }
-                  }));
+              .start(() -> {
+                try {
+                  for (int i = 0; i < REQUESTS; i++) {
+                    var body = new byte[random.nextInt(1 << random.nextInt(1, 22))];
+                    random.nextBytes(body);
+                    assertThat(get(ask(PeerRpcService.SHARD, body, PATIENCE))).isEqualTo(body);
+                  }
+                } catch (Exception | AssertionError e) {
+                  failures.add(e);
+                }
+              }));
     }
     for (var thread : threads) {
       thread.join();
@@ -465,10 +464,8 @@ class PeerNetworkTest {
     assertThat(served).isNotDone();
     assertThat(log.list)
         .map(ILoggingEvent::getFormattedMessage)
-        .anyMatch(
-            line ->
-                line.matches(
-                    "Peer old:6335 .* Upgrade all peers to 0.3.0 first, or stop all peers.*"));
+        .anyMatch(line ->
+            line.matches("Peer old:6335 .* Upgrade all peers to 0.3.0 first, or stop all peers.*"));
   }
 
   /** The first release sends no echo, so its response is the first frame on the connection. */

@@ -285,9 +285,8 @@ public final class ClusterOperationReader {
 
   private static BalanceMode mode(String text) {
     return BalanceMode.of(text)
-        .orElseThrow(
-            () ->
-                new JsonFormatException(
-                    "unknown variant `" + text + "`, expected one of `off`, `plan`, `on`"));
+        .orElseThrow(() ->
+            new JsonFormatException(
+                "unknown variant `" + text + "`, expected one of `off`, `plan`, `on`"));
   }
 }

@@ -159,13 +159,12 @@ final class FieldConditionReader {
   static long datetime(Json json) {
     var text = JsonValueConverters.text(json);
     return Datetimes.parseMicros(text)
-        .orElseThrow(
-            () ->
-                new JsonFormatException(
-                    "'"
-                        + text
-                        + "' does not match accepted datetime format (RFC3339). Example:"
-                        + " 2014-01-01T00:00:00Z"));
+        .orElseThrow(() ->
+            new JsonFormatException(
+                "'"
+                    + text
+                    + "' does not match accepted datetime format (RFC3339). Example:"
+                    + " 2014-01-01T00:00:00Z"));
   }
 
   private static ValuesCount valuesCount(Json json) {

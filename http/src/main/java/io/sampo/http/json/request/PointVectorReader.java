@@ -74,11 +74,10 @@ public final class PointVectorReader {
     return switch (in.peek()) {
       case ARRAY -> array(at);
       case OBJECT ->
-          in.convert(
-              value ->
-                  JsonValueConverters.object(value).containsKey("model")
-                      ? InferenceInputReader.point(value, at)
-                      : VectorReader.sparse(value, at));
+          in.convert(value ->
+              JsonValueConverters.object(value).containsKey("model")
+                  ? InferenceInputReader.point(value, at)
+                  : VectorReader.sparse(value, at));
       case STRING, NUMBER, BOOLEAN, NULL ->
           throw new JsonFormatException(JsonValueConverters.noVariantOf("Vector"));
     };

@@ -23,14 +23,13 @@ public final class ChangesWriter {
             })
         .then(changes(page.changes(), 0))
         .then(
-            JsonFragmentWriter.of(
-                out -> {
-                  out.writeEndArray();
-                  out.writeStringField("cursor", page.cursor());
-                  out.writeBooleanField("more", page.more());
-                  out.writeNumberField("pending", page.pending());
-                  out.writeEndObject();
-                }));
+            JsonFragmentWriter.of(out -> {
+              out.writeEndArray();
+              out.writeStringField("cursor", page.cursor());
+              out.writeBooleanField("more", page.more());
+              out.writeNumberField("pending", page.pending());
+              out.writeEndObject();
+            }));
   }
 
   private static JsonFragmentWriter changes(List<Change> changes, int from) {

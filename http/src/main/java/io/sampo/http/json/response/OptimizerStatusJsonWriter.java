@@ -74,9 +74,8 @@ public final class OptimizerStatusJsonWriter {
   private <T> List<ShardItem<T>> each(Function<OptimizerReport, List<T>> list) {
     var items = new ArrayList<ShardItem<T>>();
     all.shards()
-        .forEach(
-            (shard, report) ->
-                list.apply(report).forEach(one -> items.add(new ShardItem<>(shard, one))));
+        .forEach((shard, report) ->
+            list.apply(report).forEach(one -> items.add(new ShardItem<>(shard, one))));
     return items;
   }
 

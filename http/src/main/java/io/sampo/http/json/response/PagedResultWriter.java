@@ -196,11 +196,10 @@ public final class PagedResultWriter {
   }
 
   private static JsonFragmentWriter nextList(String name) {
-    return JsonFragmentWriter.of(
-        out -> {
-          out.writeEndArray();
-          out.writeArrayFieldStart(name);
-        });
+    return JsonFragmentWriter.of(out -> {
+      out.writeEndArray();
+      out.writeArrayFieldStart(name);
+    });
   }
 
   private static void startList(String name, JsonGenerator out) throws IOException {

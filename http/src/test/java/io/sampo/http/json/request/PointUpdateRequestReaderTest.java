@@ -89,9 +89,8 @@ class PointUpdateRequestReaderTest {
     var body =
         "{\"points\":[{\"id\":1,\"vector\":[1],\"payload\":{\"z\":1,\"y\":{\"\u00FFz\":2}}}]}"
             .getBytes(StandardCharsets.ISO_8859_1);
-    assertThatThrownBy(
-            () ->
-                PointUpdateRequestReader.upsert(JsonReader.of(body), FieldValidationContext.root()))
+    assertThatThrownBy(() ->
+            PointUpdateRequestReader.upsert(JsonReader.of(body), FieldValidationContext.root()))
         .hasMessageContaining("not UTF-8");
   }
 
@@ -183,11 +182,10 @@ class PointUpdateRequestReaderTest {
 
   @Test
   void formatErrorsSayWhere() {
-    assertThatThrownBy(
-            () ->
-                PointUpdateRequestReader.batch(
-                    reader("{\"operations\":[{\"upsert\":{\"points\":[{\"id\":-1}]}}]}"),
-                    FieldValidationContext.root()))
+    assertThatThrownBy(() ->
+            PointUpdateRequestReader.batch(
+                reader("{\"operations\":[{\"upsert\":{\"points\":[{\"id\":-1}]}}]}"),
+                FieldValidationContext.root()))
         .hasMessage(
             "value -1 is not a valid point ID, valid values are either an unsigned integer or a"
                 + " UUID at `operations[0].upsert[0]`");
@@ -244,11 +242,9 @@ class PointUpdateRequestReaderTest {
             UpdateRequest.DeleteVectors.class);
     assertThat(((UpdateRequest.Delete) requests.get(1)).points())
         .isEqualTo(new PointSelector.Ids(List.of(PointId.num(1))));
-    assertThatThrownBy(
-            () ->
-                PointUpdateRequestReader.batch(
-                    reader("{\"operations\":[{\"delete_all\":{}}]}"),
-                    FieldValidationContext.root()))
+    assertThatThrownBy(() ->
+            PointUpdateRequestReader.batch(
+                reader("{\"operations\":[{\"delete_all\":{}}]}"), FieldValidationContext.root()))
         .hasMessageContaining("UpdateOperation");
   }
 

@@ -243,9 +243,8 @@ class QueryReaderTest {
     assertThat(request.limit()).isEqualTo(3);
     assertThat(request.vectors()).isEqualTo(new VectorSelector.Named(List.of("n")));
     assertThat(at.violations().isEmpty()).isTrue();
-    assertThatThrownBy(
-            () ->
-                LegacySearchReader.search(json("{\"vector\":[1]}"), FieldValidationContext.root()))
+    assertThatThrownBy(() ->
+            LegacySearchReader.search(json("{\"vector\":[1]}"), FieldValidationContext.root()))
         .hasMessage("missing field `limit`");
   }
 

@@ -128,9 +128,8 @@ class OptimizerStatusJsonWriterTest {
     assertThat(Part.parse("queued, completed,idle_segments")).isEqualTo(EnumSet.allOf(Part.class));
     assertThatExceptionOfType(RejectedException.class)
         .isThrownBy(() -> Part.parse("queued,foo"))
-        .satisfies(
-            rejected ->
-                assertThat(rejected.rejection())
-                    .isEqualTo(new Rejection.BadInput("Unknown field in 'with' parameter: foo")));
+        .satisfies(rejected ->
+            assertThat(rejected.rejection())
+                .isEqualTo(new Rejection.BadInput("Unknown field in 'with' parameter: foo")));
   }
 }

@@ -171,11 +171,10 @@ record ClusterStatusFormatter(ClusterReport report) {
                 Collectors.groupingBy(
                     ClusterReport.Problem::advice, LinkedHashMap::new, Collectors.toList()));
     var lines = new ArrayList<String>();
-    byAdvice.forEach(
-        (advice, problems) -> {
-          problems.forEach(problem -> lines.add("! " + problem.description() + "."));
-          lines.add("  " + advice + ".");
-        });
+    byAdvice.forEach((advice, problems) -> {
+      problems.forEach(problem -> lines.add("! " + problem.description() + "."));
+      lines.add("  " + advice + ".");
+    });
     return lines;
   }
 }

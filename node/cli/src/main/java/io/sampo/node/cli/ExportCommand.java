@@ -56,11 +56,10 @@ final class ExportCommand extends ClientCommand {
     var chosen =
         Optional.ofNullable(format)
             .or(() -> ExportFile.formatOf(file))
-            .orElseThrow(
-                () ->
-                    CommandFailure.usage(
-                        "The name '" + file + "' does not tell the format",
-                        "End it with .parquet, .jsonl or .jsonl.gz, or pass --format."));
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "The name '" + file + "' does not tell the format",
+                    "End it with .parquet, .jsonl or .jsonl.gz, or pass --format."));
     var condition = filter.parse();
     boolean toOutput = file.equals("-");
     if (toOutput && session.json()) {

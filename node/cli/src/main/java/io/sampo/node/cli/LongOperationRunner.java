@@ -84,11 +84,10 @@ final class LongOperationRunner {
       throws CommandFailure, InterruptedException {
     var display = new ProgressDisplay(session.terminal(), session.ticker());
     var onSignal =
-        new Thread(
-            () -> {
-              display.close();
-              session.terminal().note("Interrupted. " + ifUnfinished);
-            });
+        new Thread(() -> {
+          display.close();
+          session.terminal().note("Interrupted. " + ifUnfinished);
+        });
     Runtime.getRuntime().addShutdownHook(onSignal);
     try (display) {
       return work.run(new Poller(session.ticker(), timeout, display::show), display);

@@ -30,11 +30,10 @@ record MomentRestore(Session session, LongOperationRunner operation) {
     var archives =
         new ArchiveClient(session.client())
             .list().stream()
-                .filter(
-                    archive ->
-                        collection == null
-                            || List.of(archive.collection(), archive.id().toString())
-                                .contains(collection))
+                .filter(archive ->
+                    collection == null
+                        || List.of(archive.collection(), archive.id().toString())
+                            .contains(collection))
                 .toList();
     var table = new Table("COLLECTION", "FROM", "TO", "STATE", "ARCHIVE");
     for (var archive : archives) {

@@ -23,10 +23,9 @@ final class PromoteCommand extends ClientCommand {
   static StandbyReport requireStandby(Session session)
       throws CommandFailure, AdminException, InterruptedException {
     return StandbyReport.read(session.client())
-        .orElseThrow(
-            () ->
-                CommandFailure.failed(
-                    "This cluster is not a standby", "Name a peer of the standby with --url."));
+        .orElseThrow(() ->
+            CommandFailure.failed(
+                "This cluster is not a standby", "Name a peer of the standby with --url."));
   }
 
   @Override
@@ -48,17 +47,15 @@ final class PromoteCommand extends ClientCommand {
     names(report, "missing")
         .ifPresent(names -> lines.add("Lost, because it has no copy: " + names + "."));
     names(report, "conflict", "diverged")
-        .ifPresent(
-            names ->
-                lines.add(
-                    "Served with other points than on %s, whose points are lost: %s."
-                        .formatted(remote, names)));
+        .ifPresent(names ->
+            lines.add(
+                "Served with other points than on %s, whose points are lost: %s."
+                    .formatted(remote, names)));
     names(report, "stopped")
-        .ifPresent(
-            names ->
-                lines.add(
-                    "Revived, although deleted on %s or no longer followed: %s."
-                        .formatted(remote, names)));
+        .ifPresent(names ->
+            lines.add(
+                "Revived, although deleted on %s or no longer followed: %s."
+                    .formatted(remote, names)));
     lines.addAll(report.otherDifferences());
     if (report.error() != null || report.switching()) {
       lines.add(

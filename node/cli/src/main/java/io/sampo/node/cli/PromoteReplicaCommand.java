@@ -88,12 +88,11 @@ final class PromoteReplicaCommand extends ClientCommand {
     return replicas.stream()
         .filter(replica -> replica.isOpen() && (wanted == null || wanted == replica.peerId()))
         .min(Comparator.comparingLong(PromoteReplicaCommand::behind))
-        .orElseThrow(
-            () ->
-                CommandFailure.failed(
-                    "Shard %s has no open replica%s"
-                        .formatted(shard, wanted == null ? "" : " on peer " + wanted),
-                    "Start a peer that has a replica, or restore the collection from a backup."));
+        .orElseThrow(() ->
+            CommandFailure.failed(
+                "Shard %s has no open replica%s"
+                    .formatted(shard, wanted == null ? "" : " on peer " + wanted),
+                "Start a peer that has a replica, or restore the collection from a backup."));
   }
 
   private List<String> consequences(List<Replica> replicas, Replica chosen) {

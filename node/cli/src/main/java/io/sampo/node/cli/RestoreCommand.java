@@ -157,11 +157,10 @@ final class RestoreCommand extends ClientCommand {
     var backup =
         backups
             .find(name)
-            .orElseThrow(
-                () ->
-                    CommandFailure.failed(
-                        "Backup " + name + " not found",
-                        "Run 'sampo backup list'. " + BackupCommands.WHERE_STORED));
+            .orElseThrow(() ->
+                CommandFailure.failed(
+                    "Backup " + name + " not found",
+                    "Run 'sampo backup list'. " + BackupCommands.WHERE_STORED));
     var selected = select(backup);
     confirmation.require(session, consequences(backup, selected, backups.restoreTargets()));
     var count = TerminalTextFormatter.count(selected.size(), "collection");

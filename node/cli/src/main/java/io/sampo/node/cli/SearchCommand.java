@@ -182,11 +182,10 @@ final class SearchCommand extends ClientCommand {
           recorded.map(TextSearch::sources).orElse(Map.of()));
     }
     var search =
-        recorded.orElseThrow(
-            () ->
-                CommandFailure.failed(
-                    "Collection '" + collection + "' does not record a text to search",
-                    "Load it with 'sampo load --text COLUMN'. Or name a vector and its model with --using and --model, without --rerank."));
+        recorded.orElseThrow(() ->
+            CommandFailure.failed(
+                "Collection '" + collection + "' does not record a text to search",
+                "Load it with 'sampo load --text COLUMN'. Or name a vector and its model with --using and --model, without --rerank."));
     if (using == null) {
       return search;
     }

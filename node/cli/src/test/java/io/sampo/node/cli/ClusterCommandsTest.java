@@ -25,10 +25,9 @@ class ClusterCommandsTest {
   private void cluster(String up, String replicas) {
     var peers =
         Stream.of("1", "2", "3")
-            .map(
-                id ->
-                    "'%s': {'uri': 'http://db-%s.db:6335/', 'responsive': %s}"
-                        .formatted(id, id, up.contains(id)))
+            .map(id ->
+                "'%s': {'uri': 'http://db-%s.db:6335/', 'responsive': %s}"
+                    .formatted(id, id, up.contains(id)))
             .collect(Collectors.joining(",", "'peers': {", "}"));
     server.results(
         "GET /cluster",

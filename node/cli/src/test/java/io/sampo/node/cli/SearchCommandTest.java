@@ -20,7 +20,8 @@ class SearchCommandTest {
         "GET /collections/c",
         """
         {'config': {'metadata': {'text_search': {'field': 'my text', 'vectors': {
-          'bm25': {'model': 'qdrant/bm25', 'options': {'language': 'german'}}, 'dense': {'model': 'p/m'}}}}}}""");
+          'bm25': {'model': 'qdrant/bm25', 'options': {'language': 'german'}}, 'dense': {'model': 'p/m'}}}}}}\
+        """);
     server.results(
         "POST /collections/c/points/query",
         "{'points': [{'id': 7, 'score': 0.5, 'payload': {'k\\u001b': [1], 'my text': 'a\\n\\u001b[2J%s'}}]}"
@@ -48,7 +49,8 @@ class SearchCommandTest {
          'prefetch': {'limit': 50, 'query': {'fusion': 'rrf'}, 'prefetch': [
            {'using': 'bm25', 'limit': 50, 'filter': {'must': []},
             'query': {'text': 'red car', 'model': 'qdrant/bm25', 'options': {'language': 'german'}}},
-           {'using': 'dense', 'limit': 50, 'filter': {'must': []}, 'query': {'text': 'red car', 'model': 'p/m'}}]}}""");
+           {'using': 'dense', 'limit': 50, 'filter': {'must': []}, 'query': {'text': 'red car', 'model': 'p/m'}}]}}\
+        """);
   }
 
   @Test

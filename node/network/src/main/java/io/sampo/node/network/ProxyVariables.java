@@ -53,10 +53,9 @@ public record ProxyVariables(String http, String https, String exemptions) {
   private boolean isExempt(String host) {
     var address = parseAddress(host);
     return Stream.of(exemptions.split("[,\\s]+"))
-        .anyMatch(
-            rule ->
-                rule.equals("*")
-                    || (address.length > 0 ? isInNetwork(address, rule) : isInDomain(host, rule)));
+        .anyMatch(rule ->
+            rule.equals("*")
+                || (address.length > 0 ? isInNetwork(address, rule) : isInDomain(host, rule)));
   }
 
   private static boolean isInDomain(String host, String domain) {

@@ -172,14 +172,13 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed, @Nullable GeoCe
 
   private RoaringBitmap probe(GeoShape shape, RoaringBitmap scope) {
     var found = new RoaringBitmap();
-    scope.forEach(
-        (int row) -> {
-          for (int at = firstLocation(row); at < rows.size() && rows.get(at) == row; at++) {
-            if (isInside(shape, at)) {
-              found.add(row);
-            }
-          }
-        });
+    scope.forEach((int row) -> {
+      for (int at = firstLocation(row); at < rows.size() && rows.get(at) == row; at++) {
+        if (isInside(shape, at)) {
+          found.add(row);
+        }
+      }
+    });
     return found;
   }
 

@@ -50,12 +50,11 @@ record MappedTermDictionary(MemorySegment bytes, Longs starts, Ints slots) imple
     var merge = new TermDictionaryMerger(parts, out);
     var starts = out.scratch((merge.maxSize() + 1L) * Long.BYTES);
     var hashes = out.scratch((long) merge.maxSize() * Integer.BYTES);
-    merge.run(
-        (term, id) -> {
-          out.putBytes(term);
-          starts.setAtIndex(Longs.LAYOUT, id + 1L, out.position());
-          hashes.setAtIndex(Ints.LAYOUT, id, hash(term));
-        });
+    merge.run((term, id) -> {
+      out.putBytes(term);
+      starts.setAtIndex(Longs.LAYOUT, id + 1L, out.position());
+      hashes.setAtIndex(Ints.LAYOUT, id, hash(term));
+    });
     out.endSection();
     out.putSection(starts.asSlice(0, (merge.size() + 1L) * Long.BYTES));
     writeSlots(Ints.of(hashes), merge.size(), out);

@@ -59,12 +59,11 @@ record PhraseMatchForwardIndex(Ints tokens, Ints starts) {
     int rows = starts.size() - 1;
     var found = RoaringBitmapWriter.writer().get();
     var scanner = new Scanner(tokens, phrase);
-    candidates.forEach(
-        (int row) -> {
-          if (row < rows && scanner.contains(starts.get(row), starts.get(row + 1))) {
-            found.add(row);
-          }
-        });
+    candidates.forEach((int row) -> {
+      if (row < rows && scanner.contains(starts.get(row), starts.get(row + 1))) {
+        found.add(row);
+      }
+    });
     return found.get();
   }
 

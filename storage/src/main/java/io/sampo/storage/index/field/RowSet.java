@@ -98,12 +98,11 @@ final class RowSet {
 
   void add(RoaringBitmap rows) {
     var bits = words();
-    rows.forEach(
-        (int row) -> {
-          if (row < bound) {
-            bits[row >> 6] |= 1L << row;
-          }
-        });
+    rows.forEach((int row) -> {
+      if (row < bound) {
+        bits[row >> 6] |= 1L << row;
+      }
+    });
   }
 
   RoaringBitmap toBitmap() {

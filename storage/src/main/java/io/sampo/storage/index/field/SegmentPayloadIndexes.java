@@ -239,12 +239,11 @@ public final class SegmentPayloadIndexes {
   /** Unloads the heap indexes of a closed segment. Writer thread only. */
   public synchronized void unloadAll() {
     var why = new Failure(new IllegalStateException("the segment is closed"), 0);
-    slots.forEach(
-        (field, slot) -> {
-          if (!(slot instanceof PayloadIndexState.Mapped)) {
-            unload(field, slot.schema(), why);
-          }
-        });
+    slots.forEach((field, slot) -> {
+      if (!(slot instanceof PayloadIndexState.Mapped)) {
+        unload(field, slot.schema(), why);
+      }
+    });
   }
 
   /** Removes an index and returns true if it existed. Writer thread only. */

@@ -46,10 +46,9 @@ final class EntryPoints {
   static int[] rows(AdjacencyLists entries) {
     int blocks = (int) (entries.memory().byteSize() / entries.strideBytes());
     return IntStream.range(0, blocks * BinaryQuantizedBlockEncoder.BLOCK)
-        .map(
-            i ->
-                entries.get(
-                    i / BinaryQuantizedBlockEncoder.BLOCK, i % BinaryQuantizedBlockEncoder.BLOCK))
+        .map(i ->
+            entries.get(
+                i / BinaryQuantizedBlockEncoder.BLOCK, i % BinaryQuantizedBlockEncoder.BLOCK))
         .filter(row -> row != AdjacencyLists.FREE)
         .toArray();
   }

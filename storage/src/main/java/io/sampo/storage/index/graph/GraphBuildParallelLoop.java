@@ -113,12 +113,11 @@ public record GraphBuildParallelLoop(Executor executor, int threads, BooleanSupp
 
     void start(Executor executor) {
       try {
-        executor.execute(
-            () -> {
-              if (taken.compareAndSet(false, true)) {
-                task.run();
-              }
-            });
+        executor.execute(() -> {
+          if (taken.compareAndSet(false, true)) {
+            task.run();
+          }
+        });
       } catch (RejectedExecutionException _) {
         // The executor rejected this helper, so the other threads do its share of the work.
       }

@@ -89,10 +89,8 @@ final class LegacyGraphRecallCheck {
     double limit = QuantizationTrainingSample.distance(vector, graph.space().centroid()) / CROWDED;
     return IntStream.range(0, LINKS)
         .map(place -> graph.links().get(row, place))
-        .anyMatch(
-            linked ->
-                linked != AdjacencyLists.FREE
-                    && QuantizationTrainingSample.distance(vector, graph.rows().get(linked))
-                        < limit);
+        .anyMatch(linked ->
+            linked != AdjacencyLists.FREE
+                && QuantizationTrainingSample.distance(vector, graph.rows().get(linked)) < limit);
   }
 }

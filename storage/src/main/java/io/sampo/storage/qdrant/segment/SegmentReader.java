@@ -65,11 +65,10 @@ public final class SegmentReader {
   public Point read(PointId id, int row) {
     var payload = payloads.get(row).map(SegmentReader::payload).orElse(Payload.EMPTY);
     var values = new LinkedHashMap<String, VectorValue>();
-    vectors.forEach(
-        (name, storage) -> {
-          storage.get(row).ifPresent(value -> values.put(name, value));
-          heap.borrow(folder.path(), 2 * ResultHeapSizeEstimator.of(payload, values));
-        });
+    vectors.forEach((name, storage) -> {
+      storage.get(row).ifPresent(value -> values.put(name, value));
+      heap.borrow(folder.path(), 2 * ResultHeapSizeEstimator.of(payload, values));
+    });
     return new Point(id, values, payload);
   }
 

@@ -34,9 +34,8 @@ public final class WalFiles {
     this.acknowledged =
         folder
             .find("first-index")
-            .map(
-                file ->
-                    ParsedJsonValue.json(file, heap).get("ack_index").integer(0, Long.MAX_VALUE))
+            .map(file ->
+                ParsedJsonValue.json(file, heap).get("ack_index").integer(0, Long.MAX_VALUE))
             .orElse(0L);
   }
 

@@ -215,20 +215,19 @@ final class SegmentPayloadIndexesTest {
       var readers = new ArrayList<Future<?>>();
       for (int i = 0; i < 2; i++) {
         readers.add(
-            threads.submit(
-                () -> {
-                  int seen;
-                  do {
-                    seen = bound.get();
-                    assertThat(count(indexes, "v3", seen)).isEqualTo((seen + 3) / 7);
-                    var range = new Condition.Range(null, null, seen / 2.0, null);
-                    var upper = indexes.rows(Condition.Field.range("n", range), seen);
-                    assertThat(Objects.requireNonNull(upper).getCardinality())
-                        .isEqualTo(seen - (seen + 1) / 2);
-                    assertThat(order(indexes, Direction.DESC, null, seen).size()).isEqualTo(seen);
-                  } while (seen < rows);
-                  return seen;
-                }));
+            threads.submit(() -> {
+              int seen;
+              do {
+                seen = bound.get();
+                assertThat(count(indexes, "v3", seen)).isEqualTo((seen + 3) / 7);
+                var range = new Condition.Range(null, null, seen / 2.0, null);
+                var upper = indexes.rows(Condition.Field.range("n", range), seen);
+                assertThat(Objects.requireNonNull(upper).getCardinality())
+                    .isEqualTo(seen - (seen + 1) / 2);
+                assertThat(order(indexes, Direction.DESC, null, seen).size()).isEqualTo(seen);
+              } while (seen < rows);
+              return seen;
+            }));
       }
       for (int row = 0; row < rows; row++) {
         indexes.add(row, Payloads.encode(Map.of("k", "v" + row % 7, "n", (long) row)));

@@ -29,11 +29,10 @@ public record Credentials(Kind kind, @Nullable String subject) {
 
   /** Extracts the raw key or token. Authorization schemes other than {@code Bearer} are ignored. */
   static Optional<String> of(Optional<String> apiKey, Optional<String> authorization) {
-    return apiKey.or(
-        () ->
-            authorization
-                .filter(value -> value.startsWith(BEARER))
-                .map(value -> value.substring(BEARER.length())));
+    return apiKey.or(() ->
+        authorization
+            .filter(value -> value.startsWith(BEARER))
+            .map(value -> value.substring(BEARER.length())));
   }
 
   private static Credentials of(String secret) {

@@ -60,17 +60,16 @@ final class JwtAuthenticator {
       case JwtAccessClaims.Valid(var rights, var condition) ->
           existence
               .exists(condition.collection(), condition.filter())
-              .handle(
-                  (isThere, failure) -> {
-                    if (failure != null) {
-                      return isMissingCollection(failure)
-                          ? new AuthResult.Rejected(VALUE_EXISTS_FAILED)
-                          : new AuthResult.LookupFailed(failure);
-                    }
-                    return isThere
-                        ? new AuthResult.Authenticated(rights, verified.getSubject())
-                        : new AuthResult.Unauthenticated(VALUE_EXISTS_FAILED);
-                  });
+              .handle((isThere, failure) -> {
+                if (failure != null) {
+                  return isMissingCollection(failure)
+                      ? new AuthResult.Rejected(VALUE_EXISTS_FAILED)
+                      : new AuthResult.LookupFailed(failure);
+                }
+                return isThere
+                    ? new AuthResult.Authenticated(rights, verified.getSubject())
+                    : new AuthResult.Unauthenticated(VALUE_EXISTS_FAILED);
+              });
     };
   }
 

@@ -36,17 +36,16 @@ public record Permissions(
     var codes = new TreeMap<String, String>();
     rights
         .levels()
-        .forEach(
-            (collection, level) -> {
-              boolean bound = rights.keys().containsKey(collection);
-              codes.put(
-                  collection,
-                  switch (level) {
-                    case READ -> bound ? "kr" : "r";
-                    case POINTS -> bound ? "krw" : "prw";
-                    case ALL -> "rw";
-                  });
-            });
+        .forEach((collection, level) -> {
+          boolean bound = rights.keys().containsKey(collection);
+          codes.put(
+              collection,
+              switch (level) {
+                case READ -> bound ? "kr" : "r";
+                case POINTS -> bound ? "krw" : "prw";
+                case ALL -> "rw";
+              });
+        });
     return codes;
   }
 }

@@ -11,10 +11,8 @@ public record ShardDigests(List<Shard> shards) {
   public static ShardDigests of(Map<Integer, Digest> byShard) {
     return new ShardDigests(
         byShard.entrySet().stream()
-            .map(
-                shard ->
-                    new Shard(
-                        shard.getKey(), shard.getValue().points(), shard.getValue().summary()))
+            .map(shard ->
+                new Shard(shard.getKey(), shard.getValue().points(), shard.getValue().summary()))
             .toList());
   }
 }

@@ -67,15 +67,14 @@ public record TransferProgress(
   /** Formats the progress for the {@code comment} field of the cluster info. */
   public String comment() {
     var text = new StringBuilder(stage.label).append(" (").append(seconds(took)).append(')');
-    records.ifPresent(
-        of -> {
-          text.append(" | Transferring records (%d/%d)".formatted(of.done(), of.all()));
-          if (of.done() > 0) {
-            long left = Math.max(0, of.all() - of.done());
-            var rest = Duration.ofMillis((long) ((double) took.toMillis() / of.done() * left));
-            text.append(", ETA: ").append(seconds(rest));
-          }
-        });
+    records.ifPresent(of -> {
+      text.append(" | Transferring records (%d/%d)".formatted(of.done(), of.all()));
+      if (of.done() > 0) {
+        long left = Math.max(0, of.all() - of.done());
+        var rest = Duration.ofMillis((long) ((double) took.toMillis() / of.done() * left));
+        text.append(", ETA: ").append(seconds(rest));
+      }
+    });
     files.ifPresent(come -> addFiles(text, come));
     return text.toString();
   }

@@ -52,11 +52,10 @@ public record LogFilter(Level level, SortedMap<String, Level> byPrefix) {
     return Stream.of(Level.values())
         .filter(level -> level.name().equalsIgnoreCase(word.strip()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "unknown log level `%s`, expected one of %s"
-                        .formatted(word, List.of(Level.values()))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "unknown log level `%s`, expected one of %s"
+                    .formatted(word, List.of(Level.values()))));
   }
 
   public Level levelOf(String logger) {

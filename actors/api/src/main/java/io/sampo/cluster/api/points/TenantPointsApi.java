@@ -34,11 +34,10 @@ public record TenantPointsApi(PointsApi points, CollectionsApi collections) impl
     if (scope == null) {
       return points.updateBatch(collection, requests, options);
     }
-    return catching(
-        () -> {
-          var own = requests.stream().map(request -> scope.restrict(collection, request)).toList();
-          return points.updateBatch(collection, own, options);
-        });
+    return catching(() -> {
+      var own = requests.stream().map(request -> scope.restrict(collection, request)).toList();
+      return points.updateBatch(collection, own, options);
+    });
   }
 
   @Override
@@ -98,12 +97,11 @@ public record TenantPointsApi(PointsApi points, CollectionsApi collections) impl
   private static List<PointGroup> withLookups(List<PointGroup> groups, List<PointRecord> found) {
     var lookups = new GroupLookups(found.stream().map(ScoredPoint::unscored).toList());
     return groups.stream()
-        .map(
-            group ->
-                new PointGroup(
-                    group.id(),
-                    group.hits(),
-                    lookups.of(group).map(ScoredPoint::toRecord).orElse(null)))
+        .map(group ->
+            new PointGroup(
+                group.id(),
+                group.hits(),
+                lookups.of(group).map(ScoredPoint::toRecord).orElse(null)))
         .toList();
   }
 }

@@ -92,17 +92,16 @@ record TenantScope(Rights rights, BiFunction<String, Set<ShardKey>, List<ShardKe
 
   private List<Prefetch> restrict(List<Prefetch> prefetches) {
     return prefetches.stream()
-        .map(
-            inner ->
-                new Prefetch(
-                    restrict(inner.prefetch()),
-                    inner.query(),
-                    inner.using(),
-                    inner.filter(),
-                    inner.params(),
-                    inner.scoreThreshold(),
-                    inner.limit(),
-                    restrict(inner.lookupFrom())))
+        .map(inner ->
+            new Prefetch(
+                restrict(inner.prefetch()),
+                inner.query(),
+                inner.using(),
+                inner.filter(),
+                inner.params(),
+                inner.scoreThreshold(),
+                inner.limit(),
+                restrict(inner.lookupFrom())))
         .toList();
   }
 

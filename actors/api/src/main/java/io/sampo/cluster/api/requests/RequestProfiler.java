@@ -63,11 +63,10 @@ public final class RequestProfiler {
       // A profile shows peers, shards and row counts, as the collection's cluster info does.
       rights
           .rejection(RequiredAccess.INSPECT, collection)
-          .ifPresent(
-              why -> {
-                throw new RejectedException(
-                    new Rejection.Forbidden("Cannot explain the request. " + why));
-              });
+          .ifPresent(why -> {
+            throw new RejectedException(
+                new Rejection.Forbidden("Cannot explain the request. " + why));
+          });
       level = ProfileStep.Level.EXPLAINED;
     }
     return new RecordedRequest(

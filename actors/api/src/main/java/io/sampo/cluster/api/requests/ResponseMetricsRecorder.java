@@ -107,12 +107,11 @@ public final class ResponseMetricsRecorder {
   private static SortedMap<String, SortedMap<Integer, LatencyStats>> durations(
       Map<String, Map<Integer, DurationRecorder>> recorders) {
     var all = new TreeMap<String, SortedMap<Integer, LatencyStats>>();
-    recorders.forEach(
-        (endpoint, byStatus) -> {
-          var durations = new TreeMap<Integer, LatencyStats>();
-          byStatus.forEach((status, recorder) -> durations.put(status, recorder.durations()));
-          all.put(endpoint, durations);
-        });
+    recorders.forEach((endpoint, byStatus) -> {
+      var durations = new TreeMap<Integer, LatencyStats>();
+      byStatus.forEach((status, recorder) -> durations.put(status, recorder.durations()));
+      all.put(endpoint, durations);
+    });
     return all;
   }
 }

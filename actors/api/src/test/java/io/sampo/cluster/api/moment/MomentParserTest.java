@@ -109,10 +109,8 @@ class MomentParserTest {
     assertThat(String.join(" ", unconfirmed.choices().stream().map(Moment.Choice::text).toList()))
         .isEqualTo(expected);
     assertThat(unconfirmed.choices())
-        .allSatisfy(
-            choice ->
-                assertThat(parse(choice.text()))
-                    .isEqualTo(new Moment.At(choice.time().toInstant())));
+        .allSatisfy(choice ->
+            assertThat(parse(choice.text())).isEqualTo(new Moment.At(choice.time().toInstant())));
   }
 
   @Test

@@ -68,17 +68,16 @@ class ResponseMetricsRecorderTest {
     var begin = new CountDownLatch(1);
     try (var pool = Executors.newFixedThreadPool(threads)) {
       for (int i = 0; i < threads; i++) {
-        pool.execute(
-            () -> {
-              try {
-                begin.await();
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-              for (int n = 0; n < each; n++) {
-                recorder.record(UPSERT, 200, 1_000, true, "c");
-              }
-            });
+        pool.execute(() -> {
+          try {
+            begin.await();
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+          for (int n = 0; n < each; n++) {
+            recorder.record(UPSERT, 200, 1_000, true, "c");
+          }
+        });
       }
       begin.countDown();
       pool.shutdown();

@@ -114,10 +114,9 @@ public record ArchiveContext(
   boolean isBeingRestored(UUID collection) {
     return catalog.state().busyCollections().stream()
         .flatMap(entry -> entry.runningRestore().stream())
-        .anyMatch(
-            restore ->
-                restore.job().source() instanceof RestoreEntry.Source.Archive source
-                    && source.collection().equals(collection));
+        .anyMatch(restore ->
+            restore.job().source() instanceof RestoreEntry.Source.Archive source
+                && source.collection().equals(collection));
   }
 
   /** Returns a task that runs once per archive interval. */

@@ -75,22 +75,20 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
                 Collectors.groupingBy(
                     StoredRange::collection, LinkedHashMap::new, Collectors.toList()));
     return byCollection.values().stream()
-        .map(
-            own ->
-                new ArchivesApi.Archive(
-                    own.getLast().collection(),
-                    own.getLast().name(),
-                    isActive.test(own.getLast().collection()),
-                    own.getLast().retainSec(),
-                    own.stream()
-                        .filter(ArchiveIndex::isRestorable)
-                        .map(
-                            one ->
-                                new ArchivesApi.Range(
-                                    Instant.ofEpochMilli(one.fromMillis()),
-                                    Instant.ofEpochMilli(one.toMillis()),
-                                    one.endReason()))
-                        .toList()))
+        .map(own ->
+            new ArchivesApi.Archive(
+                own.getLast().collection(),
+                own.getLast().name(),
+                isActive.test(own.getLast().collection()),
+                own.getLast().retainSec(),
+                own.stream()
+                    .filter(ArchiveIndex::isRestorable)
+                    .map(one ->
+                        new ArchivesApi.Range(
+                            Instant.ofEpochMilli(one.fromMillis()),
+                            Instant.ofEpochMilli(one.toMillis()),
+                            one.endReason()))
+                    .toList()))
         .toList();
   }
 
@@ -116,11 +114,10 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
   ArchiveIndex only(String source) {
     var own =
         ranges.stream()
-            .filter(
-                range ->
-                    source.equals(range.name())
-                        || source.equals(range.collection().toString())
-                        || (range.owner() != null && source.equals(range.owner().toString())))
+            .filter(range ->
+                source.equals(range.name())
+                    || source.equals(range.collection().toString())
+                    || (range.owner() != null && source.equals(range.owner().toString())))
             .toList();
     if (own.isEmpty()) {
       throw notFound("Collection `" + source + "` has no archive");
@@ -188,15 +185,13 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     ranges.stream()
         .filter(range -> range.owner() != null && range.collection().equals(found.collection()))
         .filter(range -> range.fromMillis() <= millis && range.toMillis() >= found.fromMillis())
-        .forEach(
-            range ->
-                newestByOwner.merge(String.valueOf(range.owner()), range.toMillis(), Math::max));
+        .forEach(range ->
+            newestByOwner.merge(String.valueOf(range.owner()), range.toMillis(), Math::max));
     if (newestByOwner.size() > 1) {
       var choices =
           newestByOwner.entrySet().stream()
-              .map(
-                  owner ->
-                      owner.getKey() + " (up to " + Instant.ofEpochMilli(owner.getValue()) + ")")
+              .map(owner ->
+                  owner.getKey() + " (up to " + Instant.ofEpochMilli(owner.getValue()) + ")")
               .toList();
       throw new RejectedException(
           new Rejection.BadInput(
@@ -243,11 +238,10 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     var restorable =
         ranges.reversed().stream()
             .filter(ArchiveIndex::isRestorable)
-            .map(
-                range ->
-                    Instant.ofEpochMilli(range.fromMillis())
-                        + " to "
-                        + Instant.ofEpochMilli(range.toMillis()))
+            .map(range ->
+                Instant.ofEpochMilli(range.fromMillis())
+                    + " to "
+                    + Instant.ofEpochMilli(range.toMillis()))
             .toList();
     return new RejectedException(
         new Rejection.BadInput(

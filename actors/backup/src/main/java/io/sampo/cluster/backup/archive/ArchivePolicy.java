@@ -137,11 +137,10 @@ record ArchivePolicy(Duration interval) {
                 .toList());
     return chain
         .baseAt(horizon(chain, nowMillis))
-        .map(
-            oldest ->
-                chain.retaining(
-                    oldest.chunk(),
-                    chain.bases().subList(chain.bases().indexOf(oldest), chain.bases().size())))
+        .map(oldest ->
+            chain.retaining(
+                oldest.chunk(),
+                chain.bases().subList(chain.bases().indexOf(oldest), chain.bases().size())))
         .orElse(chain);
   }
 }

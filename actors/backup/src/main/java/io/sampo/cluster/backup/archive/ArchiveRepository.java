@@ -167,11 +167,10 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
       var chain =
           Optional.ofNullable(
                   CatalogCodec.read(bytes(file.name(), store.read(file.name())), Chain.class))
-              .filter(
-                  found ->
-                      found.format() == Chain.FORMAT
-                          && found.collection().equals(descriptor.collection())
-                          && found.id().equals(descriptor.chain()));
+              .filter(found ->
+                  found.format() == Chain.FORMAT
+                      && found.collection().equals(descriptor.collection())
+                      && found.id().equals(descriptor.chain()));
       if (chain.isEmpty()) {
         LOG.warn("Archive {} is damaged, or written by a later version of Sampo", file.name());
       }

@@ -105,11 +105,10 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   @Override
   public CompletionStage<List<Archive>> list() {
-    return context.async(
-        () ->
-            lister
-                .index(lister.archiving())
-                .archives(collection -> context.archived(collection).isPresent()));
+    return context.async(() ->
+        lister
+            .index(lister.archiving())
+            .archives(collection -> context.archived(collection).isPresent()));
   }
 
   @Override
@@ -129,23 +128,22 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   @Override
   public CompletionStage<Boolean> delete(String nameOrId) {
-    return context.async(
-        () -> {
-          var index = lister.index(List.of()).only(nameOrId);
-          index.requireOneCollection();
-          index.requireOwn(
-              nameOrId,
-              context.session(index.ranges().getFirst().collection()).map(ArchiveSession::owner));
-          for (var range : index.ranges()) {
-            peers
-                .ask(
-                    range.peer(),
-                    ArchiveCalls.DELETE_CHAIN,
-                    new ArchiveCalls.DeleteChain(range.collection(), range.chain()))
-                .join();
-          }
-          return true;
-        });
+    return context.async(() -> {
+      var index = lister.index(List.of()).only(nameOrId);
+      index.requireOneCollection();
+      index.requireOwn(
+          nameOrId,
+          context.session(index.ranges().getFirst().collection()).map(ArchiveSession::owner));
+      for (var range : index.ranges()) {
+        peers
+            .ask(
+                range.peer(),
+                ArchiveCalls.DELETE_CHAIN,
+                new ArchiveCalls.DeleteChain(range.collection(), range.chain()))
+            .join();
+      }
+      return true;
+    });
   }
 
   private boolean deleteHere(UUID collection, UUID chain) {

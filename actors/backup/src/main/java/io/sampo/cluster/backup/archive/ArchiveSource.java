@@ -165,9 +165,8 @@ final class ArchiveSource implements RestoreSource {
     var base =
         chain
             .baseAt(request.atMillis())
-            .orElseThrow(
-                () ->
-                    new RejectedException(new Rejection.BadInput("That moment has just expired")));
+            .orElseThrow(() ->
+                new RejectedException(new Rejection.BadInput("That moment has just expired")));
     var origin =
         new RestoreEntry.Source.Archive(
             chain.collection(),

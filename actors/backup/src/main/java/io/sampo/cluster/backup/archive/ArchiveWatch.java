@@ -87,12 +87,11 @@ final class ArchiveWatch {
     var before = chain.stored(); // first, so that the last chunk is not older than a base
     var found = inspector.examine(before, Optional.of(chain.writer().lastChunk()));
     long now = context.nowMillis();
-    chain.tryUpdate(
-        stored ->
-            (Math.abs(now - stored.aliveMillis()) < ArchivePolicy.ALIVE_INTERVAL.toMillis()
-                    ? stored
-                    : stored.writtenBy(context.self(), chain.session(), now))
-                .inspected(found, now));
+    chain.tryUpdate(stored ->
+        (Math.abs(now - stored.aliveMillis()) < ArchivePolicy.ALIVE_INTERVAL.toMillis()
+                ? stored
+                : stored.writtenBy(context.self(), chain.session(), now))
+            .inspected(found, now));
     note(chain.stored().incident());
   }
 
@@ -142,9 +141,7 @@ final class ArchiveWatch {
             open.get().map(chain -> chain.stored().incident()).stream())
         .filter(this::isRecent)
         .max(Comparator.comparingLong(Chain.Incident::millis))
-        .map(
-            last ->
-                "%s (found at %s)"
-                    .formatted(last.description(), Instant.ofEpochMilli(last.millis())));
+        .map(last ->
+            "%s (found at %s)".formatted(last.description(), Instant.ofEpochMilli(last.millis())));
   }
 }

@@ -108,9 +108,8 @@ public record ArchiverClient(
   private CompletionStage<Boolean> flushBefore(
       String name, Supplier<CompletionStage<Boolean>> send) {
     return archived(name)
-        .<CompletionStage<Boolean>>map(
-            entry ->
-                flush(entry, archives.nowMillis(), LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
+        .<CompletionStage<Boolean>>map(entry ->
+            flush(entry, archives.nowMillis(), LAST_CHUNK_TIMEOUT).thenCompose(_ -> send.get()))
         .orElseGet(send);
   }
 
@@ -121,14 +120,12 @@ public record ArchiverClient(
       return send.get();
     }
     return send.get()
-        .thenCompose(
-            result ->
-                archived(name)
-                    .map(
-                        entry ->
-                            CompletableFuture.supplyAsync(() -> awaitBase(entry.uuid()), tasks)
-                                .handle((_, _) -> result))
-                    .orElseGet(() -> CompletableFuture.completedFuture(result)));
+        .thenCompose(result ->
+            archived(name)
+                .map(entry ->
+                    CompletableFuture.supplyAsync(() -> awaitBase(entry.uuid()), tasks)
+                        .handle((_, _) -> result))
+                .orElseGet(() -> CompletableFuture.completedFuture(result)));
   }
 
   /** Gives up soon, because the base of a large collection takes long. */
@@ -157,23 +154,19 @@ public record ArchiverClient(
         archivers
             .archiverOf(entry.uuid())
             .filter(peers::canAsk)
-            .map(
-                peer ->
-                    peers.ask(
-                        peer,
-                        ArchiveCalls.FLUSH,
-                        new ArchiveCalls.Flush(entry.uuid(), untilMillis)))
+            .map(peer ->
+                peers.ask(
+                    peer, ArchiveCalls.FLUSH, new ArchiveCalls.Flush(entry.uuid(), untilMillis)))
             .orElseGet(() -> CompletableFuture.completedFuture(false));
     return peers
         .scheduler()
         .within(limit, flushed)
-        .exceptionally(
-            failure -> {
-              LOG.warn(
-                  "Cannot archive the last writes to collection {}: {}",
-                  entry.name(),
-                  Futures.cause(failure).toString());
-              return false;
-            });
+        .exceptionally(failure -> {
+          LOG.warn(
+              "Cannot archive the last writes to collection {}: {}",
+              entry.name(),
+              Futures.cause(failure).toString());
+          return false;
+        });
   }
 }

@@ -82,10 +82,9 @@ final class Archivers {
   synchronized CompletableFuture<Void> stop() {
     return Futures.all(
         own.stop().stream()
-            .map(
-                archiver ->
-                    CompletableFuture.runAsync(archiver::flush, context.tasks())
-                        .whenComplete((_, _) -> archiver.close())));
+            .map(archiver ->
+                CompletableFuture.runAsync(archiver::flush, context.tasks())
+                    .whenComplete((_, _) -> archiver.close())));
   }
 
   Optional<CollectionArchiver> find(UUID collection) {

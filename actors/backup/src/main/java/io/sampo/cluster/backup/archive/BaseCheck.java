@@ -31,17 +31,15 @@ record BaseCheck(Catalog catalog, ChainWriter.Checkpoint checkpoint) {
         || !Objects.equals(now.restore(), before.restore())) {
       throw retry("the shards changed meanwhile");
     }
-    pinned.forEach(
-        (id, versionVector) -> {
-          var shard = new ShardId(id);
-          long incarnation = now.epochsOf(shard).incarnation();
-          var log = new ShardLog(shard, incarnation, now.keyOf(shard).orElse(null));
-          var archived = checkpoint.cursor().positions().getOrDefault(log, VersionVector.NONE);
-          if (incarnation != before.epochsOf(shard).incarnation()
-              || !versionVector.covers(archived)) {
-            throw retry("the replica of shard " + shard + " lacks archived writes");
-          }
-        });
+    pinned.forEach((id, versionVector) -> {
+      var shard = new ShardId(id);
+      long incarnation = now.epochsOf(shard).incarnation();
+      var log = new ShardLog(shard, incarnation, now.keyOf(shard).orElse(null));
+      var archived = checkpoint.cursor().positions().getOrDefault(log, VersionVector.NONE);
+      if (incarnation != before.epochsOf(shard).incarnation() || !versionVector.covers(archived)) {
+        throw retry("the replica of shard " + shard + " lacks archived writes");
+      }
+    });
   }
 
   private static RejectedException retry(String reason) {

@@ -43,11 +43,10 @@ final class BaseTaker {
         // Without a base, the chunks after an old checkpoint may have expired.
         .filter(checkpoint -> checkpoint.chunk() >= stored.firstChunk())
         .filter(checkpoint -> BaseCheck.isSettled(checkpoint.entry()))
-        .filter(
-            checkpoint ->
-                ArchivePolicy.lacksBase(stored)
-                    ? isBeyondHole(stored, checkpoint)
-                    : isOutdated(stored, checkpoint))
+        .filter(checkpoint ->
+            ArchivePolicy.lacksBase(stored)
+                ? isBeyondHole(stored, checkpoint)
+                : isOutdated(stored, checkpoint))
         .isPresent();
   }
 

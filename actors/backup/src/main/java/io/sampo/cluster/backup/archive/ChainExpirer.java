@@ -145,14 +145,13 @@ record ChainExpirer(ArchiveContext context) {
         isShared ? Instant.ofEpochMilli(context.nowMillis()).minus(MAX_UNLISTED_AGE) : Instant.MAX;
     var unused = new HashSet<String>();
     before.bases().forEach(base -> unused.add(base.backup()));
-    all.forEach(
-        (name, written) -> {
-          if (written.isBefore(settled)
-              && listing.damaged().stream()
-                  .allMatch(damaged -> written.isAfter(damaged.file().written()))) {
-            unused.add(name);
-          }
-        });
+    all.forEach((name, written) -> {
+      if (written.isBefore(settled)
+          && listing.damaged().stream()
+              .allMatch(damaged -> written.isAfter(damaged.file().written()))) {
+        unused.add(name);
+      }
+    });
     unused.removeAll(listing.bases());
     context.backups().deleteBases(unused);
   }

@@ -21,9 +21,8 @@ record ChainInspector(ArchiveContext context) {
     long period = ArchivePolicy.period(context.nowMillis());
     var bases =
         chain.bases().stream()
-            .map(
-                base ->
-                    base.with(context.backups().damageOf(base.backup(), period).orElse(null), null))
+            .map(base ->
+                base.with(context.backups().damageOf(base.backup(), period).orElse(null), null))
             .toList();
     var holes =
         context.repository().chunks().holes(chain.retaining(chain.firstChunk(), bases), last);
@@ -45,12 +44,11 @@ record ChainInspector(ArchiveContext context) {
   boolean hasOutdatedBase(Chain chain) {
     long period = ArchivePolicy.period(context.nowMillis());
     return chain.bases().stream()
-        .anyMatch(
-            base ->
-                !context
-                    .backups()
-                    .damageOf(base.backup(), period)
-                    .equals(Optional.ofNullable(base.damage())));
+        .anyMatch(base ->
+            !context
+                .backups()
+                .damageOf(base.backup(), period)
+                .equals(Optional.ofNullable(base.damage())));
   }
 
   /**

@@ -90,11 +90,10 @@ final class ChainOpener {
   private boolean hasRival(List<Chain> chains) {
     var known = context.session(collection).orElse(null);
     return chains.stream()
-        .anyMatch(
-            chain ->
-                known == null
-                    ? chain.session() != null && chain.end() == null
-                    : chain.hasRivalOf(known));
+        .anyMatch(chain ->
+            known == null
+                ? chain.session() != null && chain.end() == null
+                : chain.hasRivalOf(known));
   }
 
   private ArchiveSession commit(ArchiveSession session) {

@@ -311,15 +311,14 @@ final class ChainWriter {
       return definitions.pending().stream()
           .gather(Gatherers.windowSliding(2))
           .filter(pair -> pair.getLast().sinceMillis() - completeMillis > MAX_DELETION_MILLIS)
-          .flatMap(
-              pair ->
-                  pair
-                      .getLast()
-                      .entry()
-                      .keys()
-                      .byFirstShard()
-                      .changesSince(pair.getFirst().entry().keys().byFirstShard())
-                      .stream())
+          .flatMap(pair ->
+              pair
+                  .getLast()
+                  .entry()
+                  .keys()
+                  .byFirstShard()
+                  .changesSince(pair.getFirst().entry().keys().byFirstShard())
+                  .stream())
           .anyMatch(change -> change.after() == null);
     }
 

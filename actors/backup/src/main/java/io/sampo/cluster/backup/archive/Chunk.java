@@ -28,14 +28,13 @@ record Chunk(String cursor, List<Definition> definitions, List<Section> sections
 
   Stream<VectorDrops.Drop> vectorDrops() {
     return sections.stream()
-        .mapMulti(
-            (section, drops) -> {
-              for (var one : section.operations()) {
-                if (one.update() instanceof UpdateOperation.DeleteVectorName(var name)) {
-                  drops.accept(new VectorDrops.Drop(section.log(), name, one.stamp(), one.time()));
-                }
-              }
-            });
+        .mapMulti((section, drops) -> {
+          for (var one : section.operations()) {
+            if (one.update() instanceof UpdateOperation.DeleteVectorName(var name)) {
+              drops.accept(new VectorDrops.Drop(section.log(), name, one.stamp(), one.time()));
+            }
+          }
+        });
   }
 
   ChunkName name(

@@ -57,13 +57,12 @@ final class ChunkCodec {
   static byte[] header(Chunk chunk) {
     var shards =
         chunk.sections().stream()
-            .map(
-                section ->
-                    new Shard(
-                        section.log().shard().value(),
-                        section.log().incarnation(),
-                        section.log().key(),
-                        section.operations().size()))
+            .map(section ->
+                new Shard(
+                    section.log().shard().value(),
+                    section.log().incarnation(),
+                    section.log().key(),
+                    section.operations().size()))
             .toList();
     return CatalogCodec.write(
         new Header(chunk.cursor(), chunk.definitions(), shards), Header.class);

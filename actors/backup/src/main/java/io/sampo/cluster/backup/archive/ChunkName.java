@@ -48,16 +48,15 @@ record ChunkName(
   static Optional<ChunkName> parse(String file) {
     return Optional.of(FORM.matcher(file))
         .filter(Matcher::matches)
-        .map(
-            name ->
-                new ChunkName(
-                    Long.parseLong(name.group(1)),
-                    Long.parseLong(name.group(2)),
-                    Long.parseLong(name.group(3)),
-                    Long.parseLong(name.group(4)),
-                    name.group(5),
-                    HexFormat.fromHexDigits(name.group(6)),
-                    name.group(7) == null ? null : HexFormat.fromHexDigits(name.group(7))));
+        .map(name ->
+            new ChunkName(
+                Long.parseLong(name.group(1)),
+                Long.parseLong(name.group(2)),
+                Long.parseLong(name.group(3)),
+                Long.parseLong(name.group(4)),
+                name.group(5),
+                HexFormat.fromHexDigits(name.group(6)),
+                name.group(7) == null ? null : HexFormat.fromHexDigits(name.group(7))));
   }
 
   /** Returns the start of the files with this number. It sorts as the number does. */

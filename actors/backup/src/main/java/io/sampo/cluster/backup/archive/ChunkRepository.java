@@ -132,15 +132,12 @@ final class ChunkRepository {
     var files = store.list(folder(chain, folder));
     var written = files.stream().collect(Collectors.toMap(StoredFile::name, StoredFile::written));
     return files.stream()
-        .filter(
-            file ->
-                file.written()
-                    .isAfter(written.getOrDefault(file.name() + DAMAGED_SUFFIX, Instant.MIN)))
-        .flatMap(
-            file ->
-                ChunkName.parse(file.shortName())
-                    .map(name -> new StoredChunk(name, file.name(), file.sizeBytes()))
-                    .stream())
+        .filter(file ->
+            file.written().isAfter(written.getOrDefault(file.name() + DAMAGED_SUFFIX, Instant.MIN)))
+        .flatMap(file ->
+            ChunkName.parse(file.shortName())
+                .map(name -> new StoredChunk(name, file.name(), file.sizeBytes()))
+                .stream())
         .toList();
   }
 

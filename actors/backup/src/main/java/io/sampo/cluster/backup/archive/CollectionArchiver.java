@@ -85,10 +85,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     state
         .collection(collection)
         .filter(ArchiveClaims::isArchived)
-        .ifPresent(
-            entry ->
-                definitions.add(
-                    coveredMillis, entry, ArchiveClaims.announcements(state, collection)));
+        .ifPresent(entry ->
+            definitions.add(coveredMillis, entry, ArchiveClaims.announcements(state, collection)));
   }
 
   private void warn(String error) {

@@ -27,17 +27,15 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
     requireNew(name);
     return context
         .async(() -> select(source, moment, name))
-        .thenCompose(
-            selected ->
-                context
-                    .peers()
-                    .ask(selected.range().peer(), ArchiveCalls.RESTORE_MOMENT, selected.request())
-                    .thenApply(
-                        _ ->
-                            new Restored(
-                                selected.range().name(),
-                                Instant.ofEpochMilli(selected.request().atMillis()),
-                                name)));
+        .thenCompose(selected ->
+            context
+                .peers()
+                .ask(selected.range().peer(), ArchiveCalls.RESTORE_MOMENT, selected.request())
+                .thenApply(_ ->
+                    new Restored(
+                        selected.range().name(),
+                        Instant.ofEpochMilli(selected.request().atMillis()),
+                        name)));
   }
 
   /** Returns empty for the latest moment. */

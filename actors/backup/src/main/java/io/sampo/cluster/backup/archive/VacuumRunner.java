@@ -125,21 +125,20 @@ final class VacuumRunner {
             replica.peer(),
             ArchiveCalls.VACUUM,
             new ArchiveCalls.Vacuum(collection, replica.shard()))
-        .handle(
-            (isHosted, failure) -> {
-              if (failure == null && isHosted) {
-                done.add(replica);
-                return Optional.<String>empty();
-              }
-              return Optional.of(
-                  "peer %s cannot vacuum the deleted data of shard %s: %s"
-                      .formatted(
-                          replica.peer(),
-                          replica.shard(),
-                          failure == null
-                              ? "it has no such replica"
-                              : Futures.cause(failure).getMessage()));
-            })
+        .handle((isHosted, failure) -> {
+          if (failure == null && isHosted) {
+            done.add(replica);
+            return Optional.<String>empty();
+          }
+          return Optional.of(
+              "peer %s cannot vacuum the deleted data of shard %s: %s"
+                  .formatted(
+                      replica.peer(),
+                      replica.shard(),
+                      failure == null
+                          ? "it has no such replica"
+                          : Futures.cause(failure).getMessage()));
+        })
         .join();
   }
 

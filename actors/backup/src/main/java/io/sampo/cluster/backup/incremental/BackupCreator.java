@@ -228,10 +228,9 @@ record BackupCreator(
 
   private static void requireComplete(CollectionEntry entry) {
     RestoreRules.unfinished(entry)
-        .ifPresent(
-            why -> {
-              throw new RejectedException(why);
-            });
+        .ifPresent(why -> {
+          throw new RejectedException(why);
+        });
   }
 
   private void requireNotRestoredSince(CollectionEntry entry) {
@@ -247,10 +246,9 @@ record BackupCreator(
   private void requireSameVectors(CollectionEntry entry) {
     var vectors = VectorShape.of(entry.config().params());
     if (catalog.state().collection(entry.uuid()).map(CollectionEntry::config).stream()
-        .anyMatch(
-            now ->
-                !VectorShape.of(now.params()).equals(vectors)
-                    || !now.versions().equals(entry.config().versions()))) {
+        .anyMatch(now ->
+            !VectorShape.of(now.params()).equals(vectors)
+                || !now.versions().equals(entry.config().versions()))) {
       throw new RejectedException(
           new Rejection.ShardUnavailable(
               "the vectors of collection " + entry.name() + " changed meanwhile; try again"));
@@ -264,11 +262,10 @@ record BackupCreator(
             .flatMap(shard -> remote(shard).stream())
             .map(PinnedReplicaFiles.Remote::peer)
             .distinct()
-            .map(
-                peer ->
-                    peers
-                        .ask(peer, BackupCalls.CATALOG_INDEX, new BackupCalls.CatalogIndex())
-                        .thenCompose(this::awaitCatalog))
+            .map(peer ->
+                peers
+                    .ask(peer, BackupCalls.CATALOG_INDEX, new BackupCalls.CatalogIndex())
+                    .thenCompose(this::awaitCatalog))
             .toList();
     Futures.all(waits).join();
   }
@@ -276,11 +273,10 @@ record BackupCreator(
   private CompletionStage<Void> awaitCatalog(long index) {
     return catalog
         .await(index, CATALOG_TIMEOUT)
-        .exceptionallyCompose(
-            _ ->
-                CompletableFuture.failedStage(
-                    new RejectedException(
-                        new Rejection.ShardUnavailable("this peer's metadata is out of date"))));
+        .exceptionallyCompose(_ ->
+            CompletableFuture.failedStage(
+                new RejectedException(
+                    new Rejection.ShardUnavailable("this peer's metadata is out of date"))));
   }
 
   /** Returns the shard's files if they are on another peer that takes backup requests. */
@@ -349,12 +345,11 @@ record BackupCreator(
       var keys = files.stream().map(ShardSnapshotFileEntry::key).collect(Collectors.toSet());
       // This peer's own work goes first, so that it overlaps with that of the others.
       remote(shard)
-          .map(
-              owner ->
-                  peers.ask(
-                      owner.peer(),
-                      BackupCalls.UPLOAD,
-                      new BackupCalls.Upload(pending, owner.hold(), keys)))
+          .map(owner ->
+              peers.ask(
+                  owner.peer(),
+                  BackupCalls.UPLOAD,
+                  new BackupCalls.Upload(pending, owner.hold(), keys)))
           .ifPresentOrElse(
               byOwner -> uploads.addLast(new ShardUpload(shard.files(), files, byOwner)),
               () ->

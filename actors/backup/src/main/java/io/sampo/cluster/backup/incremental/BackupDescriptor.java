@@ -65,9 +65,8 @@ record BackupDescriptor(
     /** Returns the operations that each shard has. */
     Map<Integer, VersionVector> versionVectors() {
       var byShard = new HashMap<Integer, VersionVector>();
-      manifests.forEach(
-          (shard, manifest) ->
-              byShard.put(shard, ReplicaStateCodec.versionVector(decode(manifest).replicaState())));
+      manifests.forEach((shard, manifest) ->
+          byShard.put(shard, ReplicaStateCodec.versionVector(decode(manifest).replicaState())));
       return byShard;
     }
 
@@ -96,9 +95,8 @@ record BackupDescriptor(
     try {
       return collections.stream()
           .flatMap(part -> part.manifests().values().stream())
-          .flatMap(
-              manifest ->
-                  ShardSnapshotFileEntry.of(CollectionBackup.bytes(manifest), keys()).stream())
+          .flatMap(manifest ->
+              ShardSnapshotFileEntry.of(CollectionBackup.bytes(manifest), keys()).stream())
           .toList();
     } catch (StorageException e) {
       var detail =

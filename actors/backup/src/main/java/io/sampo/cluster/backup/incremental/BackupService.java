@@ -88,21 +88,20 @@ public final class BackupService implements BackupsApi {
   }
 
   CompletionStage<List<StoredBackup>> listStored() {
-    return shortTask(
-        () -> {
-          var byName = new TreeMap<String, StoredBackup>();
-          repository.list(Set.of()).forEach(backup -> byName.put(backup.name(), backup));
-          for (var listing :
-              peers
-                  .askOthers(BackupCalls.LIST, new BackupCalls.ListBackups(byName.keySet()))
-                  .byPeer()
-                  .values()) {
-            listing.backups().forEach(backup -> byName.put(backup.name(), backup));
-          }
-          return byName.values().stream()
-              .sorted(Comparator.comparingLong(BackupService::takenMillis))
-              .toList();
-        });
+    return shortTask(() -> {
+      var byName = new TreeMap<String, StoredBackup>();
+      repository.list(Set.of()).forEach(backup -> byName.put(backup.name(), backup));
+      for (var listing :
+          peers
+              .askOthers(BackupCalls.LIST, new BackupCalls.ListBackups(byName.keySet()))
+              .byPeer()
+              .values()) {
+        listing.backups().forEach(backup -> byName.put(backup.name(), backup));
+      }
+      return byName.values().stream()
+          .sorted(Comparator.comparingLong(BackupService::takenMillis))
+          .toList();
+    });
   }
 
   /** Prefers the time in the descriptor, because copying a store changes the times of its files. */
@@ -154,13 +153,12 @@ public final class BackupService implements BackupsApi {
         .find(backup)
         .flatMap(repository::archiveOf)
         .filter(collection -> archives.needs(collection, backup))
-        .ifPresent(
-            collection -> {
-              throw new RejectedException(
-                  new Rejection.BadRequest(
-                      "Backup %s is a base of archive %s, and expires with its retain_sec. To delete both now, use DELETE /archives/%s"
-                          .formatted(backup, collection, collection)));
-            });
+        .ifPresent(collection -> {
+          throw new RejectedException(
+              new Rejection.BadRequest(
+                  "Backup %s is a base of archive %s, and expires with its retain_sec. To delete both now, use DELETE /archives/%s"
+                      .formatted(backup, collection, collection)));
+        });
     local.delete(backup);
   }
 

@@ -99,21 +99,20 @@ record BackupStaging(
   /** Reads from this peer's store if that has the backup, and otherwise through a peer. */
   private ImageSource source(StoredShard shard, Function<ShardSnapshotFileEntry, String> keyOf) {
     boolean sharesStore = repository.find(shard.backup()).isPresent();
-    return ImageSource.ofStreams(
-        rest -> {
-          var key = keyOf.apply(rest.file());
-          if (sharesStore) {
-            var name = BackupRepository.dataFile(shard.pool(), key);
-            return rest.offsetBytes() == 0
-                ? repository.store().read(name)
-                : open(name, rest.offsetBytes(), rest.lengthBytes());
-          }
-          var request =
-              new BackupCalls.ReadChunk(
-                  shard.pool(), UUID.fromString(key), rest.offsetBytes(), CHUNK_BYTES);
-          return new ByteArrayInputStream(
-              peers.ask(shard.source(), BackupCalls.READ_CHUNK, request).join());
-        });
+    return ImageSource.ofStreams(rest -> {
+      var key = keyOf.apply(rest.file());
+      if (sharesStore) {
+        var name = BackupRepository.dataFile(shard.pool(), key);
+        return rest.offsetBytes() == 0
+            ? repository.store().read(name)
+            : open(name, rest.offsetBytes(), rest.lengthBytes());
+      }
+      var request =
+          new BackupCalls.ReadChunk(
+              shard.pool(), UUID.fromString(key), rest.offsetBytes(), CHUNK_BYTES);
+      return new ByteArrayInputStream(
+          peers.ask(shard.source(), BackupCalls.READ_CHUNK, request).join());
+    });
   }
 
   /** Opens as much of a range as the stored file has. */

@@ -88,11 +88,10 @@ final class BaseIndex {
             .sorted()
             .toArray();
     var backups = new HashMap<String, Optional<BaseDamage>>();
-    entries.forEach(
-        (file, entry) -> {
-          var name = BackupRepository.nameOf(file);
-          backups.put(name, damage(name, entry, marked, stored));
-        });
+    entries.forEach((file, entry) -> {
+      var name = BackupRepository.nameOf(file);
+      backups.put(name, damage(name, entry, marked, stored));
+    });
     return backups;
   }
 

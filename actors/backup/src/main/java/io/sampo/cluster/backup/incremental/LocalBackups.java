@@ -264,10 +264,9 @@ public final class LocalBackups {
   Stream<RestoreEntry> restoresOf(String backup) {
     return dependencies.catalog().state().collections().values().stream()
         .flatMap(entry -> Stream.ofNullable(entry.restore()))
-        .filter(
-            restore ->
-                restore.job().source() instanceof RestoreEntry.Source.Backup source
-                    && source.name().equals(backup));
+        .filter(restore ->
+            restore.job().source() instanceof RestoreEntry.Source.Backup source
+                && source.name().equals(backup));
   }
 
   /** Finds a live peer whose store has the backup. */
@@ -287,14 +286,13 @@ public final class LocalBackups {
         .filter(Map.Entry::getValue)
         .map(Map.Entry::getKey)
         .findFirst()
-        .orElseThrow(
-            () ->
-                responses.missing().isEmpty()
-                    ? BackupRepository.notFound(backup)
-                    : new RejectedException(
-                        new Rejection.NotFound(
-                            "Backup %s not found; the peers %s are down"
-                                .formatted(backup, responses.missing()))));
+        .orElseThrow(() ->
+            responses.missing().isEmpty()
+                ? BackupRepository.notFound(backup)
+                : new RejectedException(
+                    new Rejection.NotFound(
+                        "Backup %s not found; the peers %s are down"
+                            .formatted(backup, responses.missing()))));
   }
 
   <T> CompletionStage<T> exclusively(Supplier<T> work) {
@@ -302,10 +300,9 @@ public final class LocalBackups {
   }
 
   CompletionStage<Boolean> runExclusively(Runnable work) {
-    return exclusively(
-        () -> {
-          work.run();
-          return true;
-        });
+    return exclusively(() -> {
+      work.run();
+      return true;
+    });
   }
 }

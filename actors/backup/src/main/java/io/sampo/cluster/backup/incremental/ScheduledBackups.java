@@ -20,27 +20,25 @@ public record ScheduledBackups(BackupService backups) implements BackupScheduler
     return backups
         .verify(backup)
         .thenApply(_ -> backup)
-        .exceptionallyCompose(
-            failure ->
-                backups
-                    .delete(backup)
-                    .exceptionally(_ -> false)
-                    .thenCompose(_ -> CompletableFuture.failedStage(failure)));
+        .exceptionallyCompose(failure ->
+            backups
+                .delete(backup)
+                .exceptionally(_ -> false)
+                .thenCompose(_ -> CompletableFuture.failedStage(failure)));
   }
 
   @Override
   public CompletionStage<Void> expire(StoredBackupSchedule stored, String newest) {
     return backups
         .listStored()
-        .thenCompose(
-            all -> {
-              CompletionStage<Boolean> deleted = CompletableFuture.completedStage(true);
-              for (var name :
-                  expired(all, stored.definition().id(), stored.schedule().keepLast(), newest)) {
-                deleted = deleted.thenCompose(_ -> backups.expire(name));
-              }
-              return deleted.thenAccept(_ -> {});
-            });
+        .thenCompose(all -> {
+          CompletionStage<Boolean> deleted = CompletableFuture.completedStage(true);
+          for (var name :
+              expired(all, stored.definition().id(), stored.schedule().keepLast(), newest)) {
+            deleted = deleted.thenCompose(_ -> backups.expire(name));
+          }
+          return deleted.thenAccept(_ -> {});
+        });
   }
 
   /**

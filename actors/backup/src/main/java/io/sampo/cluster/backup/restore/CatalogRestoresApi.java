@@ -85,13 +85,12 @@ public record CatalogRestoresApi(
     var limit = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
     return commands
         .execute(new CatalogCommand.AbortRestore(entry.uuid()), timeout)
-        .thenCompose(
-            aborted ->
-                catalog
-                    .await(state -> !isDiscarding(state, entry.uuid()), limit)
-                    .thenCompose(_ -> members.awaitCatalog(catalog.state().index(), limit))
-                    // The abort is committed, even if a peer is slow.
-                    .handle((_, _) -> aborted));
+        .thenCompose(aborted ->
+            catalog
+                .await(state -> !isDiscarding(state, entry.uuid()), limit)
+                .thenCompose(_ -> members.awaitCatalog(catalog.state().index(), limit))
+                // The abort is committed, even if a peer is slow.
+                .handle((_, _) -> aborted));
   }
 
   private static boolean isDiscarding(CatalogState state, UUID collection) {

@@ -60,14 +60,13 @@ record ForkStepRunner(
   private Map<ShardId, List<PeerId>> link(Map<ShardId, List<PeerId>> wanted) {
     var errors = run(ForkTask.Phase.LINK, wanted);
     var linked = new LinkedHashMap<ShardId, List<PeerId>>();
-    wanted.forEach(
-        (shard, peers) -> {
-          var failed = errors.getOrDefault(shard, Map.of());
-          if (failed.size() == peers.size()) {
-            throw new RejectedException(failed.values().iterator().next());
-          }
-          linked.put(shard, without(peers, failed.keySet()));
-        });
+    wanted.forEach((shard, peers) -> {
+      var failed = errors.getOrDefault(shard, Map.of());
+      if (failed.size() == peers.size()) {
+        throw new RejectedException(failed.values().iterator().next());
+      }
+      linked.put(shard, without(peers, failed.keySet()));
+    });
     return linked;
   }
 
@@ -77,20 +76,19 @@ record ForkStepRunner(
     replicated.values().removeIf(peers -> peers.size() == 1);
     var equal = new LinkedHashMap<>(linked);
     run(ForkTask.Phase.ALIGN, replicated)
-        .forEach(
-            (shard, failed) -> {
-              var peers = linked.getOrDefault(shard, List.of());
-              var aligned = without(peers, failed.keySet());
-              var reachable =
-                  peers.stream()
-                      .filter(peer -> failed.get(peer) instanceof Rejection.Precondition)
-                      .limit(1)
-                      .toList();
-              if (aligned.isEmpty() && reachable.isEmpty()) {
-                throw new RejectedException(failed.values().iterator().next());
-              }
-              equal.put(shard, aligned.isEmpty() ? reachable : aligned);
-            });
+        .forEach((shard, failed) -> {
+          var peers = linked.getOrDefault(shard, List.of());
+          var aligned = without(peers, failed.keySet());
+          var reachable =
+              peers.stream()
+                  .filter(peer -> failed.get(peer) instanceof Rejection.Precondition)
+                  .limit(1)
+                  .toList();
+          if (aligned.isEmpty() && reachable.isEmpty()) {
+            throw new RejectedException(failed.values().iterator().next());
+          }
+          equal.put(shard, aligned.isEmpty() ? reachable : aligned);
+        });
     return equal;
   }
 
@@ -104,14 +102,12 @@ record ForkStepRunner(
       results.put(peer, ask(peer, new ForkTask(phase, entry.uuid(), restore.since(), own)));
     }
     var errors = new HashMap<ShardId, Map<PeerId, Rejection>>();
-    results.forEach(
-        (peer, result) ->
-            result
-                .join()
-                .errors()
-                .forEach(
-                    (shard, error) ->
-                        errors.computeIfAbsent(shard, _ -> new HashMap<>()).put(peer, error)));
+    results.forEach((peer, result) ->
+        result
+            .join()
+            .errors()
+            .forEach((shard, error) ->
+                errors.computeIfAbsent(shard, _ -> new HashMap<>()).put(peer, error)));
     return errors;
   }
 
@@ -149,14 +145,13 @@ record ForkStepRunner(
         throw failure("the shard key " + key.key().shown() + " got its points meanwhile");
       }
     }
-    needed.forEach(
-        (shard, peers) -> {
-          if (peers.stream()
-              .flatMap(peer -> source.stateAt(peer, shard).stream())
-              .noneMatch(ReplicaState::isActive)) {
-            throw failure("shard " + shard + " of its source was moved or deleted meanwhile");
-          }
-        });
+    needed.forEach((shard, peers) -> {
+      if (peers.stream()
+          .flatMap(peer -> source.stateAt(peer, shard).stream())
+          .noneMatch(ReplicaState::isActive)) {
+        throw failure("shard " + shard + " of its source was moved or deleted meanwhile");
+      }
+    });
   }
 
   private RejectedException failure(String why) {

@@ -63,18 +63,15 @@ public final class LocalForkReplicas {
     return dependencies
         .catalog()
         .await(task.since(), TIMEOUT)
-        .thenCompose(
-            _ ->
-                Futures.all(
-                    task.shards().keySet().stream()
-                        .map(
-                            shard ->
-                                run(task, new ReplicaId(task.collection(), shard))
-                                    .exceptionally(
-                                        failure -> {
-                                          errors.put(shard, RestoreJob.errorOf(failure));
-                                          return null;
-                                        }))))
+        .thenCompose(_ ->
+            Futures.all(
+                task.shards().keySet().stream()
+                    .map(shard ->
+                        run(task, new ReplicaId(task.collection(), shard))
+                            .exceptionally(failure -> {
+                              errors.put(shard, RestoreJob.errorOf(failure));
+                              return null;
+                            }))))
         .thenApply(_ -> new ForkTask.Result(errors));
   }
 
@@ -86,10 +83,9 @@ public final class LocalForkReplicas {
                 () -> {
                   var fork =
                       current(task)
-                          .orElseThrow(
-                              () ->
-                                  new RejectedException(
-                                      new Rejection.Precondition("this step of the fork is over")));
+                          .orElseThrow(() ->
+                              new RejectedException(
+                                  new Rejection.Precondition("this step of the fork is over")));
                   var source = new ReplicaId(fork.collection(), id.shard());
                   switch (task.phase()) {
                     case LINK -> link(task, source, id);
@@ -150,18 +146,16 @@ public final class LocalForkReplicas {
                   : List.<ReplicaEvent.OperationLogged>of())
               .stream()
                   .filter(operation -> wanted.has(operation.stamp()))
-                  .map(
-                      operation ->
-                          replica
-                              .writes()
-                              .submit(
-                                  new ReplicaWriteRequest.Copied(
-                                      operation.stamp(), operation.update()),
-                                  false,
-                                  terms)
-                              .here()
-                              .logged()
-                              .toCompletableFuture())
+                  .map(operation ->
+                      replica
+                          .writes()
+                          .submit(
+                              new ReplicaWriteRequest.Copied(operation.stamp(), operation.update()),
+                              false,
+                              terms)
+                          .here()
+                          .logged()
+                          .toCompletableFuture())
                   .toList();
       if (logged.isEmpty()) {
         throw new RejectedException(

@@ -81,12 +81,9 @@ public final class RestoreJob implements StagedJob<RestoreEntry> {
                 "The files to restore were on peer " + peer + ", which was removed");
     return client
         .findPeerWith(now.job().source())
-        .thenCompose(
-            other ->
-                advance(
-                    now,
-                    now.step().on(other.orElseThrow(() -> new RejectedException(error))),
-                    null));
+        .thenCompose(other ->
+            advance(
+                now, now.step().on(other.orElseThrow(() -> new RejectedException(error))), null));
   }
 
   @Override

@@ -172,12 +172,11 @@ public record RestorePlan(String collection, Content content, int place, List<In
             && (created != null || entry.name().equals(content.name()));
     return Stream.concat(own.keySet().stream(), restored.keySet().stream())
         .distinct()
-        .filter(
-            name -> {
-              var one = own.get(name);
-              var other = restored.get(name);
-              return (one == null || other == null) ? !isOwn : !isSame(one, other);
-            })
+        .filter(name -> {
+          var one = own.get(name);
+          var other = restored.get(name);
+          return (one == null || other == null) ? !isOwn : !isSame(one, other);
+        })
         .map(name -> name.isEmpty() ? "the unnamed one" : "`" + name + "`")
         .toList();
   }
@@ -231,12 +230,10 @@ public record RestorePlan(String collection, Content content, int place, List<In
   private static ShardKeyEntry existing(CollectionEntry entry, ShardKeyEntry key) {
     return entry
         .key(key.key())
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.NotFound(
-                        "Shard key %s was deleted during its restore"
-                            .formatted(key.key().shown()))));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.NotFound(
+                    "Shard key %s was deleted during its restore".formatted(key.key().shown()))));
   }
 
   /** Returns the target shard for a snapshot shard. With custom sharding the ids may differ. */

@@ -85,16 +85,15 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
   /** Creates the named vectors that have been deleted since. */
   private void createVectors(Content content) {
     NewVector.of(content.config().params())
-        .forEach(
-            (name, vector) -> {
-              var entry = run.entry();
-              if (!NewVector.of(entry.config().params()).containsKey(name)) {
-                Futures.join(
-                    dependencies
-                        .collections()
-                        .createVectorName(entry.name(), name, vector, WriteOptions.WAIT));
-              }
-            });
+        .forEach((name, vector) -> {
+          var entry = run.entry();
+          if (!NewVector.of(entry.config().params()).containsKey(name)) {
+            Futures.join(
+                dependencies
+                    .collections()
+                    .createVectorName(entry.name(), name, vector, WriteOptions.WAIT));
+          }
+        });
   }
 
   private boolean isLost(CollectionEntry entry, ShardId shard, List<PeerId> setAside) {
@@ -149,15 +148,13 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
                 .deleteFieldIndex(entry.name(), JsonPath.of(field), WriteOptions.WAIT));
       }
     }
-    wanted.forEach(
-        (field, schema) -> {
-          var own = entry.indexes().get(field);
-          if (own == null
-              || (retained != RestoreSource.Retention.Indexes.ALL && !own.equals(schema))) {
-            Futures.join(
-                dependencies.points().createFieldIndex(entry.name(), JsonPath.of(field), schema));
-          }
-        });
+    wanted.forEach((field, schema) -> {
+      var own = entry.indexes().get(field);
+      if (own == null || (retained != RestoreSource.Retention.Indexes.ALL && !own.equals(schema))) {
+        Futures.join(
+            dependencies.points().createFieldIndex(entry.name(), JsonPath.of(field), schema));
+      }
+    });
   }
 
   private boolean isLocal(ReplicaId id, Predicate<ReplicaStatus> condition) {

@@ -30,10 +30,9 @@ record RestoreRun(
         catalog
             .state()
             .collection(collection)
-            .orElseThrow(
-                () ->
-                    new RejectedException(
-                        new Rejection.NotFound("A collection was deleted during its restore")));
+            .orElseThrow(() ->
+                new RejectedException(
+                    new Rejection.NotFound("A collection was deleted during its restore")));
     if (entry.runningRestore().filter(now -> now.since() == restore.since()).isEmpty()) {
       throw new RejectedException(new Rejection.Precondition("this step of the restore is over"));
     }

@@ -171,9 +171,8 @@ public final class RestoreService {
       for (var shard : plan.targets(entry)) {
         var inSync =
             dependencies.members().known().stream()
-                .filter(
-                    peer ->
-                        entry.stateAt(peer, shard).filter(IncarnationRules::isInSync).isPresent())
+                .filter(peer ->
+                    entry.stateAt(peer, shard).filter(IncarnationRules::isInSync).isPresent())
                 .toList();
         if (!inSync.isEmpty()
             && inSync.stream().noneMatch(dependencies.members()::isAlive)
@@ -272,17 +271,13 @@ public final class RestoreService {
     return dependencies
         .catalog()
         .await(since, COMMIT_TIMEOUT)
-        .thenCompose(
-            _ ->
-                current(collection, since)
-                    .map(
-                        restore ->
-                            inTurn(
-                                restore.job().id(),
-                                () ->
-                                    current(collection, since)
-                                        .ifPresent(now -> run(collection, now))))
-                    .orElseGet(() -> CompletableFuture.completedStage(null)));
+        .thenCompose(_ ->
+            current(collection, since)
+                .map(restore ->
+                    inTurn(
+                        restore.job().id(),
+                        () -> current(collection, since).ifPresent(now -> run(collection, now))))
+                .orElseGet(() -> CompletableFuture.completedStage(null)));
   }
 
   private Optional<RestoreEntry> current(UUID collection, long since) {
@@ -302,10 +297,9 @@ public final class RestoreService {
           .catalog()
           .state()
           .collection(collection)
-          .ifPresent(
-              entry ->
-                  dependencies.commit(
-                      new ForkStepRunner(dependencies.catalog(), client, entry, restore).next()));
+          .ifPresent(entry ->
+              dependencies.commit(
+                  new ForkStepRunner(dependencies.catalog(), client, entry, restore).next()));
     }
   }
 

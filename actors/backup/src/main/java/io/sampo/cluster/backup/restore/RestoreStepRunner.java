@@ -222,13 +222,11 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
   private List<ShardId> unreplicated(CollectionEntry entry) {
     return entry.unsettledShards().stream()
         .filter(shard -> entry.epochsOf(shard).incarnation() > run.restore().started())
-        .filter(
-            shard ->
-                entry.replicas(shard).entrySet().stream()
-                    .anyMatch(
-                        replica ->
-                            !replica.getValue().isHealthy()
-                                && dependencies.members().isAlive(new PeerId(replica.getKey()))))
+        .filter(shard ->
+            entry.replicas(shard).entrySet().stream()
+                .anyMatch(replica ->
+                    !replica.getValue().isHealthy()
+                        && dependencies.members().isAlive(new PeerId(replica.getKey()))))
         .toList();
   }
 

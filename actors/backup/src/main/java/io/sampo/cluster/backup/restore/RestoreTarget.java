@@ -67,10 +67,8 @@ public record RestoreTarget(
       to.forEach(this::begin);
       writer.fill(entry, to, points, from.size() == to.size());
       if (plan.keepsKeys()) {
-        opened.forEach(
-            source ->
-                to.forEach(
-                    target -> writer.restoreKeys(entry.replica(target), source.replicaState())));
+        opened.forEach(source ->
+            to.forEach(target -> writer.restoreKeys(entry.replica(target), source.replicaState())));
       }
     } finally {
       opened.forEach(ShardEngine::close);

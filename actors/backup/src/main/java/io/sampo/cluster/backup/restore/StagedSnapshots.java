@@ -76,16 +76,14 @@ public final class StagedSnapshots {
       InputStream archive,
       RestoreOptions options,
       Supplier<PinnedReplicaFiles> own) {
-    return stage(
-        (id, folder) -> {
-          try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
-            var header =
-                new SnapshotExtractor(catalog)
-                    .extract(scope, archive, folder, options, own, reserved);
-            var contents = store(id, scope, header, options, null);
-            return new SampoSnapshotSource(id, contents, folder, replicaFiles, memory, true);
-          }
-        });
+    return stage((id, folder) -> {
+      try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
+        var header =
+            new SnapshotExtractor(catalog).extract(scope, archive, folder, options, own, reserved);
+        var contents = store(id, scope, header, options, null);
+        return new SampoSnapshotSource(id, contents, folder, replicaFiles, memory, true);
+      }
+    });
   }
 
   /**
@@ -95,25 +93,23 @@ public final class StagedSnapshots {
    */
   public RestoreSource readQdrant(
       SnapshotScope scope, Path file, boolean isTemporary, RestoreOptions options) {
-    return stage(
-        (id, folder) -> {
-          DISK.createFolder(folder);
-          var archive = isTemporary ? folder.resolve("archive") : file.toAbsolutePath();
-          if (isTemporary) {
-            ImmutableFileOperations.link(file, archive);
-          }
-          var reader = QdrantSnapshot.open(archive, options.checksum(), folder, memory);
-          try {
-            var header = reader.header(scope, catalog.state());
-            reader.validate(
-                RestorePlan.check(scope, header, catalog.state(), options.overwrites()));
-            return new QdrantSnapshotSource(
-                id, store(id, scope, header, options, archive.toString()), reader);
-          } catch (BadSnapshotException | RuntimeException e) {
-            reader.close();
-            throw e;
-          }
-        });
+    return stage((id, folder) -> {
+      DISK.createFolder(folder);
+      var archive = isTemporary ? folder.resolve("archive") : file.toAbsolutePath();
+      if (isTemporary) {
+        ImmutableFileOperations.link(file, archive);
+      }
+      var reader = QdrantSnapshot.open(archive, options.checksum(), folder, memory);
+      try {
+        var header = reader.header(scope, catalog.state());
+        reader.validate(RestorePlan.check(scope, header, catalog.state(), options.overwrites()));
+        return new QdrantSnapshotSource(
+            id, store(id, scope, header, options, archive.toString()), reader);
+      } catch (BadSnapshotException | RuntimeException e) {
+        reader.close();
+        throw e;
+      }
+    });
   }
 
   private interface Staging {
@@ -164,13 +160,10 @@ public final class StagedSnapshots {
 
   private Set<ShardId> activeElsewhere(CollectionEntry entry) {
     return entry.shards().entrySet().stream()
-        .filter(
-            shard ->
-                shard.getValue().entrySet().stream()
-                    .anyMatch(
-                        replica ->
-                            replica.getValue().isActive()
-                                && replica.getKey() != files.self().value()))
+        .filter(shard ->
+            shard.getValue().entrySet().stream()
+                .anyMatch(replica ->
+                    replica.getValue().isActive() && replica.getKey() != files.self().value()))
         .map(shard -> new ShardId(shard.getKey()))
         .collect(Collectors.toSet());
   }

@@ -108,14 +108,13 @@ public final class BackupScheduler implements CollectionJob {
     return current(stored)
         .map(now -> steps.expire(now, newest))
         .orElseGet(() -> CompletableFuture.completedStage(null))
-        .exceptionally(
-            failure -> {
-              LOG.warn(
-                  "Cannot delete the expired backups of schedule {}: {}",
-                  stored.name(),
-                  describe(failure));
-              return null;
-            });
+        .exceptionally(failure -> {
+          LOG.warn(
+              "Cannot delete the expired backups of schedule {}: {}",
+              stored.name(),
+              describe(failure));
+          return null;
+        });
   }
 
   private LastRun failed(StoredBackupSchedule stored, Throwable failure) {
@@ -135,11 +134,10 @@ public final class BackupScheduler implements CollectionJob {
     return schedules
         .propose()
         .apply(StoredBackupSchedule.setLastRun(stored.name(), outcome))
-        .exceptionally(
-            _ -> {
-              uncommitted.put(stored.name(), outcome);
-              return false;
-            });
+        .exceptionally(_ -> {
+          uncommitted.put(stored.name(), outcome);
+          return false;
+        });
   }
 
   /** Looks the schedule up again; empty if it was deleted during the run. */

@@ -78,10 +78,9 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
     return state
         .value(DEFINITIONS + name, Definition.class)
         .filter(_ -> isValidName(name))
-        .map(
-            found ->
-                new StoredBackupSchedule(
-                    name, found, lastRun.filter(run -> found.id().equals(run.id()))));
+        .map(found ->
+            new StoredBackupSchedule(
+                name, found, lastRun.filter(run -> found.id().equals(run.id()))));
   }
 
   static CatalogCommand setDefinition(String name, @Nullable Definition definition) {

@@ -32,10 +32,9 @@ public final class ReadableShards {
             .collect(Collectors.toSet());
     return entry.shardIds().stream()
         .filter(shard -> !unfilled.contains(shard))
-        .filter(
-            shard ->
-                rings.stream()
-                    .allMatch(both -> !both.concerns(shard) || both.readers().contains(shard)))
+        .filter(shard ->
+            rings.stream()
+                .allMatch(both -> !both.concerns(shard) || both.readers().contains(shard)))
         .toList();
   }
 

@@ -96,11 +96,10 @@ public record ReplicaFilePinner(
     return Futures.join(
         hold(
             here(entry, shard)
-                .orElseThrow(
-                    () ->
-                        new RejectedException(
-                            new Rejection.BadInput(
-                                "Shard " + shard + " is not a local or queue proxy shard")))));
+                .orElseThrow(() ->
+                    new RejectedException(
+                        new Rejection.BadInput(
+                            "Shard " + shard + " is not a local or queue proxy shard")))));
   }
 
   private Optional<ReplicaFiles> here(CollectionEntry entry, ShardId shard) {

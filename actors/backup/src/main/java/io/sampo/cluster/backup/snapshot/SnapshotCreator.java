@@ -153,12 +153,11 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
         var files = shard.files();
         files
             .lengths()
-            .forEach(
-                (name, length) -> {
-                  if (!left.contains(name)) {
-                    writer.add(shard.name() + "/" + name, files.folder().resolve(name), length);
-                  }
-                });
+            .forEach((name, length) -> {
+              if (!left.contains(name)) {
+                writer.add(shard.name() + "/" + name, files.folder().resolve(name), length);
+              }
+            });
       }
       return writer.finish();
     }
@@ -167,11 +166,10 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
   private static SnapshotHeader header(SnapshotScope scope, CatalogState state, List<Part> parts) {
     var contents =
         parts.stream()
-            .map(
-                part ->
-                    SnapshotHeader.Content.of(
-                        part.entry(),
-                        part.replicas().keySet().stream().map(ShardId::value).sorted().toList()))
+            .map(part ->
+                SnapshotHeader.Content.of(
+                    part.entry(),
+                    part.replicas().keySet().stream().map(ShardId::value).sorted().toList()))
             .toList();
     return switch (scope) {
       case SnapshotScope.OfCollection _ -> header(SnapshotHeader.Kind.COLLECTION, contents);
@@ -204,11 +202,10 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
         }
         var replica =
             complete(entry, shard)
-                .orElseThrow(
-                    () ->
-                        new RejectedException(
-                            new Rejection.BadInput(
-                                "Shard " + shard + " is not a local or queue proxy shard")));
+                .orElseThrow(() ->
+                    new RejectedException(
+                        new Rejection.BadInput(
+                            "Shard " + shard + " is not a local or queue proxy shard")));
         yield List.of(new Part(entry, Map.of(shard, replica)));
       }
       case SnapshotScope.OfNode() -> state.collections().values().stream().map(this::part).toList();

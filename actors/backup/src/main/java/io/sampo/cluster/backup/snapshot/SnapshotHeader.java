@@ -80,10 +80,9 @@ public record SnapshotHeader(
           entry.isKeyed() ? entry.config() : entry.config().withShardNumber(readable.size()),
           entry.indexes(),
           entry.keys().stream()
-              .map(
-                  key ->
-                      new ShardKeyEntry(
-                          key.key(), key.shards().stream().filter(readable::contains).toList()))
+              .map(key ->
+                  new ShardKeyEntry(
+                      key.key(), key.shards().stream().filter(readable::contains).toList()))
               .filter(key -> !key.shards().isEmpty())
               .toList(),
           readable.size(),

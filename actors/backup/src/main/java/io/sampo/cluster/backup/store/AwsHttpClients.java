@@ -22,19 +22,18 @@ final class AwsHttpClients {
   }
 
   private static SdkHttpClient createUnwatched(HttpConnector connector, Duration readTimeout) {
-    return UrlConnectionHttpClient.create(
-        url -> {
-          try {
-            var connection = connector.open(url);
-            LayeredSocketFactory.install(connection);
-            connection.setConnectTimeout(Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
-            connection.setReadTimeout(Math.toIntExact(readTimeout.toMillis()));
-            return connection;
-          } catch (IOException e) {
-            // With this cause, the SDK would retry a wrong setting for minutes.
-            throw SdkClientException.create(e.getMessage());
-          }
-        });
+    return UrlConnectionHttpClient.create(url -> {
+      try {
+        var connection = connector.open(url);
+        LayeredSocketFactory.install(connection);
+        connection.setConnectTimeout(Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
+        connection.setReadTimeout(Math.toIntExact(readTimeout.toMillis()));
+        return connection;
+      } catch (IOException e) {
+        // With this cause, the SDK would retry a wrong setting for minutes.
+        throw SdkClientException.create(e.getMessage());
+      }
+    });
   }
 
   /** Sends each request that has a body under an {@link UploadWatchdog}. */

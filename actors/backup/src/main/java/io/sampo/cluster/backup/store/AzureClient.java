@@ -105,10 +105,9 @@ final class AzureClient implements BucketClient {
     return properties(key)
         .filter(found -> !isFolder(found))
         .map(Response::getValue)
-        .map(
-            it ->
-                describe(
-                    key, it.getBlobSize(), it.getLastModified(), it.getAccessTier(), it.getETag()));
+        .map(it ->
+            describe(
+                key, it.getBlobSize(), it.getLastModified(), it.getAccessTier(), it.getETag()));
   }
 
   private Optional<Response<BlobProperties>> properties(String key) throws IOException {

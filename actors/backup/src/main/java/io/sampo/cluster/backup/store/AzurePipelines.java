@@ -70,11 +70,10 @@ final class AzurePipelines {
           new StorageSharedKeyCredentialPolicy(
               new StorageSharedKeyCredential(settings.account(), key));
       case AzureCredentials.SasToken(var query) ->
-          before(
-              request -> {
-                var url = request.getUrl();
-                request.setUrl(url + (url.getQuery() == null ? "?" : "&") + query);
-              });
+          before(request -> {
+            var url = request.getUrl();
+            request.setUrl(url + (url.getQuery() == null ? "?" : "&") + query);
+          });
       case AzureCredentials.ClientSecret(var application, var secret) ->
           bearer(
               "the secret of client " + application.clientId(),
@@ -117,18 +116,17 @@ final class AzurePipelines {
 
   /** The credential caches its token, and renews it before it expires. */
   private static HttpPipelinePolicy bearer(String source, TokenCredential credential) {
-    return before(
-        request -> {
-          try {
-            var token = credential.getTokenSync(new TokenRequestContext().addScopes(SCOPE));
-            request.setHeader(HttpHeaderName.AUTHORIZATION, "Bearer " + token.getToken());
-          } catch (RuntimeException e) {
-            var cause = Throwables.getRootCause(e);
-            var reason = cause instanceof IOException ? cause.toString() : cause.getMessage();
-            throw new UncheckedIOException(
-                BucketException.ofSettings(source + " gave no credentials: " + reason));
-          }
-        });
+    return before(request -> {
+      try {
+        var token = credential.getTokenSync(new TokenRequestContext().addScopes(SCOPE));
+        request.setHeader(HttpHeaderName.AUTHORIZATION, "Bearer " + token.getToken());
+      } catch (RuntimeException e) {
+        var cause = Throwables.getRootCause(e);
+        var reason = cause instanceof IOException ? cause.toString() : cause.getMessage();
+        throw new UncheckedIOException(
+            BucketException.ofSettings(source + " gave no credentials: " + reason));
+      }
+    });
   }
 
   private static HttpPipelinePolicy before(Consumer<HttpRequest> change) {

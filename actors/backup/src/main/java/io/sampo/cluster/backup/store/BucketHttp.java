@@ -129,12 +129,11 @@ record BucketHttp(HttpConnector connector, Duration timeout) {
     var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
     connection
         .getHeaderFields()
-        .forEach(
-            (name, values) -> {
-              if (name != null && !RETRY_HEADERS.matcher(name).matches()) {
-                headers.put(name, String.join(",", values));
-              }
-            });
+        .forEach((name, values) -> {
+          if (name != null && !RETRY_HEADERS.matcher(name).matches()) {
+            headers.put(name, String.join(",", values));
+          }
+        });
     // The exception of getInputStream for an error would show the URL, which may hold a signature.
     var content =
         status >= HttpURLConnection.HTTP_BAD_REQUEST

@@ -50,11 +50,10 @@ record BucketRetrier(BucketSettings bucket, Consumer<Duration> pause) {
 
   void run(Action action) {
     var _ =
-        call(
-            () -> {
-              action.send();
-              return true;
-            });
+        call(() -> {
+          action.send();
+          return true;
+        });
   }
 
   RejectedException toRejection(IOException error) {

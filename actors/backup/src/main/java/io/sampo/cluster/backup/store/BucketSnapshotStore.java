@@ -96,15 +96,14 @@ final class BucketSnapshotStore implements SnapshotStore {
 
   private BucketClient.Download getRange(
       String name, long offset, long length, @Nullable String tag) {
-    return retrier.call(
-        () -> {
-          var part = client.get(key(name), "bytes=" + offset + "-" + (offset + length - 1), tag);
-          if (!part.isRange()) {
-            part.content().close();
-            throw BucketException.ofSettings("it does not serve byte ranges");
-          }
-          return part;
-        });
+    return retrier.call(() -> {
+      var part = client.get(key(name), "bytes=" + offset + "-" + (offset + length - 1), tag);
+      if (!part.isRange()) {
+        part.content().close();
+        throw BucketException.ofSettings("it does not serve byte ranges");
+      }
+      return part;
+    });
   }
 
   @Override
@@ -124,18 +123,17 @@ final class BucketSnapshotStore implements SnapshotStore {
 
   @Override
   public boolean replace(StoredFile seen, byte[] content) {
-    return retrier.call(
-        () -> {
-          try {
-            client.put(key(seen.name()), UploadContent.of(content), seen.tag());
-            return true;
-          } catch (BucketException e) {
-            if (e.status() == 404 || e.status() == 412) {
-              return false;
-            }
-            throw e;
-          }
-        });
+    return retrier.call(() -> {
+      try {
+        client.put(key(seen.name()), UploadContent.of(content), seen.tag());
+        return true;
+      } catch (BucketException e) {
+        if (e.status() == 404 || e.status() == 412) {
+          return false;
+        }
+        throw e;
+      }
+    });
   }
 
   @Override

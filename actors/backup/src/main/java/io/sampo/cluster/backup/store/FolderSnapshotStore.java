@@ -125,9 +125,8 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
             new StoredFile(
                 name, ImmutableFileOperations.size(file), ImmutableFileOperations.modified(file)))
         : UnpackedSnapshot.at(file)
-            .map(
-                one ->
-                    new StoredFile(name, one.sizeBytes(), ImmutableFileOperations.modified(file)));
+            .map(one ->
+                new StoredFile(name, one.sizeBytes(), ImmutableFileOperations.modified(file)));
   }
 
   @Override

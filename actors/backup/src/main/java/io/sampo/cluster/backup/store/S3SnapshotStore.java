@@ -60,58 +60,52 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
   @Override
   public List<StoredFile> list(String folder) {
     var prefix = key(folder.isEmpty() ? "" : folder + "/");
-    return callS3(
-        () ->
-            client
-                .listObjectsV2Paginator(
-                    request -> request.bucket(settings.bucket()).prefix(prefix).delimiter("/"))
-                .contents()
-                .stream()
-                .map(
-                    found ->
-                        new StoredFile(
-                            found.key().substring(settings.prefix().length()),
-                            found.size(),
-                            found.lastModified(),
-                            ARCHIVES.contains(found.storageClass()),
-                            found.eTag()))
-                .sorted(Comparator.comparing(StoredFile::name))
-                .toList());
+    return callS3(() ->
+        client
+            .listObjectsV2Paginator(
+                request -> request.bucket(settings.bucket()).prefix(prefix).delimiter("/"))
+            .contents()
+            .stream()
+            .map(found ->
+                new StoredFile(
+                    found.key().substring(settings.prefix().length()),
+                    found.size(),
+                    found.lastModified(),
+                    ARCHIVES.contains(found.storageClass()),
+                    found.eTag()))
+            .sorted(Comparator.comparing(StoredFile::name))
+            .toList());
   }
 
   @Override
   public List<String> listFolders(String folder) {
     var prefix = key(folder + "/");
-    return callS3(
-        () ->
-            client
-                .listObjectsV2Paginator(
-                    request -> request.bucket(settings.bucket()).prefix(prefix).delimiter("/"))
-                .commonPrefixes()
-                .stream()
-                .map(
-                    found -> found.prefix().substring(prefix.length(), found.prefix().length() - 1))
-                .toList());
+    return callS3(() ->
+        client
+            .listObjectsV2Paginator(
+                request -> request.bucket(settings.bucket()).prefix(prefix).delimiter("/"))
+            .commonPrefixes()
+            .stream()
+            .map(found -> found.prefix().substring(prefix.length(), found.prefix().length() - 1))
+            .toList());
   }
 
   @Override
   public Optional<StoredFile> find(String name) {
-    return callS3(
-        () -> {
-          try {
-            var found =
-                client.headObject(request -> request.bucket(settings.bucket()).key(key(name)));
-            return Optional.of(
-                new StoredFile(
-                    name,
-                    found.contentLength(),
-                    found.lastModified(),
-                    ARCHIVES.contains(ObjectStorageClass.fromValue(found.storageClassAsString())),
-                    found.eTag()));
-          } catch (NoSuchKeyException _) {
-            return Optional.empty();
-          }
-        });
+    return callS3(() -> {
+      try {
+        var found = client.headObject(request -> request.bucket(settings.bucket()).key(key(name)));
+        return Optional.of(
+            new StoredFile(
+                name,
+                found.contentLength(),
+                found.lastModified(),
+                ARCHIVES.contains(ObjectStorageClass.fromValue(found.storageClassAsString())),
+                found.eTag()));
+      } catch (NoSuchKeyException _) {
+        return Optional.empty();
+      }
+    });
   }
 
   @Override
@@ -145,19 +139,17 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
   private ResponseInputStream<GetObjectResponse> get(
       String name, @Nullable String range, @Nullable String tag) {
     var content =
-        callS3(
-            () -> {
-              try {
-                return client.getObject(
-                    request ->
-                        request.bucket(settings.bucket()).key(key(name)).range(range).ifMatch(tag));
-              } catch (InvalidObjectStateException _) {
-                throw new RejectedException(
-                    new Rejection.BadInput(
-                        "%s is archived in %s; restore the object in S3 first"
-                            .formatted(name, settings)));
-              }
-            });
+        callS3(() -> {
+          try {
+            return client.getObject(request ->
+                request.bucket(settings.bucket()).key(key(name)).range(range).ifMatch(tag));
+          } catch (InvalidObjectStateException _) {
+            throw new RejectedException(
+                new Rejection.BadInput(
+                    "%s is archived in %s; restore the object in S3 first"
+                        .formatted(name, settings)));
+          }
+        });
     if (range != null && content.response().contentRange() == null) {
       content.abort();
       throw failed(settings + " does not serve byte ranges");
@@ -177,24 +169,20 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
 
   private void addInParts(Path file, long size, String name) {
     var upload =
-        callS3(
-            () ->
-                client
-                    .createMultipartUpload(
-                        request -> request.bucket(settings.bucket()).key(key(name)))
-                    .uploadId());
+        callS3(() ->
+            client
+                .createMultipartUpload(request -> request.bucket(settings.bucket()).key(key(name)))
+                .uploadId());
     boolean complete = false;
     try {
       var parts = send(file, size, name, upload);
-      callS3(
-          () ->
-              client.completeMultipartUpload(
-                  request ->
-                      request
-                          .bucket(settings.bucket())
-                          .key(key(name))
-                          .uploadId(upload)
-                          .multipartUpload(all -> all.parts(parts))));
+      callS3(() ->
+          client.completeMultipartUpload(request ->
+              request
+                  .bucket(settings.bucket())
+                  .key(key(name))
+                  .uploadId(upload)
+                  .multipartUpload(all -> all.parts(parts))));
       complete = true;
     } finally {
       if (!complete) {
@@ -210,17 +198,16 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
       int number = parts.size() + 1;
       var content = part(file, at, Math.min(most, size - at));
       var sent =
-          callS3(
-              () ->
-                  client.uploadPart(
-                      request ->
-                          request
-                              .bucket(settings.bucket())
-                              .key(key(name))
-                              .uploadId(upload)
-                              .partNumber(number)
-                              .contentMD5(md5(content)),
-                      content));
+          callS3(() ->
+              client.uploadPart(
+                  request ->
+                      request
+                          .bucket(settings.bucket())
+                          .key(key(name))
+                          .uploadId(upload)
+                          .partNumber(number)
+                          .contentMD5(md5(content)),
+                  content));
       parts.add(CompletedPart.builder().partNumber(number).eTag(sent.eTag()).build());
     }
     return parts;
@@ -298,17 +285,16 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
 
   @Override
   public void remove(String name) {
-    callS3(
-        () -> {
-          try {
-            client.deleteObject(request -> request.bucket(settings.bucket()).key(key(name)));
-          } catch (S3Exception e) {
-            if (!isMissingKey(e)) {
-              throw e;
-            }
-          }
-          return Removal.DONE;
-        });
+    callS3(() -> {
+      try {
+        client.deleteObject(request -> request.bucket(settings.bucket()).key(key(name)));
+      } catch (S3Exception e) {
+        if (!isMissingKey(e)) {
+          throw e;
+        }
+      }
+      return Removal.DONE;
+    });
   }
 
   /** Google's service reports the deletion of a missing key as an error. */
@@ -319,12 +305,11 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
   @Override
   public Removal tryRemove(String name) {
     try {
-      client.deleteObject(
-          request ->
-              request
-                  .bucket(settings.bucket())
-                  .key(key(name))
-                  .overrideConfiguration(call -> call.addPlugin(S3ClientFactory::disableRetries)));
+      client.deleteObject(request ->
+          request
+              .bucket(settings.bucket())
+              .key(key(name))
+              .overrideConfiguration(call -> call.addPlugin(S3ClientFactory::disableRetries)));
       return Removal.DONE;
     } catch (S3Exception e) {
       if (isMissingKey(e)) {

@@ -79,19 +79,18 @@ public record PeerTasks(PeerClient client, ClusterMembershipView members, Schedu
     watch(peer, done, silence, 0);
     return response
         .applyToEither(silence, Function.identity())
-        .handle(
-            (result, failure) -> {
-              done.complete(null);
-              if (failure == null) {
-                return result;
-              }
-              var cause = Futures.cause(failure);
-              throw cause instanceof RejectedException rejected
-                  ? rejected
-                  : new RejectedException(
-                      new Rejection.ShardUnavailable(
-                          "peer %s does not respond: %s".formatted(peer, cause.getMessage())));
-            });
+        .handle((result, failure) -> {
+          done.complete(null);
+          if (failure == null) {
+            return result;
+          }
+          var cause = Futures.cause(failure);
+          throw cause instanceof RejectedException rejected
+              ? rejected
+              : new RejectedException(
+                  new Rejection.ShardUnavailable(
+                      "peer %s does not respond: %s".formatted(peer, cause.getMessage())));
+        });
   }
 
   /**

@@ -21,10 +21,8 @@ class ArchivePolicyTest {
   private static Chain chain(long retainSec, long... ages) {
     var bases =
         LongStream.of(ages)
-            .mapToObj(
-                age ->
-                    new Chain.Base(
-                        "b" + age, NOW - age, NOW - age, 1L << 30, (NOW - age) / 5000, 1))
+            .mapToObj(age ->
+                new Chain.Base("b" + age, NOW - age, NOW - age, 1L << 30, (NOW - age) / 5000, 1))
             .toList();
     var id = new UUID(0, 1);
     return ChainFixtures.withoutSession(id, id, "c", new PeerId(1), retainSec, 0, bases);

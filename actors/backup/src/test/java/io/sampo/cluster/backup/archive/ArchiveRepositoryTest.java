@@ -72,10 +72,9 @@ class ArchiveRepositoryTest {
     var repository = new ArchiveRepository(counting, MemoryBudget.unlimited(), () -> 0);
     var chains =
         LongStream.range(0, 20)
-            .mapToObj(
-                n ->
-                    ChainFixtures.withoutSession(
-                        new UUID(1, n), new UUID(2, n), "c" + n, new PeerId(1), 60, n, List.of()))
+            .mapToObj(n ->
+                ChainFixtures.withoutSession(
+                    new UUID(1, n), new UUID(2, n), "c" + n, new PeerId(1), 60, n, List.of()))
             .toList();
     chains.forEach(repository::write);
 

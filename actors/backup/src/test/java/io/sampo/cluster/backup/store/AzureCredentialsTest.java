@@ -51,7 +51,8 @@ class AzureCredentialsTest {
     return reply(
         200,
         """
-        {"access_token": "%s", "token_type": "Bearer", "expires_in": %d, "expires_on": "%d"}"""
+        {"access_token": "%s", "token_type": "Bearer", "expires_in": %d, "expires_on": "%d"}\
+        """
             .formatted(token, lifetimeSec, Instant.now().getEpochSecond() + lifetimeSec));
   }
 

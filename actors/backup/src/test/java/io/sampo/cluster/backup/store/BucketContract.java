@@ -44,9 +44,8 @@ abstract class BucketContract extends SnapshotStoreContract {
         .isEqualTo(bytes("ours"));
     assertThat(SnapshotRecoveryUrlResolver.inBucket(URI.create(bucket + "/eu/one/c/a"), settings))
         .isEqualTo("c/a");
-    assertThatThrownBy(
-            () ->
-                SnapshotRecoveryUrlResolver.inBucket(URI.create(bucket + "/eu/two/c/a"), settings))
+    assertThatThrownBy(() ->
+            SnapshotRecoveryUrlResolver.inBucket(URI.create(bucket + "/eu/two/c/a"), settings))
         .hasMessageContaining(bucket + "/eu/one/");
   }
 

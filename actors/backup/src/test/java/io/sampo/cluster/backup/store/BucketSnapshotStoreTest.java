@@ -81,17 +81,20 @@ class BucketSnapshotStoreTest {
     var file =
         cloud == Cloud.GCS
             ? """
-            {"name": "%s", "size": "1", "timeCreated": "2026-01-01T00:00:00Z", "generation": "1"}"""
+            {"name": "%s", "size": "1", "timeCreated": "2026-01-01T00:00:00Z", "generation": "1"}\
+            """
             : """
             <Blob><Name>%s</Name><Properties><Content-Length>1</Content-Length><Etag>1</Etag>\
-            <Last-Modified>Thu, 01 Jan 2026 00:00:00 GMT</Last-Modified></Properties></Blob>""";
+            <Last-Modified>Thu, 01 Jan 2026 00:00:00 GMT</Last-Modified></Properties></Blob>\
+            """;
     var files = Stream.of(names).map(file::formatted).toList();
     return cloud == Cloud.GCS
         ? "{\"prefixes\": [\"c/d/\"], \"items\": %s, \"nextPageToken\": \"%s\"}"
             .formatted(files, next)
         : """
         <EnumerationResults><Blobs>%s<BlobPrefix><Name>c/d/</Name></BlobPrefix></Blobs>\
-        <NextMarker>%s</NextMarker></EnumerationResults>"""
+        <NextMarker>%s</NextMarker></EnumerationResults>\
+        """
             .formatted(String.join("", files), next);
   }
 
@@ -107,11 +110,10 @@ class BucketSnapshotStoreTest {
 
       assertThat(server.requests())
           .hasSize(4)
-          .allSatisfy(
-              request -> {
-                assertThat(request.body()).contains("abc");
-                assertThat(request.body() + request.headers().values()).contains(CONTENT_MD5);
-              });
+          .allSatisfy(request -> {
+            assertThat(request.body()).contains("abc");
+            assertThat(request.body() + request.headers().values()).contains(CONTENT_MD5);
+          });
     }
   }
 

@@ -51,7 +51,8 @@ class GcsCredentialsTest {
         200,
         """
         {"access_token": "%s", "expires_in": %d, "token_type": "Bearer",
-         "issued_token_type": "urn:ietf:params:oauth:token-type:access_token"}"""
+         "issued_token_type": "urn:ietf:params:oauth:token-type:access_token"}\
+        """
             .formatted(token, lifetimeSec),
         "Content-Type",
         "application/json");

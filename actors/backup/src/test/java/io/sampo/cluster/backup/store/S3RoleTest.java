@@ -26,8 +26,8 @@ class S3RoleTest {
   private static final String FUTURE = "2999-01-01T00:00:00Z";
   private static final String JSON =
       """
-     {"AccessKeyId": "role-key", "SecretAccessKey": "s", "Token": "role-token", "Expiration": "%s"}
-     """
+      {"AccessKeyId": "role-key", "SecretAccessKey": "s", "Token": "role-token", "Expiration": "%s"}
+      """
           .formatted(FUTURE);
 
   @TempDir Path folder;
@@ -53,11 +53,11 @@ class S3RoleTest {
     return reply(
         200,
         """
-      <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
-        <AccessKeyId>role-key</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
-        <SessionToken>%s</SessionToken><Expiration>%s</Expiration>
-      </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
-      """
+        <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
+          <AccessKeyId>role-key</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
+          <SessionToken>%s</SessionToken><Expiration>%s</Expiration>
+        </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
+        """
             .formatted(token, expiration));
   }
 

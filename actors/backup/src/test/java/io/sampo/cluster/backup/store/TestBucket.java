@@ -38,11 +38,10 @@ public final class TestBucket implements AutoCloseable {
           }
         };
     // The server looks up the store once per request.
-    server.setBlobStoreLocator(
-        (identity, _, _) -> {
-          requests.incrementAndGet();
-          return "key".equals(identity) ? Map.entry("secret", recording) : null;
-        });
+    server.setBlobStoreLocator((identity, _, _) -> {
+      requests.incrementAndGet();
+      return "key".equals(identity) ? Map.entry("secret", recording) : null;
+    });
   }
 
   /** Starts an empty bucket. */

@@ -42,21 +42,20 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
     return catalog
         .state()
         .collection(id.collection())
-        .map(
-            entry ->
-                new CommittedShardMetadata(
-                    entry.name(),
-                    replicas(entry.replicas(id.shard())),
-                    entry.config().params(),
-                    entry.movesPoints(),
-                    entry.transfers().stream()
-                        .filter(transfer -> transfer.target() == id.shard().value())
-                        .map(TransferEntry::number)
-                        .collect(Collectors.toUnmodifiableSet()),
-                    entry.fullTransferTargets(id.shard()),
-                    entry.epochsOf(id.shard()).incarnation(),
-                    leader(entry.epochsOf(id.shard())),
-                    entry.config().settings()));
+        .map(entry ->
+            new CommittedShardMetadata(
+                entry.name(),
+                replicas(entry.replicas(id.shard())),
+                entry.config().params(),
+                entry.movesPoints(),
+                entry.transfers().stream()
+                    .filter(transfer -> transfer.target() == id.shard().value())
+                    .map(TransferEntry::number)
+                    .collect(Collectors.toUnmodifiableSet()),
+                entry.fullTransferTargets(id.shard()),
+                entry.epochsOf(id.shard()).incarnation(),
+                leader(entry.epochsOf(id.shard())),
+                entry.config().settings()));
   }
 
   private static ShardLeader leader(ShardEpochs epochs) {
@@ -113,11 +112,8 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
     var change = entry.resharding();
     return HashRing.of(
         ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)).stream()
-            .filter(
-                other ->
-                    change == null
-                        || change.changes(shard.value())
-                        || !change.changes(other.value()))
+            .filter(other ->
+                change == null || change.changes(shard.value()) || !change.changes(other.value()))
             .toList());
   }
 

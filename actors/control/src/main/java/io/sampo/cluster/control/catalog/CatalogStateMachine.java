@@ -95,22 +95,20 @@ public final class CatalogStateMachine {
       case CreateIndex(var name, var field, var schema) ->
           state
               .resolve(name)
-              .map(
-                  entry ->
-                      schema.equals(entry.indexes().get(field.text()))
-                          ? CatalogCommandDecision.accept(false)
-                          : CatalogCommandDecision.accept(
-                              true, new IndexCreated(next, entry.name(), field.text(), schema)))
+              .map(entry ->
+                  schema.equals(entry.indexes().get(field.text()))
+                      ? CatalogCommandDecision.accept(false)
+                      : CatalogCommandDecision.accept(
+                          true, new IndexCreated(next, entry.name(), field.text(), schema)))
               .orElseGet(() -> CatalogCommandDecision.reject(Rejection.NotFound.collection(name)));
       case DropIndex(var name, var field) ->
           state
               .resolve(name)
-              .map(
-                  entry ->
-                      entry.indexes().containsKey(field.text())
-                          ? CatalogCommandDecision.accept(
-                              true, new IndexDropped(next, entry.name(), field.text()))
-                          : CatalogCommandDecision.accept(false))
+              .map(entry ->
+                  entry.indexes().containsKey(field.text())
+                      ? CatalogCommandDecision.accept(
+                          true, new IndexDropped(next, entry.name(), field.text()))
+                      : CatalogCommandDecision.accept(false))
               .orElseGet(() -> CatalogCommandDecision.reject(Rejection.NotFound.collection(name)));
       case CreateVector(var name, var vectorName, var vector) ->
           reconfigure(
@@ -194,12 +192,11 @@ public final class CatalogStateMachine {
     var shards = new TreeMap<Integer, Map<Long, ReplicaState>>();
     create
         .placement()
-        .forEach(
-            (shard, peers) -> {
-              var replicas = new HashMap<Long, ReplicaState>();
-              peers.forEach(peer -> replicas.put(peer.value(), create.initial()));
-              shards.put(shard.value(), replicas);
-            });
+        .forEach((shard, peers) -> {
+          var replicas = new HashMap<Long, ReplicaState>();
+          peers.forEach(peer -> replicas.put(peer.value(), create.initial()));
+          shards.put(shard.value(), replicas);
+        });
     var entry =
         new CollectionEntry(
             name,
@@ -217,12 +214,11 @@ public final class CatalogStateMachine {
       CatalogState state, String name, Function<CollectionEntry, ConfigChangeResult> change) {
     return state
         .resolve(name)
-        .map(
-            entry ->
-                switch (change.apply(entry)) {
-                  case ConfigChangeResult.Rejected(var why) -> CatalogCommandDecision.reject(why);
-                  case ConfigChangeResult.Changed(var config) -> changed(state, entry, config);
-                })
+        .map(entry ->
+            switch (change.apply(entry)) {
+              case ConfigChangeResult.Rejected(var why) -> CatalogCommandDecision.reject(why);
+              case ConfigChangeResult.Changed(var config) -> changed(state, entry, config);
+            })
         .orElseGet(() -> CatalogCommandDecision.reject(Rejection.NotFound.collection(name)));
   }
 

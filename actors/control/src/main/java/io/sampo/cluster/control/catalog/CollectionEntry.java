@@ -284,9 +284,8 @@ public record CollectionEntry(
     var changedKeys =
         Optional.ofNullable(key)
             .flatMap(keys::find)
-            .map(
-                known ->
-                    keys.with(new ShardKeyEntry(known.key(), shardsOfKey.apply(known.shards()))))
+            .map(known ->
+                keys.with(new ShardKeyEntry(known.key(), shardsOfKey.apply(known.shards()))))
             .orElse(keys);
     return with(
         isKeyed() ? config : config.withShardNumber(changed.size()),
@@ -458,10 +457,9 @@ public record CollectionEntry(
   /** Returns true if {@code peer} is receiving a copy of the shard through a running transfer. */
   public boolean isFilled(ShardId shard, PeerId peer) {
     return transfers.stream()
-        .anyMatch(
-            transfer ->
-                transfer.toShard() == null
-                    && transfer.shard() == shard.value()
-                    && transfer.to() == peer.value());
+        .anyMatch(transfer ->
+            transfer.toShard() == null
+                && transfer.shard() == shard.value()
+                && transfer.to() == peer.value());
   }
 }

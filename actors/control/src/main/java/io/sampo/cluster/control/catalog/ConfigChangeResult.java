@@ -156,14 +156,13 @@ sealed interface ConfigChangeResult {
     if (old != null) {
       merged.putAll(old);
     }
-    diff.forEach(
-        (key, value) -> {
-          if (value == null) {
-            merged.remove(key);
-          } else {
-            merged.put(key, value);
-          }
-        });
+    diff.forEach((key, value) -> {
+      if (value == null) {
+        merged.remove(key);
+      } else {
+        merged.put(key, value);
+      }
+    });
     return merged;
   }
 

@@ -26,16 +26,13 @@ final class ForkRules {
       return Optional.of(RestoreRules.resharding(source));
     }
     return RestoreRules.unfinished(source)
-        .or(
-            () ->
-                source.shardIds().stream()
-                    .filter(shard -> !source.hasActive(shard) && !isUnfilled(source, shard))
-                    .findFirst()
-                    .map(
-                        shard ->
-                            new Rejection.BadRequest(
-                                "Shard %s of %s has no active replica"
-                                    .formatted(shard, source.name()))));
+        .or(() ->
+            source.shardIds().stream()
+                .filter(shard -> !source.hasActive(shard) && !isUnfilled(source, shard))
+                .findFirst()
+                .map(shard ->
+                    new Rejection.BadRequest(
+                        "Shard %s of %s has no active replica".formatted(shard, source.name()))));
   }
 
   /** Returns true if the shard's key is Partial, and no points are on their way to it. */
@@ -133,13 +130,12 @@ final class ForkRules {
     var shards = new TreeMap<Integer, Map<Long, ReplicaState>>();
     source
         .shards()
-        .forEach(
-            (shard, replicas) -> {
-              var copies = new HashMap<>(replicas);
-              copies.replaceAll(
-                  (_, state) -> state.isActive() ? ReplicaState.PARTIAL : ReplicaState.DEAD);
-              shards.put(shard, copies);
-            });
+        .forEach((shard, replicas) -> {
+          var copies = new HashMap<>(replicas);
+          copies.replaceAll(
+              (_, state) -> state.isActive() ? ReplicaState.PARTIAL : ReplicaState.DEAD);
+          shards.put(shard, copies);
+        });
     // The target of a move would be one replica too many.
     source.transfers().stream()
         .filter(transfer -> !transfer.sync())
@@ -161,25 +157,24 @@ final class ForkRules {
       CollectionEntry entry,
       Map<ShardId, List<PeerId>> failed,
       List<CatalogEvent> events) {
-    failed.forEach(
-        (shard, peers) -> {
-          var inherited = new TreeMap<Long, Long>();
-          for (var peer : IncarnationRules.carriedOver(entry, shard)) {
-            if (peers.contains(peer)) {
-              events.add(
-                  new CatalogEvent.ReplicaStateSet(
-                      TransferRules.next(state, events),
-                      entry.name(),
-                      shard.value(),
-                      peer.value(),
-                      ReplicaState.DEAD));
-            } else {
-              inherited.put(peer.value(), entry.epochsOf(shard).minIncarnation(peer));
-            }
-          }
+    failed.forEach((shard, peers) -> {
+      var inherited = new TreeMap<Long, Long>();
+      for (var peer : IncarnationRules.carriedOver(entry, shard)) {
+        if (peers.contains(peer)) {
           events.add(
-              IncarnationRules.raise(TransferRules.next(state, events), entry, shard, inherited));
-        });
+              new CatalogEvent.ReplicaStateSet(
+                  TransferRules.next(state, events),
+                  entry.name(),
+                  shard.value(),
+                  peer.value(),
+                  ReplicaState.DEAD));
+        } else {
+          inherited.put(peer.value(), entry.epochsOf(shard).minIncarnation(peer));
+        }
+      }
+      events.add(
+          IncarnationRules.raise(TransferRules.next(state, events), entry, shard, inherited));
+    });
   }
 
   /** Activates all replicas at once, so that no client sees or writes to a part of a fork. */

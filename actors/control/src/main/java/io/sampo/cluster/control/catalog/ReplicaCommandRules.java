@@ -75,11 +75,8 @@ final class ReplicaCommandRules {
 
   private static boolean isReplacement(CollectionEntry entry, ShardId shard, PeerId peer) {
     return entry.transfers().stream()
-        .anyMatch(
-            transfer ->
-                transfer.shard() == shard.value()
-                    && transfer.to() == peer.value()
-                    && !transfer.sync());
+        .anyMatch(transfer ->
+            transfer.shard() == shard.value() && transfer.to() == peer.value() && !transfer.sync());
   }
 
   /**
@@ -106,21 +103,16 @@ final class ReplicaCommandRules {
   static CatalogCommandDecision elect(CatalogState state, CatalogCommand.ClaimLeadership claim) {
     return TransferRules.entry(state, claim.collection())
         .filter(entry -> entry.epochsOf(claim.shard()).epoch() == claim.epoch())
-        .filter(
-            entry ->
-                entry
-                    .stateAt(claim.peer(), claim.shard())
-                    .filter(ReplicaState::mayLeadWrites)
-                    .isPresent())
-        .map(
-            entry ->
-                CatalogCommandDecision.accept(
-                    true,
-                    new CatalogEvent.LeaderElected(
-                        state.index() + 1,
-                        entry.name(),
-                        claim.shard().value(),
-                        claim.peer().value())))
+        .filter(entry ->
+            entry
+                .stateAt(claim.peer(), claim.shard())
+                .filter(ReplicaState::mayLeadWrites)
+                .isPresent())
+        .map(entry ->
+            CatalogCommandDecision.accept(
+                true,
+                new CatalogEvent.LeaderElected(
+                    state.index() + 1, entry.name(), claim.shard().value(), claim.peer().value())))
         .orElseGet(() -> CatalogCommandDecision.accept(false));
   }
 
@@ -207,11 +199,10 @@ final class ReplicaCommandRules {
     var next = new TreeMap<>(now.replicas(shard));
     next.replaceAll((_, _) -> ReplicaState.DEAD);
     next.put(only.value(), ReplicaState.PARTIAL);
-    next.forEach(
-        (peer, to) ->
-            events.add(
-                new ReplicaStateSet(
-                    TransferRules.next(state, events), entry.name(), shard.value(), peer, to)));
+    next.forEach((peer, to) ->
+        events.add(
+            new ReplicaStateSet(
+                TransferRules.next(state, events), entry.name(), shard.value(), peer, to)));
     return events;
   }
 }

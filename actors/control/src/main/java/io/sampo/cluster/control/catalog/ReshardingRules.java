@@ -187,20 +187,15 @@ public final class ReshardingRules {
    */
   static CatalogCommandDecision advance(CatalogState state, AdvanceResharding advance) {
     return running(state, advance.collection(), advance.number())
-        .filter(
-            entry ->
-                known(entry).since() == advance.since()
-                    && known(entry).stage().mayBecome(advance.to()))
-        .map(
-            entry ->
-                unavailableTarget(entry)
-                    .map(shard -> TransferRules.reject("Shard " + shard + " has no active replica"))
-                    .orElseGet(
-                        () ->
-                            CatalogCommandDecision.accept(
-                                true,
-                                new ReshardingAdvanced(
-                                    state.index() + 1, entry.name(), advance.to()))))
+        .filter(entry ->
+            known(entry).since() == advance.since() && known(entry).stage().mayBecome(advance.to()))
+        .map(entry ->
+            unavailableTarget(entry)
+                .map(shard -> TransferRules.reject("Shard " + shard + " has no active replica"))
+                .orElseGet(() ->
+                    CatalogCommandDecision.accept(
+                        true,
+                        new ReshardingAdvanced(state.index() + 1, entry.name(), advance.to()))))
         .orElseGet(() -> CatalogCommandDecision.accept(false));
   }
 
@@ -213,10 +208,9 @@ public final class ReshardingRules {
   static CatalogCommandDecision end(CatalogState state, EndResharding end) {
     return running(state, end.collection(), end.number())
         .filter(entry -> known(entry).stage().mayEnd())
-        .map(
-            entry ->
-                CatalogCommandDecision.accept(
-                    true, new ReshardingEnded(state.index() + 1, entry.name(), end.versions())))
+        .map(entry ->
+            CatalogCommandDecision.accept(
+                true, new ReshardingEnded(state.index() + 1, entry.name(), end.versions())))
         .orElseGet(() -> CatalogCommandDecision.accept(false));
   }
 
@@ -320,13 +314,12 @@ public final class ReshardingRules {
         all.stream()
             .filter(shard -> last.changes(shard.value()) != last.up())
             .limit(hasStream ? all.size() : 1)
-            .map(
-                shard ->
-                    new MigratedShard(
-                        shard.value(),
-                        entry.epochsOf(shard).incarnation(),
-                        last.number(),
-                        hasStream ? versions.getOrDefault(shard.value(), "") : ""))
+            .map(shard ->
+                new MigratedShard(
+                    shard.value(),
+                    entry.epochsOf(shard).incarnation(),
+                    last.number(),
+                    hasStream ? versions.getOrDefault(shard.value(), "") : ""))
             .toList();
     return entry.withEpochs(all.getFirst().value(), epochs -> epochs.withMigrated(sources));
   }

@@ -281,9 +281,8 @@ public final class RestoreRules {
       CatalogState state, CatalogCommand.AdvanceRestore advance) {
     return state
         .collection(advance.collection())
-        .filter(
-            entry ->
-                entry.runningRestore().filter(now -> now.since() == advance.since()).isPresent());
+        .filter(entry ->
+            entry.runningRestore().filter(now -> now.since() == advance.since()).isPresent());
   }
 
   /**

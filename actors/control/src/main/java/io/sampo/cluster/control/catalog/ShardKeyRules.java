@@ -23,11 +23,10 @@ public final class ShardKeyRules {
     }
     return entry
         .key(key)
-        .map(
-            _ ->
-                new Rejection.BadRequest(
-                    "Sharding key %s already exists for collection %s"
-                        .formatted(key.shown(), entry.name())));
+        .map(_ ->
+            new Rejection.BadRequest(
+                "Sharding key %s already exists for collection %s"
+                    .formatted(key.shown(), entry.name())));
   }
 
   /** Returns the error if a new key's replicas cannot start in this state. */
@@ -74,11 +73,10 @@ public final class ShardKeyRules {
     var entry = found.get();
     var rejection =
         validateCreate(entry, create.key())
-            .or(
-                () ->
-                    create.initial() == ReplicaState.INITIALIZING
-                        ? Optional.empty()
-                        : validateInitialState(create.initial()));
+            .or(() ->
+                create.initial() == ReplicaState.INITIALIZING
+                    ? Optional.empty()
+                    : validateInitialState(create.initial()));
     if (rejection.isPresent()) {
       return CatalogCommandDecision.reject(rejection.get());
     }

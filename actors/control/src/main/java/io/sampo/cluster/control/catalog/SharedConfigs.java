@@ -15,11 +15,9 @@ final class SharedConfigs {
 
   /** Equality ignores the order of the names, which clients see. */
   private static final SharedValues<VectorsConfig> VECTORS =
-      new SharedValues<>(
-          (one, other) ->
-              one.equals(other)
-                  && List.copyOf(one.byName().keySet())
-                      .equals(List.copyOf(other.byName().keySet())));
+      new SharedValues<>((one, other) ->
+          one.equals(other)
+              && List.copyOf(one.byName().keySet()).equals(List.copyOf(other.byName().keySet())));
 
   private SharedConfigs() {}
 

@@ -22,11 +22,8 @@ public final class StandbyRules {
   public static Optional<StandbyRole> role(CatalogState state, UUID collection) {
     return StandbyKey.LINK
         .get(state)
-        .flatMap(
-            link ->
-                StandbyKey.role(collection)
-                    .get(state)
-                    .filter(role -> role.link().equals(link.id())));
+        .flatMap(link ->
+            StandbyKey.role(collection).get(state).filter(role -> role.link().equals(link.id())));
   }
 
   /** Returns the term of the follower that may write to the collection, or 0 if there is none. */
@@ -46,14 +43,13 @@ public final class StandbyRules {
   public static Optional<Rejection> readOnly(CatalogState state, CollectionEntry entry) {
     return role(state, entry.uuid())
         .flatMap(_ -> StandbyKey.LINK.get(state))
-        .map(
-            link ->
-                new Rejection.Locked(
-                    link.isSwitching()
-                        ? "collection `%s` is read-only during a switchover with `%s`"
-                            .formatted(entry.name(), link.remote())
-                        : "collection `%s` is read-only, because this cluster is a standby of `%s`. Write to that cluster, or promote this one"
-                            .formatted(entry.name(), link.remote())));
+        .map(link ->
+            new Rejection.Locked(
+                link.isSwitching()
+                    ? "collection `%s` is read-only during a switchover with `%s`"
+                        .formatted(entry.name(), link.remote())
+                    : "collection `%s` is read-only, because this cluster is a standby of `%s`. Write to that cluster, or promote this one"
+                        .formatted(entry.name(), link.remote())));
   }
 
   /**
@@ -156,19 +152,16 @@ public final class StandbyRules {
       CatalogState state, CatalogCommandDecision decision) {
     return StandbyKey.LINK
         .get(state)
-        .filter(
-            link ->
-                link.fence() != null
-                    && decision.events().stream()
-                        .anyMatch(
-                            event ->
-                                event instanceof CatalogEvent.CollectionCreated(_, var entry)
-                                    && link.covers(entry.name())))
-        .map(
-            link ->
-                new Rejection.Locked(
-                    "no collection can be created during a switchover with `%s`"
-                        .formatted(link.remote())));
+        .filter(link ->
+            link.fence() != null
+                && decision.events().stream()
+                    .anyMatch(event ->
+                        event instanceof CatalogEvent.CollectionCreated(_, var entry)
+                            && link.covers(entry.name())))
+        .map(link ->
+            new Rejection.Locked(
+                "no collection can be created during a switchover with `%s`"
+                    .formatted(link.remote())));
   }
 
   /** Returns the collections in which the command changes what only their source may change. */
@@ -179,25 +172,20 @@ public final class StandbyRules {
     }
     if (command instanceof CatalogCommand.DeleteCollection(var name)) {
       return Optional.ofNullable(state.collections().get(name)).stream()
-          .filter(
-              entry ->
-                  role(state, entry.uuid())
-                      .map(StandbyRole::state)
-                      .filter(
-                          now ->
-                              now == StandbyRole.State.FOLLOWING || now == StandbyRole.State.FENCED)
-                      .isPresent());
+          .filter(entry ->
+              role(state, entry.uuid())
+                  .map(StandbyRole::state)
+                  .filter(
+                      now -> now == StandbyRole.State.FOLLOWING || now == StandbyRole.State.FENCED)
+                  .isPresent());
     }
     if (command instanceof CatalogCommand.UpdateCollection(var name, _)) {
       return state.resolve(name).stream()
-          .filter(
-              entry ->
-                  decision.events().stream()
-                      .anyMatch(
-                          event ->
-                              event instanceof CatalogEvent.CollectionReconfigured(_, _, var config)
-                                  && !StandbyConfigs.mirrored(entry.config(), config)
-                                      .equals(config)));
+          .filter(entry ->
+              decision.events().stream()
+                  .anyMatch(event ->
+                      event instanceof CatalogEvent.CollectionReconfigured(_, _, var config)
+                          && !StandbyConfigs.mirrored(entry.config(), config).equals(config)));
     }
     return named(command)
         .flatMap(state::resolve)

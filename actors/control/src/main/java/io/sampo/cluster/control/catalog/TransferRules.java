@@ -192,12 +192,11 @@ final class TransferRules {
 
   private static Optional<Found> find(CatalogState state, UUID collection, long number) {
     return entry(state, collection)
-        .flatMap(
-            entry ->
-                entry.transfers().stream()
-                    .filter(transfer -> transfer.number() == number)
-                    .map(transfer -> new Found(entry, transfer))
-                    .findFirst());
+        .flatMap(entry ->
+            entry.transfers().stream()
+                .filter(transfer -> transfer.number() == number)
+                .map(transfer -> new Found(entry, transfer))
+                .findFirst());
   }
 
   /**
@@ -210,59 +209,54 @@ final class TransferRules {
 
   static CatalogCommandDecision open(CatalogState state, OpenTransfer open) {
     return find(state, open.collection(), open.number())
-        .map(
-            found ->
-                found.target().filter(ReplicaState.RECOVERY::equals).isPresent()
-                    ? CatalogCommandDecision.accept(
-                        true,
-                        new ReplicaStateSet(
-                            state.index() + 1,
-                            found.entry().name(),
-                            found.transfer().shard(),
-                            found.transfer().to(),
-                            ReplicaState.PARTIAL))
-                    : CatalogCommandDecision.accept(true))
+        .map(found ->
+            found.target().filter(ReplicaState.RECOVERY::equals).isPresent()
+                ? CatalogCommandDecision.accept(
+                    true,
+                    new ReplicaStateSet(
+                        state.index() + 1,
+                        found.entry().name(),
+                        found.transfer().shard(),
+                        found.transfer().to(),
+                        ReplicaState.PARTIAL))
+                : CatalogCommandDecision.accept(true))
         .orElseGet(TransferRules::unknown);
   }
 
   static CatalogCommandDecision finish(CatalogState state, FinishTransfer finish) {
     return find(state, finish.collection(), finish.number())
-        .map(
-            found ->
-                CatalogCommandDecision.accept(
-                    true,
-                    new TransferFinished(state.index() + 1, found.entry().name(), finish.number())))
+        .map(found ->
+            CatalogCommandDecision.accept(
+                true,
+                new TransferFinished(state.index() + 1, found.entry().name(), finish.number())))
         .orElseGet(TransferRules::unknown);
   }
 
   static CatalogCommandDecision abort(CatalogState state, AbortTransfer abort) {
     return find(state, abort.collection(), abort.number())
-        .map(
-            found ->
-                CatalogCommandDecision.accept(
-                    true,
-                    new TransferAborted(state.index() + 1, found.entry().name(), abort.number())))
+        .map(found ->
+            CatalogCommandDecision.accept(
+                true, new TransferAborted(state.index() + 1, found.entry().name(), abort.number())))
         .orElseGet(TransferRules::unknown);
   }
 
   static CatalogCommandDecision replace(CatalogState state, ReplaceTransfer replace) {
     return find(state, replace.collection(), replace.number())
-        .map(
-            found -> {
-              var old = found.transfer();
-              var start =
-                  new CatalogCommand.StartTransfer(
-                      replace.collection(),
-                      new ShardId(old.shard()),
-                      new PeerId(old.from()),
-                      new PeerId(old.to()),
-                      old.sync(),
-                      replace.method());
-              return CatalogCommandDecision.accept(
-                  true,
-                  new TransferAborted(state.index() + 1, found.entry().name(), old.number()),
-                  started(state.index() + 2, found.entry(), start));
-            })
+        .map(found -> {
+          var old = found.transfer();
+          var start =
+              new CatalogCommand.StartTransfer(
+                  replace.collection(),
+                  new ShardId(old.shard()),
+                  new PeerId(old.from()),
+                  new PeerId(old.to()),
+                  old.sync(),
+                  replace.method());
+          return CatalogCommandDecision.accept(
+              true,
+              new TransferAborted(state.index() + 1, found.entry().name(), old.number()),
+              started(state.index() + 2, found.entry(), start));
+        })
         .orElseGet(TransferRules::unknown);
   }
 

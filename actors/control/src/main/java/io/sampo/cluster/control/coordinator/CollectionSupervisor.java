@@ -68,14 +68,11 @@ public final class CollectionSupervisor {
    */
   static Behavior<Command> create(
       UUID collection, Dependencies dependencies, Consumer<ActorRef<Command>> passivate) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    Behaviors.receiveMessage(
-                        new CollectionSupervisor(
-                                context, timers, collection, dependencies, passivate)
-                            ::handle)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers ->
+            Behaviors.receiveMessage(
+                new CollectionSupervisor(context, timers, collection, dependencies, passivate)
+                    ::handle)));
   }
 
   private CollectionSupervisor(

@@ -75,18 +75,17 @@ public final class CommandBatcher {
         commands.size() == 1 ? commands.getFirst() : new CatalogCommand.Batch(commands);
     CompletableFuture.completedFuture(command)
         .thenCompose(commit)
-        .whenComplete(
-            (result, failure) -> {
-              for (var waiting : batch) {
-                if (failure == null) {
-                  waiting.result().complete(result);
-                } else if (batch.size() > 1 && isRejection(failure)) {
-                  commit(List.of(waiting));
-                } else {
-                  waiting.result().completeExceptionally(failure);
-                }
-              }
-            });
+        .whenComplete((result, failure) -> {
+          for (var waiting : batch) {
+            if (failure == null) {
+              waiting.result().complete(result);
+            } else if (batch.size() > 1 && isRejection(failure)) {
+              commit(List.of(waiting));
+            } else {
+              waiting.result().completeExceptionally(failure);
+            }
+          }
+        });
     return Futures.all(batch.stream().map(Waiting::result));
   }
 

@@ -97,16 +97,12 @@ public final class Coordinator
   public static Behavior<Command> create(
       Clocks clocks, Optional<Helpers> helpers, ProtocolVersionCheck readers, long maxCollections) {
     Behavior<Command> behavior =
-        Behaviors.setup(
-            context -> {
-              RaftJournalExtension.of(context.getSystem()).forget();
-              return Behaviors.withTimers(
-                  timers ->
-                      Behaviors.setup(
-                          inner ->
-                              new Coordinator(
-                                  inner, timers, clocks, helpers, readers, maxCollections)));
-            });
+        Behaviors.setup(context -> {
+          RaftJournalExtension.of(context.getSystem()).forget();
+          return Behaviors.withTimers(timers ->
+              Behaviors.setup(inner ->
+                  new Coordinator(inner, timers, clocks, helpers, readers, maxCollections)));
+        });
     // Pekko does not restart a singleton that has stopped.
     return Behaviors.supervise(behavior).onFailure(RuntimeException.class, RESTART);
   }
@@ -202,19 +198,18 @@ public final class Coordinator
     var change = decide(state, request);
     return Effect()
         .persist(change)
-        .thenRun(
-            (CatalogState next) -> {
-              context
-                  .getLog()
-                  .debug(
-                      "Committed {} events up to catalog index {}",
-                      change.events().size(),
-                      next.index());
-              history.add(next.outcomes().latest().getLast());
-              execute.replyTo().tell(new Response(change.outcome(), next.index()));
-              metrics.ifPresent(counts -> counts.count(state, change.events()));
-              follow(next);
-            });
+        .thenRun((CatalogState next) -> {
+          context
+              .getLog()
+              .debug(
+                  "Committed {} events up to catalog index {}",
+                  change.events().size(),
+                  next.index());
+          history.add(next.outcomes().latest().getLast());
+          execute.replyTo().tell(new Response(change.outcome(), next.index()));
+          metrics.ifPresent(counts -> counts.count(state, change.events()));
+          follow(next);
+        });
   }
 
   private void follow(CatalogState state) {
@@ -235,9 +230,8 @@ public final class Coordinator
             ReshardingReplicaStateRules.align(state, decision).change(request.id()),
             readers.allPeersSupport(PeerProtocolVersions.RELEASE_0_4));
     return MetadataChangeLimits.rejection(state, request.command(), change)
-        .map(
-            rejection ->
-                new CatalogChange(request.id(), List.of(), new CommandOutcome(false, rejection)))
+        .map(rejection ->
+            new CatalogChange(request.id(), List.of(), new CommandOutcome(false, rejection)))
         .orElse(change);
   }
 }

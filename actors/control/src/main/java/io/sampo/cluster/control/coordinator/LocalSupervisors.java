@@ -20,27 +20,23 @@ public final class LocalSupervisors {
   private LocalSupervisors() {}
 
   public static Behavior<Command> create(CollectionSupervisor.Dependencies dependencies) {
-    return Behaviors.setup(
-        context -> {
-          var self = context.getSelf();
-          dependencies.catalog().listen(_ -> self.tell(Command.WAKE));
-          return Behaviors.supervise(waking(context, dependencies))
-              .onFailure(SupervisorStrategy.restart());
-        });
+    return Behaviors.setup(context -> {
+      var self = context.getSelf();
+      dependencies.catalog().listen(_ -> self.tell(Command.WAKE));
+      return Behaviors.supervise(waking(context, dependencies))
+          .onFailure(SupervisorStrategy.restart());
+    });
   }
 
   private static Behavior<Command> waking(
       ActorContext<Command> context, CollectionSupervisor.Dependencies dependencies) {
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(Command.WAKE, WAKE_INTERVAL);
-          var supervisors =
-              new CollectionSupervisorKeepAlive(context, Optional.empty(), dependencies);
-          return Behaviors.receiveMessage(
-              _ -> {
-                supervisors.follow(dependencies.catalog().state());
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(Command.WAKE, WAKE_INTERVAL);
+      var supervisors = new CollectionSupervisorKeepAlive(context, Optional.empty(), dependencies);
+      return Behaviors.receiveMessage(_ -> {
+        supervisors.follow(dependencies.catalog().state());
+        return Behaviors.same();
+      });
+    });
   }
 }

@@ -167,14 +167,13 @@ public final class MetadataCommandClient {
       var limit = left.compareTo(ATTEMPT_TIMEOUT) < 0 ? left : ATTEMPT_TIMEOUT;
       coordinator
           .ask(request, limit)
-          .whenComplete(
-              (response, failure) -> {
-                if (failure == null) {
-                  responded(response);
-                } else {
-                  later(PAUSE);
-                }
-              });
+          .whenComplete((response, failure) -> {
+            if (failure == null) {
+              responded(response);
+            } else {
+              later(PAUSE);
+            }
+          });
     }
 
     private void later(Duration pause) {
@@ -185,19 +184,18 @@ public final class MetadataCommandClient {
       var left = Duration.ofNanos(Math.max(1, deadlineNanos - scheduler.nanoTime()));
       catalog
           .await(response.index(), left)
-          .whenComplete(
-              (_, failure) -> {
-                var rejection = response.outcome().refusal();
-                if (rejection != null) {
-                  result.completeExceptionally(new RejectedException(rejection));
-                } else if (failure != null) {
-                  result.completeExceptionally(
-                      new RejectedException(
-                          commitFailed("It is done, and this peer has not seen it yet")));
-                } else {
-                  result.complete(response.outcome().result());
-                }
-              });
+          .whenComplete((_, failure) -> {
+            var rejection = response.outcome().refusal();
+            if (rejection != null) {
+              result.completeExceptionally(new RejectedException(rejection));
+            } else if (failure != null) {
+              result.completeExceptionally(
+                  new RejectedException(
+                      commitFailed("It is done, and this peer has not seen it yet")));
+            } else {
+              result.complete(response.outcome().result());
+            }
+          });
     }
 
     private Rejection timedOut() {

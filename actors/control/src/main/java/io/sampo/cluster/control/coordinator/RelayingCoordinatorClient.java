@@ -68,11 +68,10 @@ public final class RelayingCoordinatorClient implements CoordinatorClient {
     return (peer.isPresent()
             ? peers.ask(peer.get(), RELAY, request, limit)
             : inside.ask(request, limit))
-        .whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                prefersRelay = !round;
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            prefersRelay = !round;
+          }
+        });
   }
 }

@@ -68,12 +68,11 @@ public final class TransferMetrics {
 
   private static boolean running(TransferEntry ended, List<CatalogEvent> events) {
     return events.stream()
-        .anyMatch(
-            event ->
-                event instanceof CatalogEvent.TransferStarted(_, _, var next)
-                    && next.shard() == ended.shard()
-                    && next.from() == ended.from()
-                    && next.to() == ended.to());
+        .anyMatch(event ->
+            event instanceof CatalogEvent.TransferStarted(_, _, var next)
+                && next.shard() == ended.shard()
+                && next.from() == ended.from()
+                && next.to() == ended.to());
   }
 
   private void count(TransferEntry transfer, Outcome outcome) {

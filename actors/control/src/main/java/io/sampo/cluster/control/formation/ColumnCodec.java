@@ -22,16 +22,15 @@ final class ColumnCodec {
     }
     int bitmapBytes = Math.ceilDiv(after.length, Byte.SIZE);
     writeNumber(out, changes.size());
-    changes.forEach(
-        (value, rows) -> {
-          writeNumber(out, value);
-          writeNumber(out, rows.cardinality());
-          if (rows.cardinality() > bitmapBytes) {
-            out.writeBytes(Arrays.copyOf(rows.toByteArray(), bitmapBytes));
-          } else {
-            rows.stream().forEach(row -> writeNumber(out, row - rows.previousSetBit(row - 1)));
-          }
-        });
+    changes.forEach((value, rows) -> {
+      writeNumber(out, value);
+      writeNumber(out, rows.cardinality());
+      if (rows.cardinality() > bitmapBytes) {
+        out.writeBytes(Arrays.copyOf(rows.toByteArray(), bitmapBytes));
+      } else {
+        rows.stream().forEach(row -> writeNumber(out, row - rows.previousSetBit(row - 1)));
+      }
+    });
   }
 
   /** Returns the changed column, which is {@code before} itself if nothing has changed. */

@@ -154,13 +154,12 @@ public final class ControlPlane<T> implements AutoCloseable {
   /** Returns this peer's Pekko address and cluster membership, to include in heartbeats. */
   public Optional<Heartbeat.Control> announced() {
     return Optional.ofNullable(current)
-        .map(
-            now ->
-                new Heartbeat.Control(
-                    now.cluster.selfAddress().toString(),
-                    now.cluster.selfUniqueAddress().longUid(),
-                    now.formation,
-                    now.isUp()));
+        .map(now ->
+            new Heartbeat.Control(
+                now.cluster.selfAddress().toString(),
+                now.cluster.selfUniqueAddress().longUid(),
+                now.formation,
+                now.isUp()));
   }
 
   /** Returns true if this peer is Up in the Pekko cluster that hosts the coordinator. */
@@ -183,11 +182,10 @@ public final class ControlPlane<T> implements AutoCloseable {
         .filter(member -> member.status().equals(MemberStatus.up()))
         .min(Member.ageOrdering())
         .map(Member::uniqueAddress)
-        .flatMap(
-            oldest ->
-                oldest.equals(now.cluster.selfUniqueAddress())
-                    ? Optional.of(dependencies.group().view().self())
-                    : dependencies.liveness().owner(oldest.longUid()));
+        .flatMap(oldest ->
+            oldest.equals(now.cluster.selfUniqueAddress())
+                ? Optional.of(dependencies.group().view().self())
+                : dependencies.liveness().owner(oldest.longUid()));
   }
 
   /**
@@ -291,12 +289,11 @@ public final class ControlPlane<T> implements AutoCloseable {
     var raft = dependencies.group().view();
     Map<MemberId, Heartbeat> heartbeats = new HashMap<>();
     raft.members()
-        .forEach(
-            member ->
-                dependencies
-                    .liveness()
-                    .heartbeat(member, nanos)
-                    .ifPresent(heartbeat -> heartbeats.put(member, heartbeat)));
+        .forEach(member ->
+            dependencies
+                .liveness()
+                .heartbeat(member, nanos)
+                .ifPresent(heartbeat -> heartbeats.put(member, heartbeat)));
     return new Observation(
         raft,
         dependencies.log().latest(),

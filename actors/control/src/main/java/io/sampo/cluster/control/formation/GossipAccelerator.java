@@ -83,10 +83,9 @@ final class GossipAccelerator extends AbstractActorWithTimers {
   static boolean isSettled(ClusterEvent.CurrentClusterState state) {
     return state.getUnreachable().isEmpty()
         && StreamSupport.stream(state.getMembers().spliterator(), false)
-            .allMatch(
-                member ->
-                    member.status().equals(MemberStatus.up())
-                        && state.getSeenBy().contains(member.address()));
+            .allMatch(member ->
+                member.status().equals(MemberStatus.up())
+                    && state.getSeenBy().contains(member.address()));
   }
 
   private void tick() {

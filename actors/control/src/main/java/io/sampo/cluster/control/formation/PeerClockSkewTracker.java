@@ -101,13 +101,12 @@ public final class PeerClockSkewTracker {
    */
   public synchronized Map<PeerId, Duration> skews(long ownMillis, long nowNanos) {
     var skews = new HashMap<PeerId, Duration>();
-    clocks.forEach(
-        (peer, clock) -> {
-          long skewMillis = clock.baseMillis() - base(ownMillis, nowNanos);
-          if (clock.isLive(nowNanos) && Math.abs(skewMillis) > MAX_SKEW.toMillis()) {
-            skews.put(peer, Duration.ofMillis(skewMillis));
-          }
-        });
+    clocks.forEach((peer, clock) -> {
+      long skewMillis = clock.baseMillis() - base(ownMillis, nowNanos);
+      if (clock.isLive(nowNanos) && Math.abs(skewMillis) > MAX_SKEW.toMillis()) {
+        skews.put(peer, Duration.ofMillis(skewMillis));
+      }
+    });
     return skews;
   }
 

@@ -193,9 +193,8 @@ public final class PeerLivenessTracker {
         && (stalls == 0
             || recordHeartbeat.values().stream()
                 .filter(known -> isRecent(known, nowNanos))
-                .allMatch(
-                    known ->
-                        known.heartbeat.clockMillis() - known.clock.baseMillis() >= wokeMillis));
+                .allMatch(known ->
+                    known.heartbeat.clockMillis() - known.clock.baseMillis() >= wokeMillis));
   }
 
   private synchronized boolean beat(long nowNanos) {

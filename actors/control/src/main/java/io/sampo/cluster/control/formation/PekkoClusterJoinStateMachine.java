@@ -109,11 +109,10 @@ final class PekkoClusterJoinStateMachine {
     return seen.raft()
         .leader()
         .filter(leader -> !leader.equals(self) && seen.isIn(leader))
-        .or(
-            () ->
-                seen.heartbeats().keySet().stream()
-                    .filter(member -> !member.equals(self) && seen.isIn(member))
-                    .min(Comparator.naturalOrder()));
+        .or(() ->
+            seen.heartbeats().keySet().stream()
+                .filter(member -> !member.equals(self) && seen.isIn(member))
+                .min(Comparator.naturalOrder()));
   }
 
   /**

@@ -14,18 +14,14 @@ record StagedJobActor<E>(ActorContext<Event<E>> context, TimerScheduler<Event<E>
 
   /** Creates an actor that resumes the job at the entry's stage. */
   static <E> Behavior<Event<E>> create(StagedJob<E> job, E entry) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  var driver =
-                      new StagedJobDriver<>(job, entry, new StagedJobActor<E>(context, timers));
-                  return Behaviors.receiveMessage(
-                      event -> {
-                        driver.handle(event);
-                        return Behaviors.same();
-                      });
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          var driver = new StagedJobDriver<>(job, entry, new StagedJobActor<E>(context, timers));
+          return Behaviors.receiveMessage(event -> {
+            driver.handle(event);
+            return Behaviors.same();
+          });
+        }));
   }
 
   @Override

@@ -86,14 +86,13 @@ public final class StagedJobDriver<E> {
   private void watch(CompletionStage<?> work) {
     long since = job.since(entry);
     var repeatPause = job.repeatPause();
-    work.whenComplete(
-        (_, failure) -> {
-          if (failure == null) {
-            repeatPause.ifPresent(pause -> mailbox.tell(new Succeeded<>(since, pause)));
-          } else {
-            mailbox.tell(new Failed<>(since, Futures.cause(failure)));
-          }
-        });
+    work.whenComplete((_, failure) -> {
+      if (failure == null) {
+        repeatPause.ifPresent(pause -> mailbox.tell(new Succeeded<>(since, pause)));
+      } else {
+        mailbox.tell(new Failed<>(since, Futures.cause(failure)));
+      }
+    });
   }
 
   private void react(Throwable cause) {

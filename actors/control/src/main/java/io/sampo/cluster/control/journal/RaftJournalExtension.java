@@ -82,24 +82,22 @@ public final class RaftJournalExtension implements Extension {
   CompletionStage<RaftApplyResult.Acquired> acquire() {
     return log()
         .submit(new RaftLogOperation.Acquire(held, connected(self)), LIMIT)
-        .thenCompose(
-            logged ->
-                switch (logged.response()) {
-                  case RaftApplyResult.Acquired acquired -> {
-                    held = acquired.fencingToken();
-                    rejections = 0;
-                    yield log().awaitApplied(logged.index(), LIMIT).thenApply(_ -> acquired);
-                  }
-                  case RaftApplyResult.Fenced(var fencingToken) -> {
-                    rejected();
-                    yield CompletableFuture.failedFuture(
-                        new IllegalStateException(
-                            "the journal was taken over, epoch " + fencingToken));
-                  }
-                  case RaftApplyResult.Done _, RaftApplyResult.Conflict _ ->
-                      CompletableFuture.failedFuture(
-                          new IllegalStateException("no answer to an acquisition: " + logged));
-                });
+        .thenCompose(logged ->
+            switch (logged.response()) {
+              case RaftApplyResult.Acquired acquired -> {
+                held = acquired.fencingToken();
+                rejections = 0;
+                yield log().awaitApplied(logged.index(), LIMIT).thenApply(_ -> acquired);
+              }
+              case RaftApplyResult.Fenced(var fencingToken) -> {
+                rejected();
+                yield CompletableFuture.failedFuture(
+                    new IllegalStateException("the journal was taken over, epoch " + fencingToken));
+              }
+              case RaftApplyResult.Done _, RaftApplyResult.Conflict _ ->
+                  CompletableFuture.failedFuture(
+                      new IllegalStateException("no answer to an acquisition: " + logged));
+            });
   }
 
   /**

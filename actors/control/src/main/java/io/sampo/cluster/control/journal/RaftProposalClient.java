@@ -74,20 +74,17 @@ public final class RaftProposalClient {
           CompletableFuture.failedFuture(
               new ConsensusException(Kind.NOT_LEADER, "no leader is known"));
     }
-    attempt.whenComplete(
-        (applied, failure) -> {
-          if (failure == null) {
-            listener.committed(scheduler.nanoTime() - proposal.beginNanos());
-            proposal
-                .result()
-                .complete(new Logged(applied.index(), (RaftApplyResult) applied.answer()));
-          } else if (isFinal(failure)
-              || scheduler.nanoTime() + PAUSE.toNanos() > proposal.deadlineNanos()) {
-            proposal.result().completeExceptionally(Futures.cause(failure));
-          } else {
-            scheduler.later(PAUSE, () -> attempt(proposal));
-          }
-        });
+    attempt.whenComplete((applied, failure) -> {
+      if (failure == null) {
+        listener.committed(scheduler.nanoTime() - proposal.beginNanos());
+        proposal.result().complete(new Logged(applied.index(), (RaftApplyResult) applied.answer()));
+      } else if (isFinal(failure)
+          || scheduler.nanoTime() + PAUSE.toNanos() > proposal.deadlineNanos()) {
+        proposal.result().completeExceptionally(Futures.cause(failure));
+      } else {
+        scheduler.later(PAUSE, () -> attempt(proposal));
+      }
+    });
   }
 
   private static boolean isFinal(Throwable failure) {

@@ -22,16 +22,15 @@ public final class RaftSnapshotStore extends SnapshotStore {
     return FutureConverters.asScala(
         access
             .acquire()
-            .thenApply(
-                acquired -> {
-                  var state = access.metadata().state();
-                  return acquired.sequence() == 0
-                      ? Optional.empty()
-                      : Optional.of(
-                          new SelectedSnapshot(
-                              new SnapshotMetadata(persistenceId, acquired.sequence(), 0),
-                              state.catalog()));
-                }));
+            .thenApply(acquired -> {
+              var state = access.metadata().state();
+              return acquired.sequence() == 0
+                  ? Optional.empty()
+                  : Optional.of(
+                      new SelectedSnapshot(
+                          new SnapshotMetadata(persistenceId, acquired.sequence(), 0),
+                          state.catalog()));
+            }));
   }
 
   /** Does nothing, because Raft already replicates and persists the state. */

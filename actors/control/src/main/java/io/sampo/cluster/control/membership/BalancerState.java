@@ -61,16 +61,13 @@ public record BalancerState(
     var draining = new HashSet<PeerId>();
     var replicaTargets = new TreeMap<String, Map<ReplicaId, Integer>>();
     below(keys, PEER_ATTRIBUTES_PREFIX)
-        .forEach(
-            (name, value) ->
-                peer(name)
-                    .ifPresent(
-                        peer ->
-                            traits.put(
-                                peer,
-                                new PeerAttributes(
-                                    value.path("zone").asText(""),
-                                    value.path("listener").asBoolean()))));
+        .forEach((name, value) ->
+            peer(name)
+                .ifPresent(peer ->
+                    traits.put(
+                        peer,
+                        new PeerAttributes(
+                            value.path("zone").asText(""), value.path("listener").asBoolean()))));
     below(keys, DRAINING)
         .forEach(
             (name, value) -> peer(name).filter(_ -> value.booleanValue()).ifPresent(draining::add));
@@ -191,10 +188,9 @@ public record BalancerState(
    */
   public static SetKey order(String name, Map<ReplicaId, Integer> replicas) {
     var json = JsonMappers.PLAIN.createObjectNode();
-    replicas.forEach(
-        (shard, number) ->
-            json.withObjectProperty(shard.collection().toString())
-                .put(shard.shard().toString(), number));
+    replicas.forEach((shard, number) ->
+        json.withObjectProperty(shard.collection().toString())
+            .put(shard.shard().toString(), number));
     return new SetKey(REPLICA_TARGETS_PREFIX + name, replicas.isEmpty() ? null : json.toString());
   }
 

@@ -51,14 +51,13 @@ public record CollectionClusterInfoProvider(
       var states =
           new TreeMap<Long, ReplicaState>(
               Objects.requireNonNull(entry.shards().get(shard.value())));
-      states.forEach(
-          (peer, state) -> {
-            if (peer == self.value()) {
-              local.add(new LocalShard(shard.value(), key, points(entry, shard), state));
-            } else {
-              remote.add(new RemoteShard(shard.value(), key, new PeerId(peer), state));
-            }
-          });
+      states.forEach((peer, state) -> {
+        if (peer == self.value()) {
+          local.add(new LocalShard(shard.value(), key, points(entry, shard), state));
+        } else {
+          remote.add(new RemoteShard(shard.value(), key, new PeerId(peer), state));
+        }
+      });
     }
     var transfers =
         entry.transfers().stream()
@@ -89,16 +88,15 @@ public record CollectionClusterInfoProvider(
       replicas
           .find(entry.replica(shard))
           .filter(ReplicaStatus::isOpen)
-          .ifPresent(
-              replica ->
-                  digests.put(
-                      shard.value(),
-                      replica
-                          .reads()
-                          .data()
-                          .readSync(
-                              new ShardReadRequest.ComputeDigest(),
-                              Deadline.in("Digest", DIGEST_TIMEOUT))));
+          .ifPresent(replica ->
+              digests.put(
+                  shard.value(),
+                  replica
+                      .reads()
+                      .data()
+                      .readSync(
+                          new ShardReadRequest.ComputeDigest(),
+                          Deadline.in("Digest", DIGEST_TIMEOUT))));
     }
     return digests;
   }

@@ -155,16 +155,14 @@ public final class JoinClient {
     var asked =
         at.stream()
             .map(address -> peers.ask(address, MembershipMessages.STATUS, request, STATUS_TIMEOUT))
-            .map(
-                response ->
-                    response.thenAccept(
-                        report -> {
-                          if (report.showsRemovalOf(member)) {
-                            removed.complete(true);
-                          } else if (report.knowsAsker() && report.leader() != null) {
-                            removed.complete(false);
-                          }
-                        }))
+            .map(response ->
+                response.thenAccept(report -> {
+                  if (report.showsRemovalOf(member)) {
+                    removed.complete(true);
+                  } else if (report.knowsAsker() && report.leader() != null) {
+                    removed.complete(false);
+                  }
+                }))
             .toList();
     Futures.all(asked).whenComplete((_, _) -> removed.complete(false));
     return removed.join();

@@ -101,12 +101,11 @@ public final class LocalPeerRemovalDetector {
       if (!peer.memberId().equals(self)) {
         status
             .ask(PeerAddress.of(peer.uri()), REQUEST_TIMEOUT)
-            .thenAccept(
-                report -> {
-                  if (report.showsRemovalOf(self)) {
-                    removed("peer " + peer.memberId());
-                  }
-                })
+            .thenAccept(report -> {
+              if (report.showsRemovalOf(self)) {
+                removed("peer " + peer.memberId());
+              }
+            })
             .exceptionally(_ -> null);
       }
     }

@@ -94,13 +94,10 @@ public final class MembershipChangePlanner {
     return catalog.collections().values().stream()
         .flatMap(entry -> entry.shards().values().stream())
         .filter(replicas -> replicas.containsKey(peer.value()))
-        .allMatch(
-            replicas ->
-                replicas.entrySet().stream()
-                    .filter(replica -> replica.getKey() != peer.value())
-                    .anyMatch(
-                        replica ->
-                            replica.getValue().isActive()
-                                && alive.test(new PeerId(replica.getKey()))));
+        .allMatch(replicas ->
+            replicas.entrySet().stream()
+                .filter(replica -> replica.getKey() != peer.value())
+                .anyMatch(replica ->
+                    replica.getValue().isActive() && alive.test(new PeerId(replica.getKey()))));
   }
 }

@@ -155,11 +155,10 @@ public final class MembershipService implements AutoCloseable {
     return view.leader()
         .filter(leader -> !leader.equals(view.self()))
         .flatMap(leader -> findLeaderUri(leader, request))
-        .map(
-            uri ->
-                dependencies
-                    .client()
-                    .ask(PeerAddress.of(uri), MembershipMessages.JOIN, request, JOIN_TIMEOUT))
+        .map(uri ->
+            dependencies
+                .client()
+                .ask(PeerAddress.of(uri), MembershipMessages.JOIN, request, JOIN_TIMEOUT))
         .orElseGet(
             () -> CompletableFuture.failedFuture(new IllegalStateException("no leader is known")));
   }

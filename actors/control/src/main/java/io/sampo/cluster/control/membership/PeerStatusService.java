@@ -98,14 +98,13 @@ public final class PeerStatusService {
     return dependencies
         .client()
         .askAll(asked, MembershipMessages.STATUS, request, limit)
-        .thenApply(
-            responses -> {
-              var reports = new TreeMap<Long, Optional<StatusReport>>();
-              for (var peer : asked) {
-                reports.put(peer.value(), Optional.ofNullable(responses.byPeer().get(peer)));
-              }
-              return reports;
-            });
+        .thenApply(responses -> {
+          var reports = new TreeMap<Long, Optional<StatusReport>>();
+          for (var peer : asked) {
+            reports.put(peer.value(), Optional.ofNullable(responses.byPeer().get(peer)));
+          }
+          return reports;
+        });
   }
 
   /**
@@ -115,41 +114,34 @@ public final class PeerStatusService {
   public CompletionStage<List<ReplicaLoadReport>> replicaLoads(Duration limit) {
     long index = dependencies.metadata().catalog().state().index();
     return all(0, limit)
-        .thenCompose(
-            statuses -> {
-              var activity = new HashMap<Long, Long>();
-              statuses.forEach(
-                  (peer, status) ->
-                      status.ifPresent(
-                          report ->
-                              activity.put(
-                                  peer,
-                                  Objects.requireNonNullElse(
-                                      report.activity(), UNKNOWN_ACTIVITY))));
-              var last = loads;
-              return last.index() == index
-                      && last.activity().equals(activity)
-                      && !activity.containsValue(UNKNOWN_ACTIVITY)
-                  ? CompletableFuture.completedStage(last.reports())
-                  : fetchLoads(index, activity, limit);
-            });
+        .thenCompose(statuses -> {
+          var activity = new HashMap<Long, Long>();
+          statuses.forEach((peer, status) ->
+              status.ifPresent(report ->
+                  activity.put(
+                      peer, Objects.requireNonNullElse(report.activity(), UNKNOWN_ACTIVITY))));
+          var last = loads;
+          return last.index() == index
+                  && last.activity().equals(activity)
+                  && !activity.containsValue(UNKNOWN_ACTIVITY)
+              ? CompletableFuture.completedStage(last.reports())
+              : fetchLoads(index, activity, limit);
+        });
   }
 
   private CompletionStage<List<ReplicaLoadReport>> fetchLoads(
       long index, Map<Long, Long> activity, Duration limit) {
     return ask(activity::containsKey, request(LEVEL_OF_REPLICAS, true), limit)
-        .thenApply(
-            statuses -> {
-              var uses = new ArrayList<ReplicaLoadReport>();
-              statuses.forEach(
-                  (peer, status) ->
-                      status.ifPresent(report -> uses.addAll(uses(new PeerId(peer), report))));
-              var reports = List.copyOf(uses);
-              if (!statuses.containsValue(Optional.<StatusReport>empty())) {
-                loads = new Loads(index, activity, reports);
-              }
-              return reports;
-            });
+        .thenApply(statuses -> {
+          var uses = new ArrayList<ReplicaLoadReport>();
+          statuses.forEach((peer, status) ->
+              status.ifPresent(report -> uses.addAll(uses(new PeerId(peer), report))));
+          var reports = List.copyOf(uses);
+          if (!statuses.containsValue(Optional.<StatusReport>empty())) {
+            loads = new Loads(index, activity, reports);
+          }
+          return reports;
+        });
   }
 
   private List<ReplicaLoadReport> uses(PeerId peer, StatusReport report) {

@@ -81,14 +81,13 @@ public final class ReadinessCheck {
 
   private void poll() {
     check()
-        .whenComplete(
-            (good, failure) -> {
-              if (failure == null && good) {
-                ready.complete(null);
-              } else {
-                dependencies.scheduler().later(PERIOD, this::poll);
-              }
-            });
+        .whenComplete((good, failure) -> {
+          if (failure == null && good) {
+            ready.complete(null);
+          } else {
+            dependencies.scheduler().later(PERIOD, this::poll);
+          }
+        });
   }
 
   private CompletionStage<Boolean> check() {
@@ -124,10 +123,9 @@ public final class ReadinessCheck {
     return dependencies
         .status()
         .ask(PeerAddress.of(peer.uri()), REQUEST_TIMEOUT)
-        .thenApply(
-            report ->
-                dependencies.group().view().applied() >= report.commit()
-                    && (!report.knowsAsker() || dependencies.alive().test(id)))
+        .thenApply(report ->
+            dependencies.group().view().applied() >= report.commit()
+                && (!report.knowsAsker() || dependencies.alive().test(id)))
         .exceptionally(_ -> !dependencies.alive().test(id));
   }
 
@@ -144,15 +142,14 @@ public final class ReadinessCheck {
   private boolean isHealthy(CollectionEntry entry, ShardId shard) {
     return entry
         .stateAt(dependencies.self(), shard)
-        .map(
-            state ->
-                (state.isHealthy() || (state.isReceivingTransfer() && !entry.hasActive(shard)))
-                    && (!(state.servesReads() || state == ReplicaState.RESHARDING)
-                        || dependencies
-                            .replicas()
-                            .find(entry.replica(shard))
-                            .filter(replica -> isSettled(replica, state))
-                            .isPresent()))
+        .map(state ->
+            (state.isHealthy() || (state.isReceivingTransfer() && !entry.hasActive(shard)))
+                && (!(state.servesReads() || state == ReplicaState.RESHARDING)
+                    || dependencies
+                        .replicas()
+                        .find(entry.replica(shard))
+                        .filter(replica -> isSettled(replica, state))
+                        .isPresent()))
         .orElse(true);
   }
 

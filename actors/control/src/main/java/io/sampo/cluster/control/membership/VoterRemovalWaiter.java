@@ -40,22 +40,20 @@ public record VoterRemovalWaiter(
   public CompletionStage<Boolean> require(PeerId peer) {
     var timeout = new Rejection.Timeout("remove the vote of peer " + peer, TIMEOUT);
     return await(peer)
-        .thenCompose(
-            removed ->
-                removed
-                    ? CompletableFuture.completedStage(true)
-                    : CompletableFuture.failedStage(new RejectedException(timeout)));
+        .thenCompose(removed ->
+            removed
+                ? CompletableFuture.completedStage(true)
+                : CompletableFuture.failedStage(new RejectedException(timeout)));
   }
 
   private CompletionStage<Boolean> poll(PeerId peer, int attempt, long deadlineNanos) {
     return isRemoved(peer, attempt)
-        .thenCompose(
-            removed ->
-                removed || scheduler.nanoTime() - deadlineNanos >= 0
-                    ? CompletableFuture.completedStage(removed)
-                    : scheduler
-                        .pause(POLL_INTERVAL)
-                        .thenCompose(_ -> poll(peer, attempt + 1, deadlineNanos)));
+        .thenCompose(removed ->
+            removed || scheduler.nanoTime() - deadlineNanos >= 0
+                ? CompletableFuture.completedStage(removed)
+                : scheduler
+                    .pause(POLL_INTERVAL)
+                    .thenCompose(_ -> poll(peer, attempt + 1, deadlineNanos)));
   }
 
   /** The leader sends a removed peer no more entries, so that peer asks the voters in turn. */

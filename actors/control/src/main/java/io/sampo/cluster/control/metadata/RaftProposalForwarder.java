@@ -41,12 +41,11 @@ public final class RaftProposalForwarder {
       PeerClient peers, PeerAddress leader, byte[] operation, Duration limit) {
     return peers
         .ask(leader, PROPOSE, operation, limit)
-        .exceptionally(
-            failure -> {
-              throw Futures.cause(failure) instanceof ConsensusException rejected
-                  ? new ConsensusException(rejected.kind(), "refused by " + leader)
-                  : new ConsensusException(Kind.UNKNOWN, "no answer of " + leader);
-            });
+        .exceptionally(failure -> {
+          throw Futures.cause(failure) instanceof ConsensusException rejected
+              ? new ConsensusException(rejected.kind(), "refused by " + leader)
+              : new ConsensusException(Kind.UNKNOWN, "no answer of " + leader);
+        });
   }
 
   private static final class ResponseCodec implements PeerCodec<RaftGroup.Applied> {

@@ -237,10 +237,8 @@ class CollectionSettingsTest {
 
     assertThat(IgnoredSetting.in(config))
         .singleElement()
-        .satisfies(
-            ignored ->
-                assertThat(ignored.description())
-                    .contains("sampo_fork_of", "creates a collection"));
+        .satisfies(ignored ->
+            assertThat(ignored.description()).contains("sampo_fork_of", "creates a collection"));
   }
 
   @Test

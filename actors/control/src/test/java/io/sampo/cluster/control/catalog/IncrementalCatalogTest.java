@@ -45,11 +45,10 @@ class IncrementalCatalogTest {
       assertThat(List.copyOf(state.busyCollections()))
           .isEqualTo(
               all.stream()
-                  .filter(
-                      entry ->
-                          entry.resharding() != null
-                              || !entry.transfers().isEmpty()
-                              || !peers(entry, ReplicaState.DEAD::equals).isEmpty())
+                  .filter(entry ->
+                      entry.resharding() != null
+                          || !entry.transfers().isEmpty()
+                          || !peers(entry, ReplicaState.DEAD::equals).isEmpty())
                   .toList());
       assertThat(state.hostingPeers())
           .isEqualTo(
@@ -71,10 +70,9 @@ class IncrementalCatalogTest {
     assertThat(List.copyOf(entry.unsettledShards()))
         .isEqualTo(
             entry.shards().entrySet().stream()
-                .filter(
-                    shard ->
-                        !Set.of(ReplicaState.ACTIVE, ReplicaState.LISTENER)
-                            .containsAll(shard.getValue().values()))
+                .filter(shard ->
+                    !Set.of(ReplicaState.ACTIVE, ReplicaState.LISTENER)
+                        .containsAll(shard.getValue().values()))
                 .map(shard -> new ShardId(shard.getKey()))
                 .toList());
     assertThat(entry.shards().keySet().containsAll(entry.epochs().keySet())).isTrue();
@@ -206,24 +204,22 @@ class IncrementalCatalogTest {
   private static long bytesToCreateKey(int tenants) {
     var state = ShardKeyFixtures.withTenants(tenants);
     var id = CatalogFixtures.entry(state).replica(new ShardId(tenants + 1));
-    return Allocations.of(
-        () -> {
-          var created = commit(state, ShardKeyFixtures.tenant(0, ReplicaState.INITIALIZING));
-          var active =
-              commit(
-                  created,
-                  new CatalogCommand.SetReplicaStates(
-                      id.collection(),
-                      List.of(id.shard()),
-                      new PeerId(1),
-                      ReplicaState.INITIALIZING,
-                      ReplicaState.ACTIVE));
-          var view = new CatalogReplicaMetadataView(new Catalog(active, SystemScheduler.INSTANCE));
-          assertThat(
-                  new ReplicaSetTracker(view, new PeerId(1), true).of(id).isInSync(new PeerId(1)))
-              .isTrue();
-          commit(active, new CatalogCommand.DropShardKey("c", new ShardKey.Num(0)));
-        });
+    return Allocations.of(() -> {
+      var created = commit(state, ShardKeyFixtures.tenant(0, ReplicaState.INITIALIZING));
+      var active =
+          commit(
+              created,
+              new CatalogCommand.SetReplicaStates(
+                  id.collection(),
+                  List.of(id.shard()),
+                  new PeerId(1),
+                  ReplicaState.INITIALIZING,
+                  ReplicaState.ACTIVE));
+      var view = new CatalogReplicaMetadataView(new Catalog(active, SystemScheduler.INSTANCE));
+      assertThat(new ReplicaSetTracker(view, new PeerId(1), true).of(id).isInSync(new PeerId(1)))
+          .isTrue();
+      commit(active, new CatalogCommand.DropShardKey("c", new ShardKey.Num(0)));
+    });
   }
 
   @Test
@@ -240,11 +236,10 @@ class IncrementalCatalogTest {
     }
     var state = all;
     var alias = new CatalogCommand.ChangeAliases(List.of(new AliasAction.Create("new", "a")));
-    return Allocations.of(
-        () ->
-            commit(
-                commit(commit(state, MetadataFixtures.collection("new", null)), alias),
-                new CatalogCommand.DeleteCollection("new")));
+    return Allocations.of(() ->
+        commit(
+            commit(commit(state, MetadataFixtures.collection("new", null)), alias),
+            new CatalogCommand.DeleteCollection("new")));
   }
 
   /** Decides, applies and publishes a command, and finds its changes as a listener does. */

@@ -102,16 +102,15 @@ class ReshardingRulesTest {
             ReshardingStage.ABORTING, Set.<ReshardingStage>of());
     var states = stages(false);
     assertThat(states.keySet()).containsExactly(ReshardingStage.values());
-    states.forEach(
-        (stage, state) -> {
-          for (var next : ReshardingStage.values()) {
-            var reached = after(state, advance(state, next));
-            boolean follows = Objects.requireNonNull(table.get(stage)).contains(next);
-            assertThat(running(reached).stage())
-                .as("%s after %s", next, stage)
-                .isEqualTo(follows ? next : stage);
-          }
-        });
+    states.forEach((stage, state) -> {
+      for (var next : ReshardingStage.values()) {
+        var reached = after(state, advance(state, next));
+        boolean follows = Objects.requireNonNull(table.get(stage)).contains(next);
+        assertThat(running(reached).stage())
+            .as("%s after %s", next, stage)
+            .isEqualTo(follows ? next : stage);
+      }
+    });
   }
 
   @Test
@@ -144,26 +143,24 @@ class ReshardingRulesTest {
   void abortIsAllowedUntilReadsUseTheNewShards() {
     for (boolean up : new boolean[] {true, false}) {
       stages(up)
-          .forEach(
-              (stage, state) -> {
-                var abort = new AbortResharding(COLLECTION_ID, 0, "test");
-                if (stage.readsUseNewRing()) {
-                  assertThat(rejection(state, abort))
-                      .isEqualTo(
-                          "Bad request: can't abort resharding 2/%d/None, because read hash ring has been committed already, resharding must be completed"
-                              .formatted(up ? 2 : 1));
-                  return;
-                }
-                var now = after(state, abort);
-                if (!up) { // the copied points must be deleted first
-                  assertThat(running(now).stage()).isEqualTo(ReshardingStage.ABORTING);
-                  now =
-                      after(now, new EndResharding(COLLECTION_ID, running(now).number(), Map.of()));
-                }
-                assertThat(entry(now).shards()).isEqualTo(entry(two()).shards());
-                assertThat(entry(now).resharding()).isNull();
-                assertThat(entry(now).ring()).isZero();
-              });
+          .forEach((stage, state) -> {
+            var abort = new AbortResharding(COLLECTION_ID, 0, "test");
+            if (stage.readsUseNewRing()) {
+              assertThat(rejection(state, abort))
+                  .isEqualTo(
+                      "Bad request: can't abort resharding 2/%d/None, because read hash ring has been committed already, resharding must be completed"
+                          .formatted(up ? 2 : 1));
+              return;
+            }
+            var now = after(state, abort);
+            if (!up) { // the copied points must be deleted first
+              assertThat(running(now).stage()).isEqualTo(ReshardingStage.ABORTING);
+              now = after(now, new EndResharding(COLLECTION_ID, running(now).number(), Map.of()));
+            }
+            assertThat(entry(now).shards()).isEqualTo(entry(two()).shards());
+            assertThat(entry(now).resharding()).isNull();
+            assertThat(entry(now).ring()).isZero();
+          });
     }
   }
 

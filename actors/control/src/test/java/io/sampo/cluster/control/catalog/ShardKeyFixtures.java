@@ -100,10 +100,9 @@ public final class ShardKeyFixtures {
     var decision = CatalogStateMachine.decide(state, command, Long.MAX_VALUE);
     decision
         .rejection()
-        .ifPresent(
-            why -> {
-              throw new IllegalArgumentException(command + ": " + why.text());
-            });
+        .ifPresent(why -> {
+          throw new IllegalArgumentException(command + ": " + why.text());
+        });
     var now = state;
     for (var event : decision.events()) {
       now = CatalogStateMachine.evolve(now, event);

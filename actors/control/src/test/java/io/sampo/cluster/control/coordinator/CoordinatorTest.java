@@ -114,14 +114,12 @@ class CoordinatorTest {
 
   private CompletionStage<Applied> propose(byte[] operation) {
     return raft.propose(operation)
-        .thenApply(
-            applied -> {
-              log.add(
-                  new AppliedOperation(
-                      RaftLogEntryCodec.readOperation(operation),
-                      (RaftApplyResult) applied.answer()));
-              return applied;
-            });
+        .thenApply(applied -> {
+          log.add(
+              new AppliedOperation(
+                  RaftLogEntryCodec.readOperation(operation), (RaftApplyResult) applied.answer()));
+          return applied;
+        });
   }
 
   private void awaitLog(Predicate<AppliedOperation> expected) throws InterruptedException {
@@ -302,17 +300,16 @@ class CoordinatorTest {
     ask(coordinator, 1, new SetKey("a", "1"));
     var failing = new AtomicBoolean(true);
     var losing = new AtomicBoolean(true);
-    group.onPropose(
-        operation -> {
-          if (failing.getAndSet(false)) {
-            return failure(Kind.REFUSED);
-          }
-          var applied = propose(operation);
-          return RaftLogEntryCodec.readOperation(operation) instanceof RaftLogOperation.Acquire
-                  && losing.getAndSet(false)
-              ? applied.thenCompose(_ -> failure(Kind.UNKNOWN)) // applied, but the response is lost
-              : applied;
-        });
+    group.onPropose(operation -> {
+      if (failing.getAndSet(false)) {
+        return failure(Kind.REFUSED);
+      }
+      var applied = propose(operation);
+      return RaftLogEntryCodec.readOperation(operation) instanceof RaftLogOperation.Acquire
+              && losing.getAndSet(false)
+          ? applied.thenCompose(_ -> failure(Kind.UNKNOWN)) // applied, but the response is lost
+          : applied;
+    });
     TestProbe<Response> pending = first.createTestProbe();
     coordinator.tell(command(2, new SetKey("b", "1"), pending));
 

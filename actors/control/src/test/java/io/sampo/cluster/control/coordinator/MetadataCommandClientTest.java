@@ -152,11 +152,10 @@ class MetadataCommandClientTest {
   @Test
   void aLeaderThatIsFoundMeanwhileIsEnough() {
     var looks = new AtomicLong();
-    group.see(
-        () ->
-            looks.incrementAndGet() < 3
-                ? following(member(1), Optional.empty())
-                : following(member(1), Optional.of(member(2)), member(2)));
+    group.see(() ->
+        looks.incrementAndGet() < 3
+            ? following(member(1), Optional.empty())
+            : following(member(1), Optional.of(member(2)), member(2)));
     responses.add(() -> respond(DONE));
 
     assertThat(execute()).isTrue();
@@ -164,10 +163,8 @@ class MetadataCommandClientTest {
 
   @Test
   void aRejectionIsPassedOn() {
-    responses.add(
-        () ->
-            respond(
-                new Response(new CommandOutcome(false, Rejection.NotFound.collection("c")), 0)));
+    responses.add(() ->
+        respond(new Response(new CommandOutcome(false, Rejection.NotFound.collection("c")), 0)));
     assertRejected("Not found: Collection `c` doesn't exist!");
   }
 

@@ -28,9 +28,8 @@ class GossipAcceleratorTest {
   @AfterEach
   void stop() {
     systems.stream()
-        .map(
-            system ->
-                ActorSystemTerminator.end(system, SystemScheduler.INSTANCE).toCompletableFuture())
+        .map(system ->
+            ActorSystemTerminator.end(system, SystemScheduler.INSTANCE).toCompletableFuture())
         .toList()
         .forEach(ended -> assertThat(ended).succeedsWithin(PATIENCE));
   }
@@ -41,16 +40,14 @@ class GossipAcceleratorTest {
     var failed = members.getFirst();
     var survivors = members.subList(1, 3);
     members.forEach(member -> member.join(failed.selfAddress()));
-    await(
-        () -> {
-          assertThat(members).allMatch(member -> GossipAccelerator.isSettled(member.state()));
-          assertThat(members)
-              .allSatisfy(
-                  member ->
-                      assertThat(member.state().getMembers())
-                          .hasSize(3)
-                          .allMatch(known -> known.status().equals(MemberStatus.up())));
-        });
+    await(() -> {
+      assertThat(members).allMatch(member -> GossipAccelerator.isSettled(member.state()));
+      assertThat(members)
+          .allSatisfy(member ->
+              assertThat(member.state().getMembers())
+                  .hasSize(3)
+                  .allMatch(known -> known.status().equals(MemberStatus.up())));
+    });
     var state = failed.state();
     var seenByOne =
         CollectionConverters.asScala(Set.of(survivors.getFirst().selfAddress())).<Address>toSet();
@@ -74,10 +71,9 @@ class GossipAcceleratorTest {
         .eventStream()
         .publish(new QuarantinedEvent(new UniqueAddress(gone.address(), gone.longUid())));
 
-    await(
-        () ->
-            assertThat(survivors)
-                .allSatisfy(member -> assertThat(member.state().getMembers()).hasSize(2)));
+    await(() ->
+        assertThat(survivors)
+            .allSatisfy(member -> assertThat(member.state().getMembers()).hasSize(2)));
   }
 
   /** Starts a member whose periodic tasks never run, and which does not leave when it stops. */
@@ -86,10 +82,10 @@ class GossipAcceleratorTest {
         TestPeer.system(
             ConfigFactory.parseString(
                     """
-                pekko.actor.provider = cluster
-                pekko.cluster.periodic-tasks-initial-delay = 1h
-                pekko.coordinated-shutdown.run-by-actor-system-terminate = off
-                """)
+                    pekko.actor.provider = cluster
+                    pekko.cluster.periodic-tasks-initial-delay = 1h
+                    pekko.coordinated-shutdown.run-by-actor-system-terminate = off
+                    """)
                 .withFallback(TestPeer.remoting(0)));
     systems.add(system);
     GossipAccelerator.start(system, Duration.ofMillis(1)); // the later ticks must suffice

@@ -44,11 +44,10 @@ class HeartbeatExchangeTest {
     LEARNER_RESTARTS(cluster -> cluster.restart(cluster.last())),
     VOTER_RESTARTS(cluster -> cluster.restart(cluster.peers.getFirst())),
     TWO_VOTERS_DIE(cluster -> cluster.peers.subList(0, 2).forEach(peer -> peer.runs = false)),
-    VOTERS_CHANGE(
-        cluster -> {
-          cluster.voters = cluster.ids(3, 8);
-          cluster.last().cold = true;
-        }),
+    VOTERS_CHANGE(cluster -> {
+      cluster.voters = cluster.ids(3, 8);
+      cluster.last().cold = true;
+    }),
     PEER_JOINS(cluster -> cluster.add(false));
 
     @SuppressWarnings("ImmutableEnumChecker") // the actions have no state
@@ -178,9 +177,8 @@ class HeartbeatExchangeTest {
     Cluster(long seed, Builds builds) {
       random = new Random(seed);
       IntStream.range(0, SIZE)
-          .forEach(
-              number ->
-                  add(builds == Builds.ALL_OLD || (builds == Builds.MIXED && number % 2 == 0)));
+          .forEach(number ->
+              add(builds == Builds.ALL_OLD || (builds == Builds.MIXED && number % 2 == 0)));
       voters = ids(0, 5);
       run(1_000);
     }
@@ -273,12 +271,11 @@ class HeartbeatExchangeTest {
     boolean knows(Peer other) {
       boolean votes = cluster.voters.contains(other.id);
       return heartbeatOf(other)
-          .map(
-              seen ->
-                  other.runs
-                      && seen.cold() == other.cold
-                      && seen.catalogIndex() == other.index
-                      && seen.control().filter(Heartbeat.Control::up).isPresent() == votes)
+          .map(seen ->
+              other.runs
+                  && seen.cold() == other.cold
+                  && seen.catalogIndex() == other.index
+                  && seen.control().filter(Heartbeat.Control::up).isPresent() == votes)
           .orElse(!other.runs);
     }
 

@@ -40,10 +40,9 @@ class RepeatedTaskTest {
 
   @Test
   void backsOffUpToItsLimit() {
-    run(
-        () -> {
-          throw new IllegalStateException("the store is down");
-        });
+    run(() -> {
+      throw new IllegalStateException("the store is down");
+    });
 
     assertThat(starts).containsExactly(0L, 200L, 600L, 1400L, 3000L, 6200L, 11_200L, 16_200L);
   }

@@ -31,18 +31,17 @@ class RaftJournalExtensionTest {
   private long fencingToken;
 
   RaftJournalExtensionTest() {
-    group.onPropose(
-        operation -> {
-          var acquire = (Acquire) RaftLogEntryCodec.readOperation(operation);
-          asked.add(acquire);
-          var held = acquire.held();
-          return CompletableFuture.completedFuture(
-              new Applied(
-                  1,
-                  held != null && held != fencingToken
-                      ? new RaftApplyResult.Fenced(fencingToken)
-                      : new RaftApplyResult.Acquired(++fencingToken, 0)));
-        });
+    group.onPropose(operation -> {
+      var acquire = (Acquire) RaftLogEntryCodec.readOperation(operation);
+      asked.add(acquire);
+      var held = acquire.held();
+      return CompletableFuture.completedFuture(
+          new Applied(
+              1,
+              held != null && held != fencingToken
+                  ? new RaftApplyResult.Fenced(fencingToken)
+                  : new RaftApplyResult.Acquired(++fencingToken, 0)));
+    });
     access.connect(
         new RaftProposalClient(
             group, (_, _, _) -> failure(Kind.UNKNOWN), SystemScheduler.INSTANCE, RaftListener.NONE),

@@ -83,22 +83,16 @@ class RaftProposalClientTest {
   @Test
   void whatDidNotHappenOrMayHaveHappenedIsTriedAgain() {
     var kinds = new CopyOnWriteArrayList<>(List.of(Kind.NOT_LEADER, Kind.NOT_NOW, Kind.UNKNOWN));
-    group.onPropose(
-        _ ->
-            kinds.isEmpty()
-                ? CompletableFuture.completedFuture(DONE)
-                : failure(kinds.removeFirst()));
+    group.onPropose(_ ->
+        kinds.isEmpty() ? CompletableFuture.completedFuture(DONE) : failure(kinds.removeFirst()));
     assertThat(submit(LIMIT).index()).isEqualTo(9);
   }
 
   @Test
   void onlyWhatIsCommittedIsRecordedAndOnceHoweverOftenItIsTried() {
     var kinds = new CopyOnWriteArrayList<>(List.of(Kind.NOT_NOW, Kind.REFUSED, Kind.NOT_NOW));
-    group.onPropose(
-        _ ->
-            kinds.isEmpty()
-                ? CompletableFuture.completedFuture(DONE)
-                : failure(kinds.removeFirst()));
+    group.onPropose(_ ->
+        kinds.isEmpty() ? CompletableFuture.completedFuture(DONE) : failure(kinds.removeFirst()));
     assertKind(LIMIT, Kind.REFUSED);
     assertThat(instruments.times("sampo_raft_commit_seconds")).isZero();
     submit(LIMIT);
@@ -111,11 +105,10 @@ class RaftProposalClientTest {
   @Test
   void whatIsRejectedIsNotTriedAgain() {
     var calls = new CopyOnWriteArrayList<String>();
-    group.onPropose(
-        _ -> {
-          calls.add("once");
-          return failure(Kind.REFUSED);
-        });
+    group.onPropose(_ -> {
+      calls.add("once");
+      return failure(Kind.REFUSED);
+    });
     assertKind(LIMIT, Kind.REFUSED);
     assertThat(calls).hasSize(1);
   }
@@ -137,14 +130,13 @@ class RaftProposalClientTest {
   void aLeaderThatIsFoundMeanwhileIsAsked() {
     var looks = new CopyOnWriteArrayList<>(List.of(1, 2, 3));
     group
-        .see(
-            () -> {
-              if (looks.isEmpty()) {
-                return leading(SELF, OTHER);
-              }
-              looks.removeFirst();
-              return following(SELF, Optional.empty(), OTHER);
-            })
+        .see(() -> {
+          if (looks.isEmpty()) {
+            return leading(SELF, OTHER);
+          }
+          looks.removeFirst();
+          return following(SELF, Optional.empty(), OTHER);
+        })
         .onPropose(_ -> CompletableFuture.completedFuture(DONE));
     assertThat(submit(LIMIT).index()).isEqualTo(9);
   }

@@ -47,11 +47,10 @@ class MembershipChangePlannerTest {
 
   private static PeerRegistry book(Set<MemberId> members) {
     var known = new TreeMap<Long, PeerRegistry.Peer>();
-    members.forEach(
-        member ->
-            known.put(
-                member.peer().value(),
-                new PeerRegistry.Peer(member.value(), "http://p", "1", new UUID(0, 0))));
+    members.forEach(member ->
+        known.put(
+            member.peer().value(),
+            new PeerRegistry.Peer(member.value(), "http://p", "1", new UUID(0, 0))));
     return new PeerRegistry(known, new TreeMap<>());
   }
 

@@ -44,13 +44,12 @@ class VoterSelectorTest {
               members(lost),
               member -> String.valueOf(zones.charAt((int) member.value() - 1)).replace(".", ""))
           .next()
-          .ifPresent(
-              change -> {
-                boolean promotes = change instanceof MembershipChange.Promote;
-                assertThat(promotes ? voters.add(change.member()) : voters.remove(change.member()))
-                    .isTrue();
-                changes.append(promotes ? '+' : '-').append(change.member());
-              });
+          .ifPresent(change -> {
+            boolean promotes = change instanceof MembershipChange.Promote;
+            assertThat(promotes ? voters.add(change.member()) : voters.remove(change.member()))
+                .isTrue();
+            changes.append(promotes ? '+' : '-').append(change.member());
+          });
     }
 
     assertThat(changes).as(name).hasToString(expected);

@@ -59,17 +59,16 @@ class JournalFencingSimTest {
   @Test
   void aSeedFindsAnAppendWhoseTokenIsNotChecked() {
     assertThat(
-            findsViolation(
-                (state, operation) ->
-                    ClusterStateTransitions.apply(
-                        state,
-                        operation instanceof Append append
-                            ? new Append(
-                                state.journal().fencingToken(),
-                                append.writer(),
-                                append.previous(),
-                                append.changes())
-                            : operation)))
+            findsViolation((state, operation) ->
+                ClusterStateTransitions.apply(
+                    state,
+                    operation instanceof Append append
+                        ? new Append(
+                            state.journal().fencingToken(),
+                            append.writer(),
+                            append.previous(),
+                            append.changes())
+                        : operation)))
         .isTrue();
   }
 
@@ -77,17 +76,16 @@ class JournalFencingSimTest {
   @Test
   void aSeedFindsAnAppendWhosePlaceIsNotChecked() {
     assertThat(
-            findsViolation(
-                (state, operation) ->
-                    ClusterStateTransitions.apply(
-                        state,
-                        operation instanceof Append append
-                            ? new Append(
-                                append.fencingToken(),
-                                append.writer(),
-                                state.journal().sequence(),
-                                append.changes())
-                            : operation)))
+            findsViolation((state, operation) ->
+                ClusterStateTransitions.apply(
+                    state,
+                    operation instanceof Append append
+                        ? new Append(
+                            append.fencingToken(),
+                            append.writer(),
+                            state.journal().sequence(),
+                            append.changes())
+                        : operation)))
         .isTrue();
   }
 
@@ -95,13 +93,12 @@ class JournalFencingSimTest {
   @Test
   void aSeedFindsACallerThatIsShutOutByItsOwnAcquisition() {
     assertThat(
-            findsViolation(
-                (state, operation) ->
-                    ClusterStateTransitions.apply(
-                        state,
-                        operation instanceof Acquire(var held, _)
-                            ? new Acquire(held, id(state.journal().fencingToken()))
-                            : operation)))
+            findsViolation((state, operation) ->
+                ClusterStateTransitions.apply(
+                    state,
+                    operation instanceof Acquire(var held, _)
+                        ? new Acquire(held, id(state.journal().fencingToken()))
+                        : operation)))
         .isTrue();
   }
 

@@ -70,12 +70,11 @@ class RaftLogEntryCodecTest {
 
   private static List<Class<?>> kinds(List<?> values) {
     var kinds = new ArrayList<Class<?>>();
-    values.forEach(
-        value -> {
-          if (!kinds.contains(value.getClass())) {
-            kinds.add(value.getClass());
-          }
-        });
+    values.forEach(value -> {
+      if (!kinds.contains(value.getClass())) {
+        kinds.add(value.getClass());
+      }
+    });
     return kinds;
   }
 

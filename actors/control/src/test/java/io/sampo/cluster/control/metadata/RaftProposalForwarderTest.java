@@ -54,12 +54,11 @@ class RaftProposalForwarderTest {
 
   @Test
   void whatTheLeaderAppliedComesBackWithItsPlaceInTheLog() {
-    group.onPropose(
-        operation -> {
-          assertThat(operation).isEqualTo(OPERATION);
-          return CompletableFuture.completedFuture(
-              new Applied(1L << 40, new RaftApplyResult.Fenced(7)));
-        });
+    group.onPropose(operation -> {
+      assertThat(operation).isEqualTo(OPERATION);
+      return CompletableFuture.completedFuture(
+          new Applied(1L << 40, new RaftApplyResult.Fenced(7)));
+    });
     serve();
 
     var applied = ask(PATIENCE).toCompletableFuture().join();

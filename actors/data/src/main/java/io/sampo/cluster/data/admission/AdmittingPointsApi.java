@@ -76,14 +76,13 @@ public final class AdmittingPointsApi implements PointsApi {
       PointRead<R> request,
       ReadOptions options,
       Function<PointRead<R>, CompletionStage<T>> runner) {
-    return catching(
-        () -> {
-          LookupAccess.check(request, options.context().rights());
-          var entry = catalog.state().resolve(collection);
-          return entry.isEmpty()
-              ? runner.apply(request)
-              : admission.read(IncomingRead.of(entry.get(), request, options, runner));
-        });
+    return catching(() -> {
+      LookupAccess.check(request, options.context().rights());
+      var entry = catalog.state().resolve(collection);
+      return entry.isEmpty()
+          ? runner.apply(request)
+          : admission.read(IncomingRead.of(entry.get(), request, options, runner));
+    });
   }
 
   @Override

@@ -48,15 +48,13 @@ public final class CollectionSizeCache {
         .apply(entry)
         .exceptionally(
             _ -> PointCountAndBytes.NONE) // if a shard is down, the write will fail later
-        .thenAccept(
-            held -> {
-              known.put(entry.uuid(), new Estimate(held.plus(growth), 0));
-              mode.full(held)
-                  .ifPresent(
-                      rejection -> {
-                        throw new RejectedException(rejection);
-                      });
-            });
+        .thenAccept(held -> {
+          known.put(entry.uuid(), new Estimate(held.plus(growth), 0));
+          mode.full(held)
+              .ifPresent(rejection -> {
+                throw new RejectedException(rejection);
+              });
+        });
   }
 
   /** Evicts the estimate of a deleted collection. */

@@ -120,9 +120,8 @@ public record RateLimitStep(PointsApi points, RateLimits rates) implements Admis
     var total = NOTHING;
     for (var update : updates) {
       total =
-          total.thenCompose(
-              sum ->
-                  matching(entry, update).thenApply(count -> sum + RequestCost.of(update, count)));
+          total.thenCompose(sum ->
+              matching(entry, update).thenApply(count -> sum + RequestCost.of(update, count)));
     }
     return total.thenAccept(tokens -> rates.write(entry.uuid(), mode, tokens));
   }

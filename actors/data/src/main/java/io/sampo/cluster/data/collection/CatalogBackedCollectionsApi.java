@@ -216,10 +216,9 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         .state()
         .resolve(collection)
         .map(request)
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new RejectedException(Rejection.NotFound.collection(collection))));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                new RejectedException(Rejection.NotFound.collection(collection))));
   }
 
   @Override
@@ -290,14 +289,13 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         .toCompletableFuture()
         .copy()
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(
-            failure -> {
-              LOG.info(
-                  "Collection {} was created but is not ready on all peers yet: {}",
-                  collection,
-                  failure.toString());
-              return null;
-            });
+        .exceptionally(failure -> {
+          LOG.info(
+              "Collection {} was created but is not ready on all peers yet: {}",
+              collection,
+              failure.toString());
+          return null;
+        });
   }
 
   /** Completes when a replica that is assigned to this peer has opened. */
@@ -406,10 +404,9 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         .catalog()
         .state()
         .resolve(collection)
-        .ifPresent(
-            entry ->
-                StrictMode.of(entry.config(), entry.indexes())
-                    .ifPresent(mode -> mode.checkNewIndex(entry.indexes().size())));
+        .ifPresent(entry ->
+            StrictMode.of(entry.config(), entry.indexes())
+                .ifPresent(mode -> mode.checkNewIndex(entry.indexes().size())));
     return putFieldIndex(collection, field, schema, options);
   }
 
@@ -464,13 +461,12 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       String collection, CatalogCommand command, UpdateOperation operation, WriteOptions options) {
     return propagation
         .after(dependencies.commands().execute(command, null), options.timeout())
-        .thenCompose(
-            _ ->
-                about(
-                    collection,
-                    entry ->
-                        legacy
-                            .write(entry, entry.shardIds(), List.of(operation), options)
-                            .thenCompose(_ -> dependencies.schemas().await(entry, options))));
+        .thenCompose(_ ->
+            about(
+                collection,
+                entry ->
+                    legacy
+                        .write(entry, entry.shardIds(), List.of(operation), options)
+                        .thenCompose(_ -> dependencies.schemas().await(entry, options))));
   }
 }

@@ -33,13 +33,12 @@ record CatalogPropagation(Catalog catalog, ClusterMembershipView peers) {
     long index = catalog.state().index();
     return peers
         .awaitCatalog(index, limit)
-        .exceptionally(
-            _ -> {
-              LOG.warn(
-                  "A live peer has not applied the committed metadata change {} within {} ms",
-                  index,
-                  limit.toMillis());
-              return null;
-            });
+        .exceptionally(_ -> {
+          LOG.warn(
+              "A live peer has not applied the committed metadata change {} within {} ms",
+              index,
+              limit.toMillis());
+          return null;
+        });
   }
 }

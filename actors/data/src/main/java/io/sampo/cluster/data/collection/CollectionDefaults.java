@@ -144,19 +144,18 @@ public record CollectionDefaults(
     var marked = new LinkedHashMap<String, VectorParams>();
     given
         .byName()
-        .forEach(
-            (name, params) ->
-                marked.put(
-                    name,
-                    new VectorParams(
-                        params.size(),
-                        params.distance(),
-                        params.hnswConfig(),
-                        params.quantizationConfig(),
-                        params.onDisk() == null ? vectorsOnDisk : params.onDisk(),
-                        memory(params.memory(), params.onDisk(), vectorsMemory),
-                        params.datatype(),
-                        params.multivector())));
+        .forEach((name, params) ->
+            marked.put(
+                name,
+                new VectorParams(
+                    params.size(),
+                    params.distance(),
+                    params.hnswConfig(),
+                    params.quantizationConfig(),
+                    params.onDisk() == null ? vectorsOnDisk : params.onDisk(),
+                    memory(params.memory(), params.onDisk(), vectorsMemory),
+                    params.datatype(),
+                    params.multivector())));
     return new VectorsConfig(given.single(), marked);
   }
 }

@@ -56,29 +56,24 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
         dependencies
             .commands()
             .execute(start, timeout)
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure != null) {
-                    outcome.cancel();
-                  }
-                })
-            .thenCompose(
-                _ -> {
-                  outcome.startedBy(catalog.state().index());
-                  return catalog
-                      .await(outcome, limit)
-                      .exceptionallyCompose(
-                          _ ->
-                              CompletableFuture.failedStage(
-                                  new RejectedException(new Rejection.Timeout("fork", limit))));
-                })
-            .thenCompose(
-                _ -> {
-                  outcome.requireSuccess();
-                  return awaitVisible(
-                      start.uuid(),
-                      limit.minus(Duration.between(started, dependencies.peers().now())));
-                })
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                outcome.cancel();
+              }
+            })
+            .thenCompose(_ -> {
+              outcome.startedBy(catalog.state().index());
+              return catalog
+                  .await(outcome, limit)
+                  .exceptionallyCompose(_ ->
+                      CompletableFuture.failedStage(
+                          new RejectedException(new Rejection.Timeout("fork", limit))));
+            })
+            .thenCompose(_ -> {
+              outcome.requireSuccess();
+              return awaitVisible(
+                  start.uuid(), limit.minus(Duration.between(started, dependencies.peers().now())));
+            })
             .thenApply(_ -> true);
     return new CatalogPropagation(catalog, dependencies.peers()).after(forked, timeout);
   }

@@ -58,14 +58,11 @@ public record CollectionInfoCollector(
   /** Returns the collection's point count and its vector and payload sizes. */
   public CompletionStage<PointCountAndBytes> sizes(CollectionEntry entry) {
     return all(entry, entry.shardIds())
-        .thenApply(
-            shards ->
-                shards.stream()
-                    .map(
-                        one ->
-                            new PointCountAndBytes(
-                                one.points(), one.vectorBytes(), one.payloadBytes()))
-                    .reduce(PointCountAndBytes.NONE, PointCountAndBytes::plus));
+        .thenApply(shards ->
+            shards.stream()
+                .map(one ->
+                    new PointCountAndBytes(one.points(), one.vectorBytes(), one.payloadBytes()))
+                .reduce(PointCountAndBytes.NONE, PointCountAndBytes::plus));
   }
 
   private CompletionStage<List<ReplicaStatusAndCounts>> all(
@@ -147,17 +144,16 @@ public record CollectionInfoCollector(
   private static CompletionStage<ReplicaStatusAndCounts> first(
       Iterator<PeerId> holders, Function<PeerId, CompletionStage<ReplicaStatusAndCounts>> ask) {
     return ask.apply(holders.next())
-        .exceptionallyCompose(
-            failure -> {
-              if (!holders.hasNext()) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              // If all fail, report a silent peer, for which the caller can wait.
-              boolean silent = Futures.cause(failure) instanceof SilentPeerException;
-              return first(holders, ask)
-                  .exceptionallyCompose(
-                      later -> CompletableFuture.failedFuture(silent ? failure : later));
-            });
+        .exceptionallyCompose(failure -> {
+          if (!holders.hasNext()) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          // If all fail, report a silent peer, for which the caller can wait.
+          boolean silent = Futures.cause(failure) instanceof SilentPeerException;
+          return first(holders, ask)
+              .exceptionallyCompose(
+                  later -> CompletableFuture.failedFuture(silent ? failure : later));
+        });
   }
 
   static CollectionInfo sum(CollectionEntry entry, List<ReplicaStatusAndCounts> shards) {
@@ -181,11 +177,9 @@ public record CollectionInfoCollector(
     }
     var schema = new LinkedHashMap<JsonPath, IndexInfo>();
     new TreeMap<>(entry.indexes())
-        .forEach(
-            (field, index) ->
-                schema.put(
-                    JsonPath.of(field),
-                    new IndexInfo(index, indexedPoints.getOrDefault(field, 0L))));
+        .forEach((field, index) ->
+            schema.put(
+                JsonPath.of(field), new IndexInfo(index, indexedPoints.getOrDefault(field, 0L))));
     return new CollectionInfo(
         status, error, indexed, points, segments, entry.config(), schema, pending, deferred);
   }

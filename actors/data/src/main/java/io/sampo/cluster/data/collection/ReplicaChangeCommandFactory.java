@@ -115,11 +115,10 @@ final class ReplicaChangeCommandFactory {
   private static List<ShardId> shards(CollectionEntry entry, ShardKey key) {
     return entry
         .key(key)
-        .orElseThrow(
-            () ->
-                rejected(
-                    "Sharding key %s does not exist for collection %s"
-                        .formatted(key.shown(), entry.name())))
+        .orElseThrow(() ->
+            rejected(
+                "Sharding key %s does not exist for collection %s"
+                    .formatted(key.shown(), entry.name())))
         .shardIds();
   }
 
@@ -147,21 +146,18 @@ final class ReplicaChangeCommandFactory {
   private static TransferEntry runningTransfer(
       CollectionEntry entry, ReplicaChangeRequest.TransferRoute route) {
     return entry.transfers().stream()
-        .filter(
-            transfer ->
-                transfer.shard() == route.shard().value()
-                    && transfer.from() == route.from().value()
-                    && transfer.to() == route.to().value()
-                    && Objects.equals(
-                        route.toShard() == null ? null : route.toShard().value(),
-                        transfer.toShard()))
+        .filter(transfer ->
+            transfer.shard() == route.shard().value()
+                && transfer.from() == route.from().value()
+                && transfer.to() == route.to().value()
+                && Objects.equals(
+                    route.toShard() == null ? null : route.toShard().value(), transfer.toShard()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.NotFound(
-                        "Shard transfer %s -> %s for collection %s:%s does not exist"
-                            .formatted(route.from(), route.to(), entry.name(), route.shard()))));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.NotFound(
+                    "Shard transfer %s -> %s for collection %s:%s does not exist"
+                        .formatted(route.from(), route.to(), entry.name(), route.shard()))));
   }
 
   private static CatalogCommand restart(

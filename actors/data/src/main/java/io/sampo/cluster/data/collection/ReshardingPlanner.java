@@ -44,10 +44,9 @@ final class ReshardingPlanner {
     int target = start.target(shards.size());
     boolean up = target > shards.size();
     ReshardingRules.validateStart(entry, target, start.key())
-        .ifPresent(
-            why -> {
-              throw new RejectedException(why);
-            });
+        .ifPresent(why -> {
+          throw new RejectedException(why);
+        });
     if (start.up() != null && start.up() != up) {
       throw rejected(
           "direction contradicts the change from %d to %d shards".formatted(shards.size(), target));

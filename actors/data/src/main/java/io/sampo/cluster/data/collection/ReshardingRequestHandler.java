@@ -66,20 +66,19 @@ public record ReshardingRequestHandler(
     }
     var half = timeout.dividedBy(2);
     return awaitRollback(entry, half)
-        .thenCompose(
-            _ -> {
-              var current =
-                  entry(catalog.state(), entry.uuid())
-                      .orElseThrow(
-                          () -> new RejectedException(Rejection.NotFound.collection(entry.name())));
-              if (rollsBack(current)) {
-                throw new RejectedException(
-                    new Rejection.ShardUnavailable(
-                        "an aborted resharding of collection %s is still being rolled back, which needs all replicas; try again later"
-                            .formatted(entry.name())));
-              }
-              return commands.execute(admission.command(current, start), half);
-            });
+        .thenCompose(_ -> {
+          var current =
+              entry(catalog.state(), entry.uuid())
+                  .orElseThrow(
+                      () -> new RejectedException(Rejection.NotFound.collection(entry.name())));
+          if (rollsBack(current)) {
+            throw new RejectedException(
+                new Rejection.ShardUnavailable(
+                    "an aborted resharding of collection %s is still being rolled back, which needs all replicas; try again later"
+                        .formatted(entry.name())));
+          }
+          return commands.execute(admission.command(current, start), half);
+        });
   }
 
   /**
@@ -149,13 +148,12 @@ public record ReshardingRequestHandler(
                     .orElse(true),
             Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT))
         .exceptionallyCompose(_ -> reject(stageNotReachedMessage(entry, running, step)))
-        .thenApply(
-            _ -> {
-              if (isAborted(entry.uuid(), running.number())) {
-                throw new RejectedException(ReshardingRules.notInProgress(entry));
-              }
-              return true;
-            })
+        .thenApply(_ -> {
+          if (isAborted(entry.uuid(), running.number())) {
+            throw new RejectedException(ReshardingRules.notInProgress(entry));
+          }
+          return true;
+        })
         .thenCompose(this::whenKnown);
   }
 
@@ -242,12 +240,11 @@ public record ReshardingRequestHandler(
         .copy()
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
         .thenCompose(_ -> whenKnown(new UpdateResult(null, Status.COMPLETED)))
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    Futures.cause(failure) instanceof TimeoutException
-                        ? new RejectedException(new Rejection.Timeout("Shard cleanup", limit))
-                        : failure));
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                Futures.cause(failure) instanceof TimeoutException
+                    ? new RejectedException(new Rejection.Timeout("Shard cleanup", limit))
+                    : failure));
   }
 
   private CompletionStage<Void> clean(ReplicaId shard) {

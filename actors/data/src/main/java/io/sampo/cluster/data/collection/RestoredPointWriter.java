@@ -201,12 +201,11 @@ public final class RestoredPointWriter {
           .params()
           .vectors()
           .byName()
-          .forEach(
-              (name, vector) -> {
-                if (vector.distance() == Distance.COSINE) {
-                  cosine.put(name, DenseVectorEncoding.of(vector.datatype()));
-                }
-              });
+          .forEach((name, vector) -> {
+            if (vector.distance() == Distance.COSINE) {
+              cosine.put(name, DenseVectorEncoding.of(vector.datatype()));
+            }
+          });
     }
 
     /** Adds a point whose vectors are as they were stored. */
@@ -224,9 +223,8 @@ public final class RestoredPointWriter {
 
     private Point toWritten(Point stored) {
       var vectors = new LinkedHashMap<>(stored.vectors());
-      cosine.forEach(
-          (name, encoding) ->
-              vectors.computeIfPresent(name, (_, value) -> CosinePreimage.of(value, encoding)));
+      cosine.forEach((name, encoding) ->
+          vectors.computeIfPresent(name, (_, value) -> CosinePreimage.of(value, encoding)));
       return new Point(stored.id(), vectors, stored.payload());
     }
 
@@ -238,12 +236,10 @@ public final class RestoredPointWriter {
     }
 
     private void send() {
-      page.forEach(
-          (shard, points) -> {
-            var upsert =
-                new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
-            writing.add(update(routes.router(entry.replica(shard)), entry.ring(), upsert));
-          });
+      page.forEach((shard, points) -> {
+        var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
+        writing.add(update(routes.router(entry.replica(shard)), entry.ring(), upsert));
+      });
       page.clear();
       pageBytes = 0;
       while (writing.size() >= MAX_PAGES_IN_FLIGHT) {
@@ -275,11 +271,10 @@ public final class RestoredPointWriter {
   private static Stream<PointId> existing(List<Source> sources, List<PointId> ids) {
     var read = new ShardReadRequest.Retrieve(ids, PayloadSelector.NONE, VectorSelector.NONE);
     return sources.stream()
-        .flatMap(
-            source ->
-                source.view().readSync(read, deadline()).stream()
-                    .map(PointRecord::id)
-                    .filter(source.owned()));
+        .flatMap(source ->
+            source.view().readSync(read, deadline()).stream()
+                .map(PointRecord::id)
+                .filter(source.owned()));
   }
 
   /**

@@ -66,9 +66,8 @@ public record SchemaWaiter(
               poll(poll, FIRST_PAUSE, 0);
               return poll.done();
             })
-        .thenApply(
-            results ->
-                new UpdateResult(results.stream().reduce(0L, Math::max), status(results, options)));
+        .thenApply(results ->
+            new UpdateResult(results.stream().reduce(0L, Math::max), status(results, options)));
   }
 
   private static Status status(List<Long> results, WriteOptions options) {
@@ -83,20 +82,19 @@ public record SchemaWaiter(
 
   private void poll(Poll poll, Duration pause, int failures) {
     progress(poll.peer(), poll.collection(), poll.index())
-        .whenComplete(
-            (result, failure) -> {
-              int failed = failure == null ? 0 : failures + 1;
-              if (failure == null && result != SchemaProgress.OUTDATED) {
-                poll.done().complete(result);
-              } else if (failed == MAX_FAILURES || !peers.isAlive(poll.peer())) {
-                poll.done().complete(0L);
-              } else if (scheduler.nanoTime() - poll.endNanos() >= 0) {
-                poll.done().complete(SchemaProgress.OUTDATED);
-              } else {
-                var next = pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(2)) : pause;
-                scheduler.pause(pause).thenRun(() -> poll(poll, next, failed));
-              }
-            });
+        .whenComplete((result, failure) -> {
+          int failed = failure == null ? 0 : failures + 1;
+          if (failure == null && result != SchemaProgress.OUTDATED) {
+            poll.done().complete(result);
+          } else if (failed == MAX_FAILURES || !peers.isAlive(poll.peer())) {
+            poll.done().complete(0L);
+          } else if (scheduler.nanoTime() - poll.endNanos() >= 0) {
+            poll.done().complete(SchemaProgress.OUTDATED);
+          } else {
+            var next = pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(2)) : pause;
+            scheduler.pause(pause).thenRun(() -> poll(poll, next, failed));
+          }
+        });
   }
 
   private CompletionStage<List<Long>> all(

@@ -68,13 +68,12 @@ record ShardKeyManager(
     boolean waits = wanted.initial() == null;
     return commands
         .execute(wrap.apply(command), timeout)
-        .thenCompose(
-            created ->
-                (waits
-                        ? awaitInitialized(group, left.get())
-                        : CompletableFuture.<Void>completedStage(null))
-                    .thenCompose(_ -> finished(entry, wanted, group, left))
-                    .thenApply(_ -> created));
+        .thenCompose(created ->
+            (waits
+                    ? awaitInitialized(group, left.get())
+                    : CompletableFuture.<Void>completedStage(null))
+                .thenCompose(_ -> finished(entry, wanted, group, left))
+                .thenApply(_ -> created));
   }
 
   private static Duration atLeastOneMilli(Duration left) {
@@ -84,11 +83,9 @@ record ShardKeyManager(
   private CompletionStage<Void> awaitInitialized(ShardReadinessWaiter.Group group, Duration limit) {
     return shards
         .awaitInitialized(group, limit)
-        .exceptionallyCompose(
-            _ ->
-                CompletableFuture.failedStage(
-                    new RejectedException(
-                        new Rejection.Timeout("wait for replica set state", limit))));
+        .exceptionallyCompose(_ ->
+            CompletableFuture.failedStage(
+                new RejectedException(new Rejection.Timeout("wait for replica set state", limit))));
   }
 
   /**
@@ -107,15 +104,14 @@ record ShardKeyManager(
         .toCompletableFuture()
         .copy()
         .orTimeout(left.get().toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(
-            failure -> {
-              LOG.info(
-                  "Shard key {} of collection {} was created but is not ready on all peers yet: {}",
-                  wanted.key().shown(),
-                  collection.name(),
-                  failure.toString());
-              return null;
-            });
+        .exceptionally(failure -> {
+          LOG.info(
+              "Shard key {} of collection {} was created but is not ready on all peers yet: {}",
+              wanted.key().shown(),
+              collection.name(),
+              failure.toString());
+          return null;
+        });
   }
 
   /** Gives replicas of 0.3.0 the collection's payload indexes, if they already accept writes. */
@@ -131,10 +127,8 @@ record ShardKeyManager(
             .filter(entry::hasActive)
             .toList(),
         entry.indexes().entrySet().stream()
-            .<UpdateOperation>map(
-                index ->
-                    new UpdateOperation.CreateFieldIndex(
-                        JsonPath.of(index.getKey()), index.getValue()))
+            .<UpdateOperation>map(index ->
+                new UpdateOperation.CreateFieldIndex(JsonPath.of(index.getKey()), index.getValue()))
             .toList(),
         new WriteOptions(true, WriteOptions.Ordering.WEAK, limit));
   }

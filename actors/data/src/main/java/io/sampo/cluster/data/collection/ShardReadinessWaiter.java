@@ -42,25 +42,22 @@ record ShardReadinessWaiter(
 
     List<ReplicaId> replicas(CatalogState state, PeerId of) {
       return state.collection(collection).stream()
-          .flatMap(
-              entry ->
-                  shards.apply(entry).stream()
-                      .filter(shard -> entry.stateAt(of, shard).isPresent())
-                      .map(entry::replica))
+          .flatMap(entry ->
+              shards.apply(entry).stream()
+                  .filter(shard -> entry.stateAt(of, shard).isPresent())
+                  .map(entry::replica))
           .toList();
     }
 
     /** Returns true if one of the given peers has an Initializing replica of these shards. */
     boolean isStarting(CatalogState state, Collection<PeerId> on) {
       return state.collection(collection).stream()
-          .anyMatch(
-              entry ->
-                  shards.apply(entry).stream()
-                      .anyMatch(
-                          shard ->
-                              on.stream()
-                                  .flatMap(peer -> entry.stateAt(peer, shard).stream())
-                                  .anyMatch(ReplicaState.INITIALIZING::equals)));
+          .anyMatch(entry ->
+              shards.apply(entry).stream()
+                  .anyMatch(shard ->
+                      on.stream()
+                          .flatMap(peer -> entry.stateAt(peer, shard).stream())
+                          .anyMatch(ReplicaState.INITIALIZING::equals)));
     }
   }
 

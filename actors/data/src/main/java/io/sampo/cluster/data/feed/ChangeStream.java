@@ -61,15 +61,14 @@ public final class ChangeStream implements ChangesApi {
     }
     return CompletableFuture.supplyAsync(
             () -> respond(collection, request, rights, memory), executor)
-        .whenComplete(
-            (_, failure) -> {
-              readers.release();
-              if (failure != null
-                  && failure.getCause() instanceof RejectedException rejected
-                  && rejected.rejection() instanceof Rejection.Gone(var reason)) {
-                logGap(collection, request, reason);
-              }
-            });
+        .whenComplete((_, failure) -> {
+          readers.release();
+          if (failure != null
+              && failure.getCause() instanceof RejectedException rejected
+              && rejected.rejection() instanceof Rejection.Gone(var reason)) {
+            logGap(collection, request, reason);
+          }
+        });
   }
 
   private void logGap(String collection, Request request, String reason) {

@@ -140,10 +140,9 @@ public final class ClusterFeed implements OperationFeed {
       long share = Math.max(1, left / group.size());
       var fetches =
           group.stream()
-              .map(
-                  log ->
-                      CompletableFuture.supplyAsync(
-                          () -> fetch(round, log, share, Integer.MAX_VALUE), executor))
+              .map(log ->
+                  CompletableFuture.supplyAsync(
+                      () -> fetch(round, log, share, Integer.MAX_VALUE), executor))
               .toList();
       for (int i = 0; i < group.size(); i++) {
         try {

@@ -61,10 +61,9 @@ final class CurrentPoints {
     for (var owned : ids.stream().collect(Collectors.groupingBy(ring::owner)).entrySet()) {
       var log = FeedPlan.logOf(entry, owned.getKey());
       resharding
-          .filter(
-              rings ->
-                  rings.change().stage().readsUseNewRing()
-                      && rings.targetShards().contains(log.shard()))
+          .filter(rings ->
+              rings.change().stage().readsUseNewRing()
+                  && rings.targetShards().contains(log.shard()))
           .ifPresent(rings -> checkMigrated(rings, log, owned.getValue()));
       var read = read(log, owned.getValue(), request);
       seen.merge(log, read.versions(), VersionVector::with);

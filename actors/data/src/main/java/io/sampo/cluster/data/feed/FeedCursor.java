@@ -51,10 +51,9 @@ public record FeedCursor(
   /** Returns true if this cursor has all operations of another. It omits logs that have ended. */
   public boolean covers(FeedCursor other) {
     return other.positions.entrySet().stream()
-        .allMatch(
-            position ->
-                (index >= other.index && !positions.containsKey(position.getKey()))
-                    || known(position.getKey()).covers(position.getValue()));
+        .allMatch(position ->
+            (index >= other.index && !positions.containsKey(position.getKey()))
+                || known(position.getKey()).covers(position.getValue()));
   }
 
   /** Returns the cursor as URL-safe text. */

@@ -102,12 +102,9 @@ public record FeedPeers(
     ask(plan, byPeer).values().stream()
         .flatMap(response -> response.heads().stream())
         .filter(FeedPeer.Head::inSync)
-        .forEach(
-            head ->
-                union.merge(
-                    FeedPlan.logOf(plan.entry(), head.shard()),
-                    head.versions(),
-                    VersionVector::with));
+        .forEach(head ->
+            union.merge(
+                FeedPlan.logOf(plan.entry(), head.shard()), head.versions(), VersionVector::with));
     return union;
   }
 
@@ -122,14 +119,13 @@ public record FeedPeers(
         .filter(lacksSome)
         .flatMap(_ -> askAll(plan, log))
         .filter(lacksSome)
-        .map(
-            held ->
-                RollbackRules.ofLoss(
-                    plan.entry(),
-                    log,
-                    operations,
-                    held,
-                    writer -> isLogged(id, writer, held, operations)));
+        .map(held ->
+            RollbackRules.ofLoss(
+                plan.entry(),
+                log,
+                operations,
+                held,
+                writer -> isLogged(id, writer, held, operations)));
   }
 
   /** Returns true if a writer's own WAL has the first of its operations that are not held. */
@@ -203,15 +199,14 @@ public record FeedPeers(
       FeedPlan plan, Map<PeerId, Map<ShardId, ShardLog>> byPeer) {
     var responses = new ConcurrentHashMap<PeerId, FeedPeer.Heads>();
     byPeer.entrySet().stream()
-        .map(
-            logs ->
-                of(logs.getKey())
-                    .heads(
-                        plan.entry().uuid(),
-                        plan.cursor().index(),
-                        List.copyOf(logs.getValue().keySet()))
-                    .thenAccept(heads -> responses.put(logs.getKey(), heads))
-                    .handle((_, _) -> true))
+        .map(logs ->
+            of(logs.getKey())
+                .heads(
+                    plan.entry().uuid(),
+                    plan.cursor().index(),
+                    List.copyOf(logs.getValue().keySet()))
+                .thenAccept(heads -> responses.put(logs.getKey(), heads))
+                .handle((_, _) -> true))
         .toList()
         .forEach(FeedPeers::join);
     return responses;

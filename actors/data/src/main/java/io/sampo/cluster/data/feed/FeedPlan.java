@@ -218,10 +218,8 @@ record FeedPlan(
   /** Returns the first live log with at least this shard id that begins a hash ring. */
   Optional<ShardLog> nextRing(int shard) {
     return cursor.positions().tailMap(new ShardLog(new ShardId(shard), 0, null)).keySet().stream()
-        .filter(
-            log ->
-                isLive(log)
-                    && ReshardingRules.shards(entry, log.key()).getFirst().equals(log.shard()))
+        .filter(log ->
+            isLive(log) && ReshardingRules.shards(entry, log.key()).getFirst().equals(log.shard()))
         .findFirst();
   }
 

@@ -40,18 +40,16 @@ final class FeedWaiter {
     round
         .sources()
         .byLog()
-        .forEach(
-            (log, source) ->
-                byPeer
-                    .computeIfAbsent(source.peer(), _ -> new HashMap<>())
-                    .put(log.shard(), source.head().versions()));
+        .forEach((log, source) ->
+            byPeer
+                .computeIfAbsent(source.peer(), _ -> new HashMap<>())
+                .put(log.shard(), source.head().versions()));
     var requests =
         byPeer.entrySet().stream()
-            .map(
-                heads ->
-                    request(
-                        new Wait(
-                            heads.getKey(), cursor.collection(), cursor.index(), heads.getValue())))
+            .map(heads ->
+                request(
+                    new Wait(
+                        heads.getKey(), cursor.collection(), cursor.index(), heads.getValue())))
             .toArray(CompletableFuture<?>[]::new);
     long nanos =
         Math.min(deadline.remainingNanos(), (retries ? RETRY_DELAY : FeedPeer.MAX_WAIT).toNanos());
@@ -59,11 +57,10 @@ final class FeedWaiter {
   }
 
   void wakeAll() {
-    waits.forEach(
-        (wait, request) -> {
-          waits.remove(wait, request);
-          request.complete(null);
-        });
+    waits.forEach((wait, request) -> {
+      waits.remove(wait, request);
+      request.complete(null);
+    });
   }
 
   private CompletableFuture<Void> request(Wait wait) {
@@ -76,11 +73,10 @@ final class FeedWaiter {
         .of(wait.peer())
         .awaitChange(wait.collection(), wait.index(), wait.heads())
         .exceptionallyCompose(_ -> scheduler.pause(RETRY_DELAY))
-        .whenComplete(
-            (_, _) -> {
-              waits.remove(wait, fresh);
-              fresh.complete(null);
-            });
+        .whenComplete((_, _) -> {
+          waits.remove(wait, fresh);
+          fresh.complete(null);
+        });
     return fresh;
   }
 }

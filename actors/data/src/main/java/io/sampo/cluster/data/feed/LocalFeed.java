@@ -84,31 +84,28 @@ public final class LocalFeed implements FeedPeer {
   public CompletionStage<Heads> heads(UUID collection, long index, List<ShardId> shards) {
     return catalog
         .await(index, CATALOG_TIMEOUT)
-        .exceptionally(
-            _ -> {
-              throw unavailable("a peer lacks current metadata");
-            })
-        .thenApply(
-            _ -> {
-              var heads =
-                  shards.stream()
-                      .flatMap(shard -> head(new ReplicaId(collection, shard)).stream())
-                      .toList();
-              return new Heads(heads, catalog.state().index());
-            });
+        .exceptionally(_ -> {
+          throw unavailable("a peer lacks current metadata");
+        })
+        .thenApply(_ -> {
+          var heads =
+              shards.stream()
+                  .flatMap(shard -> head(new ReplicaId(collection, shard)).stream())
+                  .toList();
+          return new Heads(heads, catalog.state().index());
+        });
   }
 
   private Optional<Head> head(ReplicaId id) {
     return replicas
         .find(id)
         .filter(ReplicaHandle::isOpen)
-        .map(
-            replica -> {
-              var checkpoints = replica.log().checkpoints();
-              var versions = replica.log().versionVector();
-              return new Head(
-                  id.shard(), replica.leads(), versions, search.floor(id, checkpoints, versions));
-            });
+        .map(replica -> {
+          var checkpoints = replica.log().checkpoints();
+          var versions = replica.log().versionVector();
+          return new Head(
+              id.shard(), replica.leads(), versions, search.floor(id, checkpoints, versions));
+        });
   }
 
   @Override
@@ -156,11 +153,10 @@ public final class LocalFeed implements FeedPeer {
   }
 
   private void changed(CatalogState state) {
-    waiters.forEach(
-        (collection, waiting) ->
-            waiting.stream()
-                .filter(waiter -> !waiter.entry.equals(state.collection(collection)))
-                .forEach(waiter -> waiter.woken.complete(null)));
+    waiters.forEach((collection, waiting) ->
+        waiting.stream()
+            .filter(waiter -> !waiter.entry.equals(state.collection(collection)))
+            .forEach(waiter -> waiter.woken.complete(null)));
   }
 
   @Override
@@ -183,22 +179,18 @@ public final class LocalFeed implements FeedPeer {
   @Override
   public CompletionStage<Points> points(ReplicaId id, PointQuery query, Reservation memory) {
     return read(id, query, request(query.selection()), memory)
-        .thenCompose(
-            points -> {
-              var versions = serving(id, query).log().versionVector();
-              return awaitCommitted(id).thenApply(_ -> new Points(points, versions));
-            });
+        .thenCompose(points -> {
+          var versions = serving(id, query).log().versionVector();
+          return awaitCommitted(id).thenApply(_ -> new Points(points, versions));
+        });
   }
 
   @Override
   public CompletionStage<List<ReplicatedPoint>> stamps(
       ReplicaId id, PointQuery query, Reservation memory) {
     return read(id, query, ShardReadRequest.ReadPointStates.of(query.selection().ids()), memory)
-        .thenApply(
-            states ->
-                states.stream()
-                    .map(state -> ReplicatedPoint.of(state.id(), state.stamps()))
-                    .toList());
+        .thenApply(states ->
+            states.stream().map(state -> ReplicatedPoint.of(state.id(), state.stamps())).toList());
   }
 
   private <A> CompletionStage<A> read(
@@ -227,19 +219,15 @@ public final class LocalFeed implements FeedPeer {
         catalog
             .state()
             .collection(id.collection())
-            .filter(
-                entry ->
-                    entry.hasShard(id.shard())
-                        && FeedPlan.readRing(entry) == query.ring()
-                        && entry.epochsOf(id.shard()).incarnation() == query.incarnation())
+            .filter(entry ->
+                entry.hasShard(id.shard())
+                    && FeedPlan.readRing(entry) == query.ring()
+                    && entry.epochsOf(id.shard()).incarnation() == query.incarnation())
             .isPresent();
     return replicas
         .find(id)
-        .filter(
-            replica ->
-                isOwner
-                    && replica.leads()
-                    && replica.log().versionVector().covers(query.required()))
+        .filter(replica ->
+            isOwner && replica.leads() && replica.log().versionVector().covers(query.required()))
         .orElseThrow(() -> unavailable("the replicas of shard " + id.shard() + " are changing"));
   }
 

@@ -101,12 +101,11 @@ public record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed
     return plan.reshardingOf(log.key())
         .filter(
             rings -> rings.change().number() == ring && rings.sourceShards().contains(log.shard()))
-        .map(
-            _ -> {
-              var all = new HashMap<>(unconfirmed);
-              all.merge(log, moved, VersionVector::with);
-              return new MigrationCheck(ring, all);
-            });
+        .map(_ -> {
+          var all = new HashMap<>(unconfirmed);
+          all.merge(log, moved, VersionVector::with);
+          return new MigrationCheck(ring, all);
+        });
   }
 
   /**
@@ -141,9 +140,8 @@ public record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed
   private static VersionVector migrated(FeedPlan plan, ShardLog log) {
     var first = ReshardingRules.shards(plan.entry(), log.key()).getFirst();
     return plan.entry().epochsOf(first).migrated().reversed().stream()
-        .filter(
-            source ->
-                source.shard() == log.shard().value() && source.incarnation() == log.incarnation())
+        .filter(source ->
+            source.shard() == log.shard().value() && source.incarnation() == log.incarnation())
         .findFirst()
         .map(source -> FeedPlan.decodeVersions(source.versions()))
         .orElse(VersionVector.NONE);

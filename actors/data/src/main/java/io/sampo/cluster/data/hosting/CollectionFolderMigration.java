@@ -77,14 +77,11 @@ public final class CollectionFolderMigration {
     return PortableFileNames.children(folders.collections()).stream()
         .filter(listed -> DISK.exists(listed) && PortableFileNames.isSameFile(listed, folder))
         .map(PortableFileNames::name)
-        .anyMatch(
-            listed ->
-                state.collections().keySet().stream()
-                    .filter(other -> !other.equals(entry.name()))
-                    .anyMatch(
-                        other ->
-                            other.equals(listed)
-                                || PortableFileNames.portable(other).equals(listed)));
+        .anyMatch(listed ->
+            state.collections().keySet().stream()
+                .filter(other -> !other.equals(entry.name()))
+                .anyMatch(other ->
+                    other.equals(listed) || PortableFileNames.portable(other).equals(listed)));
   }
 
   /**

@@ -99,11 +99,10 @@ public final class CollectionInfoFileWriter {
   public void refresh() {
     if (waiting.compareAndSet(false, true)) {
       try {
-        executor.execute(
-            () -> {
-              waiting.set(false);
-              write();
-            });
+        executor.execute(() -> {
+          waiting.set(false);
+          write();
+        });
       } catch (RejectedExecutionException _) {
         LOG.debug("Not updating the info files because the node is stopping");
       }
@@ -234,13 +233,12 @@ public final class CollectionInfoFileWriter {
   private static byte[] json(List<ShardKeyEntry> keys) {
     return bytes(
         keys.stream()
-            .map(
-                entry -> {
-                  var members = new LinkedHashMap<String, Object>();
-                  members.put("key", plain(entry.key()));
-                  members.put("shard_ids", entry.shards());
-                  return members;
-                })
+            .map(entry -> {
+              var members = new LinkedHashMap<String, Object>();
+              members.put("key", plain(entry.key()));
+              members.put("shard_ids", entry.shards());
+              return members;
+            })
             .toList());
   }
 

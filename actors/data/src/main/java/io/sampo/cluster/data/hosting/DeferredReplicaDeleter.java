@@ -161,16 +161,15 @@ public final class DeferredReplicaDeleter {
     here.get()
         .log()
         .position()
-        .whenComplete(
-            (now, failure) -> {
-              if (failure != null) {
-                later(id, attempt + 1, over);
-              } else if (isTooOldToSync(now)) {
-                end(id, over);
-              } else {
-                handOver(leaves, attempt, over);
-              }
-            });
+        .whenComplete((now, failure) -> {
+          if (failure != null) {
+            later(id, attempt + 1, over);
+          } else if (isTooOldToSync(now)) {
+            end(id, over);
+          } else {
+            handOver(leaves, attempt, over);
+          }
+        });
   }
 
   private boolean isTooOldToSync(ReplicaPosition now) {
@@ -184,21 +183,19 @@ public final class DeferredReplicaDeleter {
     var id = leaves.replica().id();
     var asked =
         complete(id).stream()
-            .map(
-                peer ->
-                    handOver(leaves, peer)
-                        .handle((all, failure) -> failure == null && all)
-                        .toCompletableFuture())
+            .map(peer ->
+                handOver(leaves, peer)
+                    .handle((all, failure) -> failure == null && all)
+                    .toCompletableFuture())
             .toList();
     Futures.all(asked)
-        .thenRun(
-            () -> {
-              if (asked.stream().anyMatch(CompletableFuture::join)) {
-                end(id, over);
-              } else {
-                later(id, attempt + 1, over);
-              }
-            });
+        .thenRun(() -> {
+          if (asked.stream().anyMatch(CompletableFuture::join)) {
+            end(id, over);
+          } else {
+            later(id, attempt + 1, over);
+          }
+        });
   }
 
   /**
@@ -209,11 +206,10 @@ public final class DeferredReplicaDeleter {
     var id = leaves.replica().id();
     return client
         .requestCatchUp(to, id, REQUEST_TIMEOUT)
-        .thenCompose(
-            all ->
-                all
-                    ? CompletableFuture.completedFuture(true)
-                    : client.join(to, id, leaves.since(), MERGE_TIMEOUT))
+        .thenCompose(all ->
+            all
+                ? CompletableFuture.completedFuture(true)
+                : client.join(to, id, leaves.since(), MERGE_TIMEOUT))
         .thenCompose(all -> all ? clean(id, to) : CompletableFuture.completedFuture(false));
   }
 

@@ -55,24 +55,22 @@ final class LocalReplicaTransitionPlanner {
     for (var shard : shards) {
       entry
           .stateAt(self, shard)
-          .flatMap(
-              state ->
-                  Stream.of(Transition.values())
-                      .filter(transition -> transition.from.isEquivalentTo(state))
-                      .filter(transition -> applies(transition, entry, shard, listener, isBroken))
-                      .findFirst())
+          .flatMap(state ->
+              Stream.of(Transition.values())
+                  .filter(transition -> transition.from.isEquivalentTo(state))
+                  .filter(transition -> applies(transition, entry, shard, listener, isBroken))
+                  .findFirst())
           .ifPresent(
               transition -> due.computeIfAbsent(transition, _ -> new ArrayList<>()).add(shard));
     }
     return due.entrySet().stream()
-        .map(
-            group ->
-                new SetReplicaStates(
-                    entry.uuid(),
-                    List.copyOf(group.getValue()),
-                    self,
-                    group.getKey().from,
-                    group.getKey().to))
+        .map(group ->
+            new SetReplicaStates(
+                entry.uuid(),
+                List.copyOf(group.getValue()),
+                self,
+                group.getKey().from,
+                group.getKey().to))
         .toList();
   }
 

@@ -97,11 +97,10 @@ public final class RaftStateFileWriter {
     state
         .peers()
         .known()
-        .forEach(
-            (peer, known) -> {
-              addresses.put(peer, known.uri() + "/");
-              versions.put(peer, Map.of("version", known.version()));
-            });
+        .forEach((peer, known) -> {
+          addresses.put(peer, known.uri() + "/");
+          versions.put(peer, Map.of("version", known.version()));
+        });
     var all = new LinkedHashMap<String, Object>();
     all.put("state", raft);
     all.put("applied", view.applied());

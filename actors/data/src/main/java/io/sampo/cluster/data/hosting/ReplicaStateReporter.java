@@ -108,19 +108,18 @@ public final class ReplicaStateReporter {
   private void report(CatalogCommand.SetReplicaStates change) {
     opened(change)
         .thenComposeAsync(_ -> commands.execute(change, LIMIT), executor)
-        .whenComplete(
-            (_, failure) -> {
-              finish(change.collection());
-              if (failure == null) {
-                reportAll();
-              } else {
-                LOG.debug(
-                    "Cannot report replica states of collection {} yet: {}",
-                    change.collection(),
-                    failure.toString());
-                scheduler.later(PAUSE, executor, this::reportAll);
-              }
-            });
+        .whenComplete((_, failure) -> {
+          finish(change.collection());
+          if (failure == null) {
+            reportAll();
+          } else {
+            LOG.debug(
+                "Cannot report replica states of collection {} yet: {}",
+                change.collection(),
+                failure.toString());
+            scheduler.later(PAUSE, executor, this::reportAll);
+          }
+        });
   }
 
   private synchronized void finish(UUID collection) {

@@ -42,9 +42,8 @@ public record ReplicaContent(
   private static ReplicaContent of(long points, ReplicaPosition state, Instant now) {
     var writers =
         state.versionVector().clocks().entrySet().stream()
-            .map(
-                one ->
-                    new Writer(one.getKey().peer().value(), one.getKey().number(), one.getValue()))
+            .map(one ->
+                new Writer(one.getKey().peer().value(), one.getKey().number(), one.getValue()))
             .toList();
     long millis =
         (state.latestHlt() >> Stamp.COUNTER_BITS)
@@ -55,10 +54,8 @@ public record ReplicaContent(
 
   public VersionVector versionVector() {
     var clocks = new HashMap<VersionVector.Clock, SequenceNumberSet>();
-    writers.forEach(
-        one ->
-            clocks.put(
-                new VersionVector.Clock(new PeerId(one.peer()), one.clock()), one.operations()));
+    writers.forEach(one ->
+        clocks.put(new VersionVector.Clock(new PeerId(one.peer()), one.clock()), one.operations()));
     return new VersionVector(clocks);
   }
 }

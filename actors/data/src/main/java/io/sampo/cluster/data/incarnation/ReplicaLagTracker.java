@@ -98,12 +98,11 @@ public final class ReplicaLagTracker {
               var responses = new HashMap<>(remote.byPeer());
               responses.put(self, local);
               var contents = new HashMap<PeerId, ReplicaContent>();
-              responses.forEach(
-                  (peer, response) -> {
-                    if (response.content() != null) {
-                      contents.put(peer, response.content());
-                    }
-                  });
+              responses.forEach((peer, response) -> {
+                if (response.content() != null) {
+                  contents.put(peer, response.content());
+                }
+              });
               return contents;
             });
   }
@@ -112,13 +111,12 @@ public final class ReplicaLagTracker {
     var none = new Positions(Map.of(), null);
     return replicas
         .find(id)
-        .map(
-            replica ->
-                ReplicaContent.of(replica, now.get(), executor)
-                    .thenApply(content -> new Positions(Map.of(), content))
-                    .toCompletableFuture()
-                    .orTimeout(INSPECTION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionally(_ -> none))
+        .map(replica ->
+            ReplicaContent.of(replica, now.get(), executor)
+                .thenApply(content -> new Positions(Map.of(), content))
+                .toCompletableFuture()
+                .orTimeout(INSPECTION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(_ -> none))
         .orElseGet(() -> CompletableFuture.completedFuture(none));
   }
 
@@ -128,11 +126,10 @@ public final class ReplicaLagTracker {
    */
   public CompletionStage<List<Lag>> measure() {
     return localPositions()
-        .thenCompose(
-            local ->
-                peers
-                    .askOthers(QUERY, new Request(null), PEER_TIMEOUT)
-                    .thenApply(remote -> compare(local, remote.byPeer())));
+        .thenCompose(local ->
+            peers
+                .askOthers(QUERY, new Request(null), PEER_TIMEOUT)
+                .thenApply(remote -> compare(local, remote.byPeer())));
   }
 
   private CompletionStage<Positions> localPositions() {
@@ -140,16 +137,14 @@ public final class ReplicaLagTracker {
     var pending = new ArrayList<CompletableFuture<?>>();
     replicas
         .all()
-        .forEach(
-            (id, replica) ->
-                pending.add(
-                    replica
-                        .log()
-                        .position()
-                        .thenAccept(
-                            state ->
-                                positions.put(id.persistenceId(), state.versionVector().size()))
-                        .toCompletableFuture()));
+        .forEach((id, replica) ->
+            pending.add(
+                replica
+                    .log()
+                    .position()
+                    .thenAccept(
+                        state -> positions.put(id.persistenceId(), state.versionVector().size()))
+                    .toCompletableFuture()));
     return Futures.all(pending)
         .orTimeout(LOCAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .handle((_, _) -> new Positions(new HashMap<>(positions), null));
@@ -184,16 +179,15 @@ public final class ReplicaLagTracker {
     var others = new ArrayList<RemoteReplica>();
     entry
         .shards()
-        .forEach(
-            (shard, states) -> {
-              var own = states.get(self.value());
-              if (own != null && own.isActive()) {
-                var id = entry.replica(new ShardId(shard));
-                states.keySet().stream()
-                    .filter(peer -> peer != self.value())
-                    .forEach(peer -> others.add(new RemoteReplica(new PeerId(peer), id)));
-              }
-            });
+        .forEach((shard, states) -> {
+          var own = states.get(self.value());
+          if (own != null && own.isActive()) {
+            var id = entry.replica(new ShardId(shard));
+            states.keySet().stream()
+                .filter(peer -> peer != self.value())
+                .forEach(peer -> others.add(new RemoteReplica(new PeerId(peer), id)));
+          }
+        });
     return others;
   }
 }

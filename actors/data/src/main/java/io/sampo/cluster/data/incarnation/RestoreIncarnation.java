@@ -22,11 +22,10 @@ public record RestoreIncarnation(
   /** Completes when this peer has applied the new incarnation. All peers must support it. */
   public CompletionStage<Boolean> begin(ReplicaId id) {
     return deactivateUnreachable(id)
-        .thenCompose(
-            _ ->
-                commands.execute(
-                    new ReviveShard(id.collection(), id.shard(), self, new Renewal.Restore(0)),
-                    COMMIT_TIMEOUT));
+        .thenCompose(_ ->
+            commands.execute(
+                new ReviveShard(id.collection(), id.shard(), self, new Renewal.Restore(0)),
+                COMMIT_TIMEOUT));
   }
 
   /**

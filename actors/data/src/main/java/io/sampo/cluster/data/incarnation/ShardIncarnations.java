@@ -107,23 +107,18 @@ public record ShardIncarnations(
   private CompletionStage<List<Replica>> replicas(CollectionEntry entry, ShardId shard) {
     return positions
         .inspect(entry.replica(shard))
-        .thenApply(
-            contents -> {
-              long known =
-                  contents.values().stream()
-                      .map(ReplicaContent::versionVector)
-                      .reduce(VersionVector.NONE, VersionVector::with)
-                      .size();
-              return entry.replicas(shard).entrySet().stream()
-                  .map(
-                      one ->
-                          describe(
-                              one.getKey(),
-                              one.getValue(),
-                              contents.get(new PeerId(one.getKey())),
-                              known))
-                  .toList();
-            });
+        .thenApply(contents -> {
+          long known =
+              contents.values().stream()
+                  .map(ReplicaContent::versionVector)
+                  .reduce(VersionVector.NONE, VersionVector::with)
+                  .size();
+          return entry.replicas(shard).entrySet().stream()
+              .map(one ->
+                  describe(
+                      one.getKey(), one.getValue(), contents.get(new PeerId(one.getKey())), known))
+              .toList();
+        });
   }
 
   /** Describes a replica; {@code known} counts the operations that any responding replica has. */
@@ -153,25 +148,18 @@ public record ShardIncarnations(
   public CompletionStage<Boolean> promote(
       String collection, ShardId shard, PeerId peer, @Nullable Duration timeout) {
     return entry(collection, shard)
-        .thenCompose(
-            entry ->
-                replicas(entry, shard)
-                    .thenCompose(
-                        replicas ->
-                            renew(
-                                entry.replica(shard),
-                                peer,
-                                promotion(replicas, shard, peer),
-                                timeout))
-                    .thenCompose(
-                        _ -> {
-                          LOG.warn(
-                              "Promoted the stale replica of shard {} of collection {} on peer {}. Writes that it lacks are lost",
-                              shard,
-                              entry.name(),
-                              peer);
-                          return propagate();
-                        }));
+        .thenCompose(entry ->
+            replicas(entry, shard)
+                .thenCompose(replicas ->
+                    renew(entry.replica(shard), peer, promotion(replicas, shard, peer), timeout))
+                .thenCompose(_ -> {
+                  LOG.warn(
+                      "Promoted the stale replica of shard {} of collection {} on peer {}. Writes that it lacks are lost",
+                      shard,
+                      entry.name(),
+                      peer);
+                  return propagate();
+                }));
   }
 
   /** Returns the promotion of the replica on {@code peer}, or throws if it must not happen. */
@@ -231,10 +219,9 @@ public record ShardIncarnations(
     return catalog
         .state()
         .collection(id.collection())
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.NotFound("A collection was deleted during its restore")));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.NotFound("A collection was deleted during its restore")));
   }
 
   private static RejectedException rejected(String why) {

@@ -163,14 +163,13 @@ public final class GroupCollector {
    */
   public List<PointGroup> groups(Comparator<ScoredPoint> order) {
     var result = new ArrayList<PointGroup>(groups.size());
-    groups.forEach(
-        (id, group) -> {
-          var hits = new ArrayList<>(group.values());
-          if (overPrefetch) {
-            hits.sort(order);
-          }
-          result.add(new PointGroup(id, hits, null));
-        });
+    groups.forEach((id, group) -> {
+      var hits = new ArrayList<>(group.values());
+      if (overPrefetch) {
+        hits.sort(order);
+      }
+      result.add(new PointGroup(id, hits, null));
+    });
     if (overPrefetch && size > 0) {
       result.sort(Comparator.comparing(group -> group.hits().getFirst(), order));
     }
@@ -179,12 +178,11 @@ public final class GroupCollector {
 
   private Set<PointGroup.Id> full() {
     var full = new HashSet<PointGroup.Id>();
-    groups.forEach(
-        (id, hits) -> {
-          if (hits.size() == size) {
-            full.add(id);
-          }
-        });
+    groups.forEach((id, hits) -> {
+      if (hits.size() == size) {
+        full.add(id);
+      }
+    });
     return full;
   }
 

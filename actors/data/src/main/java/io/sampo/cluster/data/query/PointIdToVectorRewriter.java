@@ -60,11 +60,10 @@ public final class PointIdToVectorRewriter {
   }
 
   private static QueryRequest changed(QueryRequest request, InputMapper change) {
-    return request.mapStages(
-        stage -> {
-          var place = place(stage.lookupFrom(), stage.using());
-          return QueryInputs.map(stage.query(), input -> change.apply(place, input));
-        });
+    return request.mapStages(stage -> {
+      var place = place(stage.lookupFrom(), stage.using());
+      return QueryInputs.map(stage.query(), input -> change.apply(place, input));
+    });
   }
 
   private static LookupTarget place(@Nullable LookupLocation lookup, String using) {

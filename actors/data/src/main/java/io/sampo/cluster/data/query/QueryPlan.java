@@ -93,17 +93,16 @@ public final class QueryPlan {
 
   private static List<Prefetch> larger(List<Prefetch> prefetches, int times) {
     return prefetches.stream()
-        .map(
-            inner ->
-                new Prefetch(
-                    larger(inner.prefetch(), times),
-                    inner.query(),
-                    inner.using(),
-                    inner.filter(),
-                    inner.params(),
-                    inner.scoreThreshold(),
-                    (int) Math.min(Integer.MAX_VALUE - 1L, (long) inner.limit() * times),
-                    inner.lookupFrom()))
+        .map(inner ->
+            new Prefetch(
+                larger(inner.prefetch(), times),
+                inner.query(),
+                inner.using(),
+                inner.filter(),
+                inner.params(),
+                inner.scoreThreshold(),
+                (int) Math.min(Integer.MAX_VALUE - 1L, (long) inner.limit() * times),
+                inner.lookupFrom()))
         .toList();
   }
 
@@ -298,10 +297,9 @@ public final class QueryPlan {
 
   private List<RecommendQueryVectors.Pair> pairs(Prefetch asked, List<Query.ContextPair> pairs) {
     return pairs.stream()
-        .map(
-            pair ->
-                new RecommendQueryVectors.Pair(
-                    value(asked, pair.positive()), value(asked, pair.negative())))
+        .map(pair ->
+            new RecommendQueryVectors.Pair(
+                value(asked, pair.positive()), value(asked, pair.negative())))
         .toList();
   }
 

@@ -172,11 +172,10 @@ public sealed interface QueryStage {
                   * (ResultHeapSizeEstimator.RANKED_HIT_BYTES
                       + lists.size() * ResultHeapSizeEstimator.PREFETCH_RESULT_BYTES));
       var results = HashMap.<PointAddress, List<PrefetchResult>>newHashMap(hits.size());
-      hits.forEach(
-          hit ->
-              results.put(
-                  PointAddress.of(hit),
-                  new ArrayList<>(Collections.nCopies(lists.size(), PrefetchResult.MISS))));
+      hits.forEach(hit ->
+          results.put(
+              PointAddress.of(hit),
+              new ArrayList<>(Collections.nCopies(lists.size(), PrefetchResult.MISS))));
       for (int i = 0; i < lists.size(); i++) {
         deadline.check();
         boolean isScored = inner().get(i).isScored();

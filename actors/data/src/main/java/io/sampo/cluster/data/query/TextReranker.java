@@ -47,17 +47,15 @@ public record TextReranker(JsonPath field, TextScorer scorer, @Nullable Float sc
     deadline.check();
     return scorer
         .score(texts, Duration.ofNanos(deadline.remainingNanos()))
-        .thenApply(
-            scores ->
-                IntStream.range(0, scores.length)
-                    .filter(
-                        i ->
-                            !Float.isNaN(scores[i])
-                                && (scoreThreshold == null || scores[i] >= scoreThreshold))
-                    .mapToObj(i -> scored(candidates.get(i), scores[i]))
-                    .sorted(ShardResultMerger.byScore(true))
-                    .limit(limit)
-                    .toList());
+        .thenApply(scores ->
+            IntStream.range(0, scores.length)
+                .filter(i ->
+                    !Float.isNaN(scores[i])
+                        && (scoreThreshold == null || scores[i] >= scoreThreshold))
+                .mapToObj(i -> scored(candidates.get(i), scores[i]))
+                .sorted(ShardResultMerger.byScore(true))
+                .limit(limit)
+                .toList());
   }
 
   private static ScoredPoint scored(ScoredPoint hit, float score) {

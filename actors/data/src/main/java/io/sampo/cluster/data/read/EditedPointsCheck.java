@@ -27,16 +27,15 @@ public record EditedPointsCheck(
     var ids = UpdateSelections.editedIds(edit);
     return retrier
         .read(collection, () -> existing(collection, edit, ids, deadline))
-        .thenAccept(
-            shards -> {
-              var found = new HashSet<PointId>();
-              shards.forEach(found::addAll);
-              for (var id : ids) {
-                if (!found.contains(id)) {
-                  throw new PointNotFoundException(id);
-                }
-              }
-            });
+        .thenAccept(shards -> {
+          var found = new HashSet<PointId>();
+          shards.forEach(found::addAll);
+          for (var id : ids) {
+            if (!found.contains(id)) {
+              throw new PointNotFoundException(id);
+            }
+          }
+        });
   }
 
   /** Unlike a retrieve, this sees deferred points, as the edit did. */

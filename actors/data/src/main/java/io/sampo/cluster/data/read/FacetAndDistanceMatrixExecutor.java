@@ -100,10 +100,9 @@ final class FacetAndDistanceMatrixExecutor {
             request.sample(),
             ExcludedPoints.NONE,
             vector)
-        .thenCompose(
-            points ->
-                HitPayloadAndVectorLoader.all(
-                    new RankedHits(points, new RankedHits.Source(shards, vector)), deadline))
+        .thenCompose(points ->
+            HitPayloadAndVectorLoader.all(
+                new RankedHits(points, new RankedHits.Source(shards, vector)), deadline))
         .thenApplyAsync(
             points ->
                 page(

@@ -68,12 +68,11 @@ final class FacetMerger {
               merge();
             },
             executor)
-        .whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          }
+        });
   }
 
   private CompletableFuture<Cursor> open(Source source, FacetPage page) {

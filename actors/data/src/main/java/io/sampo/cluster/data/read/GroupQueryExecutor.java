@@ -48,11 +48,9 @@ final class GroupQueryExecutor {
     queries.checkGrouped(collection, query);
     return queries
         .prepare(collection, query, options, deadline)
-        .thenCompose(
-            prepared ->
-                gather(grouping, prepared, request, deadline)
-                    .thenCompose(
-                        groups -> pages(groups, prepared, request.lookup(), options, read)));
+        .thenCompose(prepared ->
+            gather(grouping, prepared, request, deadline)
+                .thenCompose(groups -> pages(groups, prepared, request.lookup(), options, read)));
   }
 
   private CompletionStage<List<PointGroup>> gather(
@@ -72,17 +70,15 @@ final class GroupQueryExecutor {
     var round = deadline.reserving(scratch).loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES);
     return queries
         .rank(stage, 0, new RankedHits.Source(prepared.shards(), grouped), round)
-        .thenCompose(
-            ranking ->
-                HitPayloadAndVectorLoader.pages(ranking, () -> round)
-                    .thenCompose(page -> page.forEach(grouping::add))
-                    .thenRun(() -> grouping.endRound(ranking.hits().size())))
+        .thenCompose(ranking ->
+            HitPayloadAndVectorLoader.pages(ranking, () -> round)
+                .thenCompose(page -> page.forEach(grouping::add))
+                .thenRun(() -> grouping.endRound(ranking.hits().size())))
         .whenComplete((_, _) -> scratch.close())
-        .thenCompose(
-            _ ->
-                grouping.isDone()
-                    ? CompletableFuture.completedFuture(grouping.groups(stage.order()))
-                    : gather(grouping, prepared, request, deadline));
+        .thenCompose(_ ->
+            grouping.isDone()
+                ? CompletableFuture.completedFuture(grouping.groups(stage.order()))
+                : gather(grouping, prepared, request, deadline));
   }
 
   /** Loads the content of each group's hits and {@code with_lookup} point, page by page. */
@@ -94,16 +90,15 @@ final class GroupQueryExecutor {
       StreamingReadResourceTracker read) {
     var source = new RankedHits.Source(prepared.shards(), prepared.selection());
     return lookUp(groups, lookup, source, options, read.deadline())
-        .thenCompose(
-            found -> {
-              var lookups = new GroupLookups(found.hits());
-              var rankings = new ArrayList<RankedHits>(2 * groups.size());
-              for (var group : groups) {
-                rankings.add(new RankedHits(group.hits(), source));
-                rankings.add(new RankedHits(lookups.of(group).stream().toList(), found.source()));
-              }
-              return HitPayloadAndVectorLoader.pages(rankings, read::deadline);
-            })
+        .thenCompose(found -> {
+          var lookups = new GroupLookups(found.hits());
+          var rankings = new ArrayList<RankedHits>(2 * groups.size());
+          for (var group : groups) {
+            rankings.add(new RankedHits(group.hits(), source));
+            rankings.add(new RankedHits(lookups.of(group).stream().toList(), found.source()));
+          }
+          return HitPayloadAndVectorLoader.pages(rankings, read::deadline);
+        })
         .thenApply(page -> page.map(slices -> parts(groups, slices)));
   }
 

@@ -56,29 +56,26 @@ final class InputVectorResolver {
     var lookups =
         new LinkedHashMap<LookupTarget, CompletableFuture<Map<PointAddress, VectorValue>>>();
     var ownPlaces = new HashSet<LookupTarget>();
-    points.forEach(
-        (place, ids) -> {
-          var holder = holder(place);
-          lookups.put(place, vectors(holder, request, place, ids).toCompletableFuture());
-          if (holder.entry().uuid().equals(queried.entry().uuid())) {
-            ownPlaces.add(place);
-          }
-        });
+    points.forEach((place, ids) -> {
+      var holder = holder(place);
+      lookups.put(place, vectors(holder, request, place, ids).toCompletableFuture());
+      if (holder.entry().uuid().equals(queried.entry().uuid())) {
+        ownPlaces.add(place);
+      }
+    });
     return Futures.all(lookups.values())
-        .thenApply(
-            _ -> {
-              var found = new HashMap<LookupTarget, Map<PointId, VectorValue>>();
-              var own = new HashSet<PointAddress>();
-              lookups.forEach(
-                  (place, vectors) -> {
-                    var byId = found.computeIfAbsent(place, _ -> new HashMap<>());
-                    vectors.join().forEach((point, vector) -> byId.put(point.id(), vector));
-                    if (ownPlaces.contains(place)) {
-                      own.addAll(vectors.join().keySet());
-                    }
-                  });
-              return new Resolved(PointIdToVectorRewriter.resolved(request, found), own);
-            });
+        .thenApply(_ -> {
+          var found = new HashMap<LookupTarget, Map<PointId, VectorValue>>();
+          var own = new HashSet<PointAddress>();
+          lookups.forEach((place, vectors) -> {
+            var byId = found.computeIfAbsent(place, _ -> new HashMap<>());
+            vectors.join().forEach((point, vector) -> byId.put(point.id(), vector));
+            if (ownPlaces.contains(place)) {
+              own.addAll(vectors.join().keySet());
+            }
+          });
+          return new Resolved(PointIdToVectorRewriter.resolved(request, found), own);
+        });
   }
 
   private CompletionStage<Map<PointAddress, VectorValue>> vectors(
@@ -96,14 +93,13 @@ final class InputVectorResolver {
                     holders.getOrDefault(source.shard(), List.of()), PayloadSelector.NONE, loaded),
             ShardReadTarget::keyed,
             deadline)
-        .thenApply(
-            shards -> {
-              // As in Qdrant, an unknown vector name is an error only once a point is found.
-              if (shards.stream().anyMatch(found -> !found.isEmpty())) {
-                RequestVectorValidator.selected(params, selected);
-              }
-              return vectors(shards, place, ids);
-            });
+        .thenApply(shards -> {
+          // As in Qdrant, an unknown vector name is an error only once a point is found.
+          if (shards.stream().anyMatch(found -> !found.isEmpty())) {
+            RequestVectorValidator.selected(params, selected);
+          }
+          return vectors(shards, place, ids);
+        });
   }
 
   /** Takes each id's vector from the first shard key whose point has it. */

@@ -62,11 +62,10 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
     var byShard = new IdentityHashMap<ScatterGather.Source, Set<PointId>>();
     for (var hits : lists) {
       owners(hits)
-          .forEach(
-              (source, places) -> {
-                var ids = byShard.computeIfAbsent(source, _ -> new HashSet<>());
-                places.forEach(place -> ids.add(hits.get(place).id()));
-              });
+          .forEach((source, places) -> {
+            var ids = byShard.computeIfAbsent(source, _ -> new HashSet<>());
+            places.forEach(place -> ids.add(hits.get(place).id()));
+          });
     }
     return ask(
         new ScatterGather(all.sources().stream().filter(byShard::containsKey).toList()),
@@ -96,11 +95,10 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
                           null, limit, filters.apply(source), payload, vectors),
                   ShardReadTarget::keyed,
                   deadline)
-              .thenApply(
-                  found ->
-                      ShardResultMerger.byId(found, limit).stream()
-                          .map(ScoredPoint::unscored)
-                          .toList());
+              .thenApply(found ->
+                  ShardResultMerger.byId(found, limit).stream()
+                      .map(ScoredPoint::unscored)
+                      .toList());
       case ShardQuery.Ordered(var order, _) ->
           shards
               .ask(
@@ -109,11 +107,10 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
                           order, limit, filters.apply(source), payload, vectors),
                   ShardReadTarget::keyed,
                   deadline)
-              .thenApply(
-                  found ->
-                      ShardResultMerger.ordered(found, order.direction(), limit).stream()
-                          .map(ScoredPoint::unscored)
-                          .toList());
+              .thenApply(found ->
+                  ShardResultMerger.ordered(found, order.direction(), limit).stream()
+                      .map(ScoredPoint::unscored)
+                      .toList());
       case ShardQuery.Sampled(var seed, _) ->
           shards
               .ask(
@@ -155,11 +152,10 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
       List<List<ScoredPoint>> lists, QueryStage.Compute stage) {
     var byShard = new IdentityHashMap<ScatterGather.Source, List<ShardReadRequest.Candidate>>();
     MergedPrefetchHits.of(lists, deadline)
-        .forEach(
-            found ->
-                byShard
-                    .computeIfAbsent(owner(found.hit()), _ -> new ArrayList<>())
-                    .add(new ShardReadRequest.Candidate(found.hit().id(), found.scores())));
+        .forEach(found ->
+            byShard
+                .computeIfAbsent(owner(found.hit()), _ -> new ArrayList<>())
+                .add(new ShardReadRequest.Candidate(found.hit().id(), found.scores())));
     return new ScatterGather(all.sources().stream().filter(byShard::containsKey).toList())
         .ask(
             source ->
@@ -186,27 +182,26 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
       BiConsumer<ScoredPoint, ScoredPoint> found) {
     var parts = new ArrayList<CompletableFuture<?>>();
     owners(hits)
-        .forEach(
-            (source, places) -> {
-              // Load each point once, even if it is a hit in several groups or queries.
-              var distinct = new LinkedHashMap<PointId, ScoredPoint>();
-              places.forEach(at -> distinct.putIfAbsent(hits.get(at).id(), hits.get(at)));
-              var read =
-                  new ShardReadRequest.LoadContent(
-                      distinct.values().stream().map(hit -> hit.withPrefetch(null)).toList(),
-                      selection.payload(),
-                      selection.vectors());
-              parts.add(
-                  source
-                      .read(
-                          read,
-                          ScatterGather.share(deadline, places.size(), hits.size()),
-                          points -> {
-                            match(hits, places, points, found);
-                            return points;
-                          })
-                      .toCompletableFuture());
-            });
+        .forEach((source, places) -> {
+          // Load each point once, even if it is a hit in several groups or queries.
+          var distinct = new LinkedHashMap<PointId, ScoredPoint>();
+          places.forEach(at -> distinct.putIfAbsent(hits.get(at).id(), hits.get(at)));
+          var read =
+              new ShardReadRequest.LoadContent(
+                  distinct.values().stream().map(hit -> hit.withPrefetch(null)).toList(),
+                  selection.payload(),
+                  selection.vectors());
+          parts.add(
+              source
+                  .read(
+                      read,
+                      ScatterGather.share(deadline, places.size(), hits.size()),
+                      points -> {
+                        match(hits, places, points, found);
+                        return points;
+                      })
+                  .toCompletableFuture());
+        });
     return Futures.all(parts);
   }
 

@@ -131,18 +131,15 @@ final class QueryBatch {
     return CompletableFuture.completedFuture(deadlines.get())
         .thenCompose(deadline -> rank(new ArrayList<>(), 0, deadline))
         .thenCompose(rankings -> HitPayloadAndVectorLoader.pages(rankings, deadlines))
-        .thenApply(
-            first -> {
-              var page =
-                  first.map(slices -> errors.results(start + slices.first(), slices.lists()));
-              return next == planned.size()
-                  ? page
-                  : page.followedBy(
-                      () -> {
-                        memory.close();
-                        return pages();
-                      });
-            });
+        .thenApply(first -> {
+          var page = first.map(slices -> errors.results(start + slices.first(), slices.lists()));
+          return next == planned.size()
+              ? page
+              : page.followedBy(() -> {
+                memory.close();
+                return pages();
+              });
+        });
   }
 
   /**
@@ -163,25 +160,22 @@ final class QueryBatch {
       wave.add(rank(next, share));
     }
     return Futures.results(wave)
-        .thenCompose(
-            ranked -> {
-              rankings.addAll(ranked);
-              long total = hits + ranked.stream().mapToLong(one -> one.hits().size()).sum();
-              var done = CompletableFuture.completedFuture(rankings);
-              return next == planned.size() || total >= MAX_WAITING_HITS
-                  ? done
-                  : done.thenComposeAsync(_ -> rank(rankings, total, deadline), reads);
-            });
+        .thenCompose(ranked -> {
+          rankings.addAll(ranked);
+          long total = hits + ranked.stream().mapToLong(one -> one.hits().size()).sum();
+          var done = CompletableFuture.completedFuture(rankings);
+          return next == planned.size() || total >= MAX_WAITING_HITS
+              ? done
+              : done.thenComposeAsync(_ -> rank(rankings, total, deadline), reads);
+        });
   }
 
   private CompletionStage<RankedHits> rank(int index, Deadline deadline) {
     return planned
         .get(index)
-        .map(
-            query ->
-                errors.attempt(
-                    index,
-                    () -> queries.rank(query.stage(), query.offset(), query.source(), deadline)))
+        .map(query ->
+            errors.attempt(
+                index, () -> queries.rank(query.stage(), query.offset(), query.source(), deadline)))
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
         .thenApply(hits -> hits.orElseGet(() -> noHits(deadline)));
   }

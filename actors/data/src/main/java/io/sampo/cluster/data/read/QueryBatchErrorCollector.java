@@ -47,14 +47,13 @@ final class QueryBatchErrorCollector {
     return CompletableFuture.completedFuture(step)
         .thenCompose(Supplier::get)
         .thenApply(Optional::of)
-        .exceptionally(
-            failure -> {
-              var cause = Futures.cause(failure);
-              var error = ofQuery(cause).orElseThrow(() -> new CompletionException(cause));
-              memory.grow(ERROR_BYTES + 2L * error.message().length());
-              errors.put(index, error);
-              return Optional.empty();
-            });
+        .exceptionally(failure -> {
+          var cause = Futures.cause(failure);
+          var error = ofQuery(cause).orElseThrow(() -> new CompletionException(cause));
+          memory.grow(ERROR_BYTES + 2L * error.message().length());
+          errors.put(index, error);
+          return Optional.empty();
+        });
   }
 
   /**

@@ -81,13 +81,12 @@ final class QueryExecutor {
       ReadOptions options,
       StreamingReadResourceTracker read) {
     return prepare(collection, request, options, read.deadline())
-        .thenCompose(
-            prepared ->
-                rank(
-                    plan(prepared),
-                    QueryPlan.offset(request),
-                    new RankedHits.Source(prepared.shards(), prepared.selection()),
-                    read.deadline().loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES)))
+        .thenCompose(prepared ->
+            rank(
+                plan(prepared),
+                QueryPlan.offset(request),
+                new RankedHits.Source(prepared.shards(), prepared.selection()),
+                read.deadline().loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES)))
         .thenCompose(ranking -> HitPayloadAndVectorLoader.pages(ranking, read::deadline));
   }
 
@@ -133,13 +132,12 @@ final class QueryExecutor {
     }
     return new InputVectorResolver(routes, target, shards.deadline())
         .resolve(request)
-        .thenApply(
-            resolved ->
-                new Prepared(
-                    resolved.request(),
-                    shards,
-                    new QueryVectorValidator(target.entry().config().params()),
-                    resolved.own()));
+        .thenApply(resolved ->
+            new Prepared(
+                resolved.request(),
+                shards,
+                new QueryVectorValidator(target.entry().config().params()),
+                resolved.own()));
   }
 
   /** Plans the stages of a query. Fails if its vectors do not match the collection. */
@@ -158,14 +156,13 @@ final class QueryExecutor {
     var scratch = ChildMemoryReservation.within(deadline.memory());
     return run(stage, source.shards().with(deadline.reserving(scratch)), source.selection())
         .whenComplete((_, _) -> scratch.close())
-        .thenApply(
-            hits -> {
-              // Copy the hits, because a sublist would keep the whole merged list in memory.
-              var kept = List.copyOf(hits.subList(Math.min(offset, hits.size()), hits.size()));
-              var ranking = new RankedHits(kept, source);
-              deadline.memory().grow(ranking.heapBytes());
-              return ranking;
-            });
+        .thenApply(hits -> {
+          // Copy the hits, because a sublist would keep the whole merged list in memory.
+          var kept = List.copyOf(hits.subList(Math.min(offset, hits.size()), hits.size()));
+          var ranking = new RankedHits(kept, source);
+          deadline.memory().grow(ranking.heapBytes());
+          return ranking;
+        });
   }
 
   private CompletionStage<List<ScoredPoint>> run(
@@ -179,13 +176,12 @@ final class QueryExecutor {
             ? run(stage, List.of(), shards, selection)
             : runAll(stage.inner(), shards)
                 .thenCompose(lists -> run(stage, lists, shards, selection));
-    return hits.whenComplete(
-        (found, failure) -> {
-          if (found != null) {
-            step.set(ProfileDetail.HITS, found.size());
-          }
-          step.end(failure);
-        });
+    return hits.whenComplete((found, failure) -> {
+      if (found != null) {
+        step.set(ProfileDetail.HITS, found.size());
+      }
+      step.end(failure);
+    });
   }
 
   /** Runs a stage on {@code lists}, the hits of its prefetches. */
@@ -205,11 +201,10 @@ final class QueryExecutor {
         var vector = new VectorSelector.Named(List.of(diversity.using()));
         var compared = new PayloadAndVectorSelector(PayloadSelector.NONE, vector);
         yield run(candidates, lists, shards, compared)
-            .thenCompose(
-                hits ->
-                    HitPayloadAndVectorLoader.all(
-                        new RankedHits(hits, new RankedHits.Source(shards, compared)),
-                        shards.deadline()))
+            .thenCompose(hits ->
+                HitPayloadAndVectorLoader.all(
+                    new RankedHits(hits, new RankedHits.Source(shards, compared)),
+                    shards.deadline()))
             .thenApplyAsync(hits -> diversity.choose(hits, limit, shards.deadline()), reads)
             .thenApply(hits -> hits.stream().map(ScoredPoint::bare).toList());
       }
@@ -237,16 +232,15 @@ final class QueryExecutor {
             stages.stream()
                 .map(stage -> run(stage, shards, PayloadAndVectorSelector.NONE))
                 .toList())
-        .thenApply(
-            lists -> {
-              // Reserve memory for the enclosing query stage, which copies every prefetched hit.
-              deadline.check();
-              deadline
-                  .memory()
-                  .grow(
-                      lists.stream().mapToLong(List::size).sum()
-                          * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
-              return lists;
-            });
+        .thenApply(lists -> {
+          // Reserve memory for the enclosing query stage, which copies every prefetched hit.
+          deadline.check();
+          deadline
+              .memory()
+              .grow(
+                  lists.stream().mapToLong(List::size).sum()
+                      * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
+          return lists;
+        });
   }
 }

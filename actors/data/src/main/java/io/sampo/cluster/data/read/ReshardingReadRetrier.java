@@ -56,18 +56,15 @@ public record ReshardingReadRetrier(
           var name = routes.of(collection).entry().name();
           long version = routes.readVersion(name);
           return read.get()
-              .thenApply(
-                  first ->
-                      first.intercept(
-                          load ->
-                              load.get()
-                                  .thenApply(
-                                      page -> {
-                                        if (routes.readVersion(name) != version) {
-                                          throw resharded(collection);
-                                        }
-                                        return page;
-                                      })));
+              .thenApply(first ->
+                  first.intercept(load ->
+                      load.get()
+                          .thenApply(page -> {
+                            if (routes.readVersion(name) != version) {
+                              throw resharded(collection);
+                            }
+                            return page;
+                          })));
         });
   }
 
@@ -92,15 +89,13 @@ public record ReshardingReadRetrier(
     }
     return response
         .handle((_, _) -> peers.mayHaveMissedMetadata())
-        .thenCompose(
-            wasInDoubt ->
-                awaitCurrentCatalog(MAX_POLLS)
-                    .thenCompose(
-                        _ ->
-                            routes.readVersion(collection) == version
-                                    && !(wasInDoubt && hasOtherKeys(collection, before))
-                                ? response
-                                : read(collection, read, attempts - 1)));
+        .thenCompose(wasInDoubt ->
+            awaitCurrentCatalog(MAX_POLLS)
+                .thenCompose(_ ->
+                    routes.readVersion(collection) == version
+                            && !(wasInDoubt && hasOtherKeys(collection, before))
+                        ? response
+                        : read(collection, read, attempts - 1)));
   }
 
   /** A peer that has just caught up may have read a fallback key that its tenant has left. */

@@ -121,11 +121,10 @@ final class ResultPageConcatenator {
     }
     var pages = new ArrayList<T>();
     return first
-        .forEach(
-            page -> {
-              memory.grow(size.applyAsLong(page));
-              pages.add(page);
-            })
+        .forEach(page -> {
+          memory.grow(size.applyAsLong(page));
+          pages.add(page);
+        })
         .thenApply(_ -> joinPages.apply(pages));
   }
 

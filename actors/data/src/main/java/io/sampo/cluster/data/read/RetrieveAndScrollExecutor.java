@@ -158,26 +158,19 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
               }
               return step(target, first, options, () -> read.deadline().reserving(memory));
             })
-        .thenApply(
-            done -> {
-              var page = done.map(Step::page);
-              var next = page.content().next();
-              int left = request.limit() - done.content().listed();
-              var entry = done.content().collection();
-              return !hasSteps || left <= 0 || next == null
-                  ? page
-                  : page.followedBy(
-                      () -> {
-                        memory.close();
-                        return scroll(
-                            entry.name(),
-                            entry.uuid(),
-                            request.from(next, left),
-                            options,
-                            read,
-                            step);
-                      });
-            });
+        .thenApply(done -> {
+          var page = done.map(Step::page);
+          var next = page.content().next();
+          int left = request.limit() - done.content().listed();
+          var entry = done.content().collection();
+          return !hasSteps || left <= 0 || next == null
+              ? page
+              : page.followedBy(() -> {
+                memory.close();
+                return scroll(
+                    entry.name(), entry.uuid(), request.from(next, left), options, read, step);
+              });
+        });
   }
 
   private static CompletionStage<ResultPage<Step>> step(
@@ -217,22 +210,19 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
             _ -> read,
             ShardReadTarget::keyed,
             deadline.loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES))
-        .thenCompose(
-            lists -> {
-              var found =
-                  order == null
-                      ? ShardResultMerger.page(lists, limit)
-                      : new ScrollPage(
-                          ShardResultMerger.ordered(lists, order.direction(), limit), null);
-              var next = found.next();
-              int listed = found.points().size();
-              return pages(RankedHits.ofRecords(found.points(), source), deadlines)
-                  .thenApply(
-                      page ->
-                          page.map(
-                              points ->
-                                  new Step(new ScrollPage(points, next), listed, target.entry())));
-            });
+        .thenCompose(lists -> {
+          var found =
+              order == null
+                  ? ShardResultMerger.page(lists, limit)
+                  : new ScrollPage(
+                      ShardResultMerger.ordered(lists, order.direction(), limit), null);
+          var next = found.next();
+          int listed = found.points().size();
+          return pages(RankedHits.ofRecords(found.points(), source), deadlines)
+              .thenApply(page ->
+                  page.map(
+                      points -> new Step(new ScrollPage(points, next), listed, target.entry())));
+        });
   }
 
   private static CompletionStage<ResultPage<List<PointRecord>>> pages(

@@ -40,12 +40,11 @@ final class StreamingReadResourceTracker {
     var memory = deadline.memory();
     return memory
         .growAsync(HEADROOM_BYTES)
-        .thenApply(
-            _ -> {
-              memory.shrink(HEADROOM_BYTES);
-              remainingNanos = deadline.remainingNanos();
-              return first.intercept(this::resume);
-            });
+        .thenApply(_ -> {
+          memory.shrink(HEADROOM_BYTES);
+          remainingNanos = deadline.remainingNanos();
+          return first.intercept(this::resume);
+        });
   }
 
   private <T> CompletionStage<T> resume(Supplier<CompletionStage<T>> load) {

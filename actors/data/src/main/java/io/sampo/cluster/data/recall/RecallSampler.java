@@ -185,12 +185,10 @@ public final class RecallSampler {
       dependencies
           .replicas()
           .apply(replica)
-          .ifPresent(
-              reads ->
-                  reads.ifResident(
-                      view ->
-                          view.recallProbe(sample.search().using())
-                              .ifPresent(probe -> sample.measure(probe, deadline))));
+          .ifPresent(reads ->
+              reads.ifResident(view ->
+                  view.recallProbe(sample.search().using())
+                      .ifPresent(probe -> sample.measure(probe, deadline))));
     } catch (RuntimeException e) {
       // The search was invalid, time or memory ran out, or the replica was removed meanwhile.
       LOG.debug("Dropped a recall sample of {}: {}", replica, Futures.cause(e).getClass());
@@ -214,17 +212,14 @@ public final class RecallSampler {
     var state = dependencies.catalog().get();
     long now = dependencies.nanoTime().getAsLong();
     var reports = new ArrayList<RecallReport>();
-    series.forEach(
-        (key, one) -> {
-          var entry = state.collection(key.collection()).orElse(null);
-          if (entry == null
-              || !entry.config().params().vectors().byName().containsKey(key.vector())) {
-            series.remove(key);
-          } else if (one.wasUsedWithin(REPORTED, now)) {
-            one.report(key, entry.name(), entry.config().settings().recall())
-                .ifPresent(reports::add);
-          }
-        });
+    series.forEach((key, one) -> {
+      var entry = state.collection(key.collection()).orElse(null);
+      if (entry == null || !entry.config().params().vectors().byName().containsKey(key.vector())) {
+        series.remove(key);
+      } else if (one.wasUsedWithin(REPORTED, now)) {
+        one.report(key, entry.name(), entry.config().settings().recall()).ifPresent(reports::add);
+      }
+    });
     reports.sort(
         Comparator.comparing(RecallReport::collection)
             .thenComparing(RecallReport::vector)

@@ -239,11 +239,10 @@ public final class CollectionRouting {
   public ShardKeyHashRing writer(@Nullable ShardKey key) {
     return position(entry, key)
         .map(writing::get)
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.BadInput(
-                        "Shard key %s not found".formatted(key == null ? "" : key.shown()))));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.BadInput(
+                    "Shard key %s not found".formatted(key == null ? "" : key.shown()))));
   }
 
   private Optional<List<ReplicaSet>> replicas(ShardKey key) {

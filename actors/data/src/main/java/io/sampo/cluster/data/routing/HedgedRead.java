@@ -81,14 +81,13 @@ public final class HedgedRead<T> {
     } catch (RuntimeException e) {
       stage = CompletableFuture.failedFuture(e);
     }
-    stage.whenComplete(
-        (response, failure) -> {
-          if (failure == null) {
-            responded(response);
-          } else {
-            failed(failure);
-          }
-        });
+    stage.whenComplete((response, failure) -> {
+      if (failure == null) {
+        responded(response);
+      } else {
+        failed(failure);
+      }
+    });
     return true;
   }
 

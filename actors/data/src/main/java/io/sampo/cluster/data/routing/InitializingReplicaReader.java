@@ -19,12 +19,11 @@ record InitializingReplicaReader(ReplicaHandle replica) implements ShardReader {
         .arrival()
         .toCompletableFuture()
         .completeOnTimeout(null, deadline.allowed().toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(
-            _ ->
-                replica
-                    .reads()
-                    .view()
-                    .orElseThrow(() -> ReplicaNotServingException.of(replica))
-                    .read(request, deadline));
+        .thenCompose(_ ->
+            replica
+                .reads()
+                .view()
+                .orElseThrow(() -> ReplicaNotServingException.of(replica))
+                .read(request, deadline));
   }
 }

@@ -115,14 +115,12 @@ final class LeaderWriteRouter {
   /** Routes the write to its leader replica and returns the result for the client. */
   CompletionStage<UpdateResult> run() {
     return attempt()
-        .exceptionallyCompose(
-            failure ->
-                // That error promises that the write has no effect.
-                mayHaveRun && isTooFewInSync(Futures.cause(failure))
-                    ? reject(
-                        ReplicaRoutingAndConsistencyRules.tooFewLogged(
-                            id, dependencies.sets().of(id)))
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            // That error promises that the write has no effect.
+            mayHaveRun && isTooFewInSync(Futures.cause(failure))
+                ? reject(
+                    ReplicaRoutingAndConsistencyRules.tooFewLogged(id, dependencies.sets().of(id)))
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** Like {@link #run}, for a write of which an earlier attempt may have run. */
@@ -151,11 +149,10 @@ final class LeaderWriteRouter {
       previous = chosen.previous();
       return localLeader()
           .map(this::lead)
-          .orElseGet(
-              () ->
-                  isDamaged() && !dependencies.sets().hasOthers(id)
-                      ? failDamaged()
-                      : reject(notLeading()));
+          .orElseGet(() ->
+              isDamaged() && !dependencies.sets().hasOthers(id)
+                  ? failDamaged()
+                  : reject(notLeading()));
     }
     var set = dependencies.sets().of(id);
     var order =
@@ -190,13 +187,12 @@ final class LeaderWriteRouter {
     return dependencies
         .others()
         .visibility(highest, id)
-        .handle(
-            (_, failure) -> {
-              if (failure != null && Futures.cause(failure) instanceof NoResponseException lost) {
-                throw new RejectedException(strongFailure(highest, lost.rejection().text()));
-              }
-              return null;
-            });
+        .handle((_, failure) -> {
+          if (failure != null && Futures.cause(failure) instanceof NoResponseException lost) {
+            throw new RejectedException(strongFailure(highest, lost.rejection().text()));
+          }
+          return null;
+        });
   }
 
   private static Rejection strongFailure(PeerId leader, String cause) {
@@ -278,13 +274,12 @@ final class LeaderWriteRouter {
     var condition = new StartCondition();
     return localWrite
         .run(local, condition, seenEpoch, previous)
-        .whenComplete(
-            (_, failure) -> {
-              if (failure != null && condition.started) {
-                rememberAttempt(dependencies.sets().self());
-                mayHaveRun = true;
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure != null && condition.started) {
+            rememberAttempt(dependencies.sets().self());
+            mayHaveRun = true;
+          }
+        });
   }
 
   /**
@@ -312,11 +307,10 @@ final class LeaderWriteRouter {
     var local = localLeader();
     if (local.isPresent()) {
       return lead(local.get())
-          .exceptionallyCompose(
-              failure -> {
-                var error = Futures.cause(failure);
-                return perform(decide(Failure.ofLocal(error), leaders), leaders, error);
-              });
+          .exceptionallyCompose(failure -> {
+            var error = Futures.cause(failure);
+            return perform(decide(Failure.ofLocal(error), leaders), leaders, error);
+          });
     }
     var action = decide(isDamaged() ? Failure.LOCAL_DAMAGED : Failure.LOCAL_NOT_READY, leaders);
     return action == Action.FAIL

@@ -48,20 +48,18 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
       CompletableFuture<A> result) {
     CompletableFuture.completedFuture(null)
         .thenCompose(_ -> readOnce(request, deadline, number))
-        .whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                result.complete(value);
-              } else if (mayRetry(Futures.cause(failure), deadline, startNanos)) {
-                dependencies
-                    .scheduler()
-                    .later(
-                        RETRY_DELAY,
-                        () -> attempt(request, deadline, startNanos, number + 1, result));
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((value, failure) -> {
+          if (failure == null) {
+            result.complete(value);
+          } else if (mayRetry(Futures.cause(failure), deadline, startNanos)) {
+            dependencies
+                .scheduler()
+                .later(
+                    RETRY_DELAY, () -> attempt(request, deadline, startNanos, number + 1, result));
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
   }
 
   private boolean mayRetry(Throwable error, Deadline deadline, long startNanos) {
@@ -92,17 +90,15 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
     return verifier
         .settle(id, source)
         .thenCompose(_ -> router.viewOn(source).read(request, deadline))
-        .thenCompose(
-            value ->
-                verifier
-                    .verify(id, source, unchanged, this::barrier)
-                    .thenApply(
-                        valid -> {
-                          if (!valid) {
-                            throw unavailable("its replicas are changing");
-                          }
-                          return value;
-                        }));
+        .thenCompose(value ->
+            verifier
+                .verify(id, source, unchanged, this::barrier)
+                .thenApply(valid -> {
+                  if (!valid) {
+                    throw unavailable("its replicas are changing");
+                  }
+                  return value;
+                }));
   }
 
   /** Completes when all operations that the local replica has now are known to be committed. */
@@ -127,10 +123,9 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
         .write(
             new ShardWriteRequest.Barrier(0),
             new WriteOptions(false, WriteOptions.Ordering.WEAK, null))
-        .exceptionally(
-            failure -> {
-              throw unavailable(String.valueOf(Futures.cause(failure).getMessage()));
-            });
+        .exceptionally(failure -> {
+          throw unavailable(String.valueOf(Futures.cause(failure).getMessage()));
+        });
   }
 
   private RejectedException unavailable(String cause) {

@@ -193,9 +193,8 @@ record PointListRead(
   private List<ScoredPoint> toHits(Object response) {
     return ((List<?>) response)
         .stream()
-            .map(
-                item ->
-                    returnsRecords ? ScoredPoint.unscored((PointRecord) item) : (ScoredPoint) item)
+            .map(item ->
+                returnsRecords ? ScoredPoint.unscored((PointRecord) item) : (ScoredPoint) item)
             .toList();
   }
 

@@ -31,13 +31,12 @@ record QuorumShardReader(List<ShardReader> replicas, ReadQuorum need, ReadFanOut
           .thenApply(hits -> request.respond(points.toResponse(hits)));
     }
     return ask(replica -> replica.read(request, deadline), deadline)
-        .thenApply(
-            responses ->
-                request instanceof ShardReadRequest.Count
-                    ? request.respond(
-                        ReadConsistencyResolver.count(
-                            responses.stream().map(Long.class::cast).toList(), need))
-                    : responses.getFirst());
+        .thenApply(responses ->
+            request instanceof ShardReadRequest.Count
+                ? request.respond(
+                    ReadConsistencyResolver.count(
+                        responses.stream().map(Long.class::cast).toList(), need))
+                : responses.getFirst());
   }
 
   /** Runs a call on as many replicas as the consistency level requires. */

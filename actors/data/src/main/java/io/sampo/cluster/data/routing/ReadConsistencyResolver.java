@@ -53,15 +53,14 @@ final class ReadConsistencyResolver {
     var agreed = new ArrayList<ScoredPoint>();
     var disputed = new LinkedHashSet<PointId>();
     versionsById(responses)
-        .forEach(
-            (id, versions) -> {
-              var comparable = stripUnloaded(versions);
-              if (votes(comparable.getFirst(), comparable) == comparable.size()) {
-                agreed.addAll(comparable.getFirst());
-              } else {
-                disputed.add(id);
-              }
-            });
+        .forEach((id, versions) -> {
+          var comparable = stripUnloaded(versions);
+          if (votes(comparable.getFirst(), comparable) == comparable.size()) {
+            agreed.addAll(comparable.getFirst());
+          } else {
+            disputed.add(id);
+          }
+        });
     return new Comparison(agreed, disputed);
   }
 
@@ -71,16 +70,14 @@ final class ReadConsistencyResolver {
   static List<ScoredPoint> newest(List<StampedResponse> responses) {
     var resolved = new ArrayList<ScoredPoint>();
     versionsById(responses.stream().map(StampedResponse::items).toList())
-        .forEach(
-            (id, items) -> {
-              var versions = new ArrayList<Version>();
-              for (int i = 0; i < items.size(); i++) {
-                var stamp =
-                    responses.get(i).stamps().getOrDefault(id, PointWriteTimestamps.UNKNOWN);
-                versions.add(new Version(stamp, items.get(i)));
-              }
-              resolved.addAll(mergeNewest(versions));
-            });
+        .forEach((id, items) -> {
+          var versions = new ArrayList<Version>();
+          for (int i = 0; i < items.size(); i++) {
+            var stamp = responses.get(i).stamps().getOrDefault(id, PointWriteTimestamps.UNKNOWN);
+            versions.add(new Version(stamp, items.get(i)));
+          }
+          resolved.addAll(mergeNewest(versions));
+        });
     return resolved;
   }
 
@@ -124,11 +121,10 @@ final class ReadConsistencyResolver {
     return new Version(
         stamps,
         later.items().stream()
-            .map(
-                item ->
-                    item.withContent(
-                        item.payload() == null ? null : merged.payload(),
-                        item.vectors() == null ? null : merged.vectors()))
+            .map(item ->
+                item.withContent(
+                    item.payload() == null ? null : merged.payload(),
+                    item.vectors() == null ? null : merged.vectors()))
             .toList());
   }
 

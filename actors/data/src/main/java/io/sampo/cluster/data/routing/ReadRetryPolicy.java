@@ -60,21 +60,18 @@ public record ReadRetryPolicy(Scheduler scheduler, long endNanos, long silentEnd
   private <A> CompletionStage<A> attempt(
       Supplier<CompletionStage<A>> now, Supplier<CompletionStage<A>> next, int number) {
     return RejectedException.catching(now)
-        .exceptionallyCompose(
-            failure -> {
-              var cause = Futures.cause(failure);
-              boolean silent = cause instanceof SilentPeerException;
-              var pause = BACKOFF.after(number);
-              long retryNanos = scheduler.nanoTime() + pause.toNanos();
-              if (!(silent || ReplicaNotServingException.matches(cause))
-                  || retryNanos - (silent ? silentEndNanos : endNanos) >= 0) {
-                return CompletableFuture.failedStage(failure);
-              }
-              // A peer that resumes first verifies that it is in sync, so the window starts again.
-              var policy = silent ? patient(scheduler, silentEndNanos) : this;
-              return scheduler
-                  .pause(pause)
-                  .thenCompose(_ -> policy.attempt(next, next, number + 1));
-            });
+        .exceptionallyCompose(failure -> {
+          var cause = Futures.cause(failure);
+          boolean silent = cause instanceof SilentPeerException;
+          var pause = BACKOFF.after(number);
+          long retryNanos = scheduler.nanoTime() + pause.toNanos();
+          if (!(silent || ReplicaNotServingException.matches(cause))
+              || retryNanos - (silent ? silentEndNanos : endNanos) >= 0) {
+            return CompletableFuture.failedStage(failure);
+          }
+          // A peer that resumes first verifies that it is in sync, so the window starts again.
+          var policy = silent ? patient(scheduler, silentEndNanos) : this;
+          return scheduler.pause(pause).thenCompose(_ -> policy.attempt(next, next, number + 1));
+        });
   }
 }

@@ -53,13 +53,10 @@ record ReconcilingRead(QuorumShardReader quorum, Deadline deadline) {
   /** Returns at least {@code wanted} items, unless the replicas have fewer. */
   private CompletionStage<List<ScoredPoint>> fill(PointListRead read, int wanted) {
     return ask(read)
-        .thenCompose(
-            responses ->
-                settle(read, responses, ids -> askAgain(read.restrictedTo(ids)))
-                    .thenCompose(
-                        settled ->
-                            finish(
-                                read, wanted, settled, responses.stream().anyMatch(read::isFull))));
+        .thenCompose(responses ->
+            settle(read, responses, ids -> askAgain(read.restrictedTo(ids)))
+                .thenCompose(settled ->
+                    finish(read, wanted, settled, responses.stream().anyMatch(read::isFull))));
   }
 
   private CompletionStage<List<ScoredPoint>> finish(
@@ -109,12 +106,11 @@ record ReconcilingRead(QuorumShardReader quorum, Deadline deadline) {
     var read = wider.restrictedTo(ids);
     return quorum
         .ask(replica -> readStamped(replica, read, List.copyOf(ids)), deadline)
-        .thenApply(
-            responses ->
-                new Settled(
-                    ReadConsistencyResolver.newest(responses),
-                    read.horizon(responses.stream().map(StampedResponse::items).toList()).stream()
-                        .toList()));
+        .thenApply(responses ->
+            new Settled(
+                ReadConsistencyResolver.newest(responses),
+                read.horizon(responses.stream().map(StampedResponse::items).toList()).stream()
+                    .toList()));
   }
 
   private CompletionStage<StampedResponse> readStamped(

@@ -108,13 +108,12 @@ final class ReplicaWriteRequestFactory {
       Supplier<UpdateRequest> request,
       boolean findsMissing,
       UnaryOperator<LocalShardReader> hideExpired) {
-    return new ReplicaWriteRequest.Conditional(
-        (view, memory) -> {
-          var draft = of(request.get(), findsMissing, hideExpired);
-          return draft instanceof ReplicaWriteRequest.Conditional(var resolve, _)
-              ? resolve.apply(view, memory)
-              : (ReplicaWriteRequest.Resolved) draft;
-        });
+    return new ReplicaWriteRequest.Conditional((view, memory) -> {
+      var draft = of(request.get(), findsMissing, hideExpired);
+      return draft instanceof ReplicaWriteRequest.Conditional(var resolve, _)
+          ? resolve.apply(view, memory)
+          : (ReplicaWriteRequest.Resolved) draft;
+    });
   }
 
   /** Returns the operation on these points, for a request whose content needs no resolving. */
@@ -257,14 +256,12 @@ final class ReplicaWriteRequestFactory {
     var matching = filter == null ? existing : matching(view, existing, filter);
     var taken =
         points.stream()
-            .filter(
-                point ->
-                    switch (mode) {
-                      case UPSERT ->
-                          !existing.contains(point.id()) || matching.contains(point.id());
-                      case INSERT_ONLY -> !existing.contains(point.id());
-                      case UPDATE_ONLY -> matching.contains(point.id());
-                    })
+            .filter(point ->
+                switch (mode) {
+                  case UPSERT -> !existing.contains(point.id()) || matching.contains(point.id());
+                  case INSERT_ONLY -> !existing.contains(point.id());
+                  case UPDATE_ONLY -> matching.contains(point.id());
+                })
             .toList();
     return new Selection(
         new UpdateOperation.Upsert(taken), taken.stream().map(Point::id).distinct().toList());

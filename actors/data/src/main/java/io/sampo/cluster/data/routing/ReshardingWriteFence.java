@@ -91,10 +91,8 @@ public final class ReshardingWriteFence {
     return divided != null
         && divided
             .division()
-            .filter(
-                now ->
-                    now.change().stage() == ReshardingStage.HANDING_OVER
-                        && now.concerns(shard.shard()))
+            .filter(now ->
+                now.change().stage() == ReshardingStage.HANDING_OVER && now.concerns(shard.shard()))
             .isPresent();
   }
 

@@ -62,10 +62,9 @@ public final class RoutingTable {
   /** Fails if clients must not write to the collection. */
   public void checkWritable(CollectionEntry entry) {
     StandbyRules.readOnly(catalog.state(), entry)
-        .ifPresent(
-            why -> {
-              throw new RejectedException(why);
-            });
+        .ifPresent(why -> {
+          throw new RejectedException(why);
+        });
   }
 
   /** Returns a number that no other peer and no other run of this peer will return. */

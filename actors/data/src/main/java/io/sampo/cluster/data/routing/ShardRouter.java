@@ -111,10 +111,9 @@ public final class ShardRouter {
       if (peer.equals(set.self())) {
         local
             .<ShardReader>map(view -> view)
-            .or(
-                () ->
-                    own.filter(replica -> replica.damage().isEmpty())
-                        .map(InitializingReplicaReader::new))
+            .or(() ->
+                own.filter(replica -> replica.damage().isEmpty())
+                    .map(InitializingReplicaReader::new))
             .ifPresent(views::add);
       } else {
         views.add(selector.view(peer));
@@ -200,11 +199,10 @@ public final class ShardRouter {
         .apply(id)
         .filter(replica -> replica.isOpen() || replica.damage().isPresent())
         .map(replica -> replica.reads().hideExpired(replica.reads().data()))
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.ShardUnavailable(
-                        "the local replica of shard " + id.shard() + " is not open yet")));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.ShardUnavailable(
+                    "the local replica of shard " + id.shard() + " is not open yet")));
   }
 
   private ShardReader retrying(Supplier<ShardReader> first, ReadOptions options) {
@@ -265,11 +263,10 @@ public final class ShardRouter {
         .here()
         .apply(id)
         .flatMap(found -> found.reads().view())
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.ShardUnavailable(
-                        "the local replica of shard " + id.shard() + " does not serve")));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.ShardUnavailable(
+                    "the local replica of shard " + id.shard() + " does not serve")));
   }
 
   List<PeerReadLatencyReport> latencies() {

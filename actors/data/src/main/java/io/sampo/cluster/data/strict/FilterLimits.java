@@ -26,9 +26,8 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
 
   static FilterLimits of(StrictModeConfig limits, Map<String, FieldSchema> indexes) {
     var byField = new HashMap<JsonPath, List<FieldSchema>>();
-    indexes.forEach(
-        (field, schema) ->
-            byField.computeIfAbsent(JsonPath.of(field).each(), _ -> new ArrayList<>()).add(schema));
+    indexes.forEach((field, schema) ->
+        byField.computeIfAbsent(JsonPath.of(field).each(), _ -> new ArrayList<>()).add(schema));
     return new FilterLimits(limits, byField);
   }
 
@@ -213,12 +212,11 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
             filter.must(),
             filter.mustNot(),
             shoulds == null ? null : shoulds.conditions())
-        .forEach(
-            clause -> {
-              if (clause != null) {
-                clause.forEach(condition -> leaves(condition, array, each));
-              }
-            });
+        .forEach(clause -> {
+          if (clause != null) {
+            clause.forEach(condition -> leaves(condition, array, each));
+          }
+        });
   }
 
   private static void leaves(Condition condition, @Nullable JsonPath array, Consumer<Leaf> each) {

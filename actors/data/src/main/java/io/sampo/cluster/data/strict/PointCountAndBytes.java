@@ -45,10 +45,9 @@ public record PointCountAndBytes(long points, long vectorBytes, long payloadByte
     return switch (request) {
       case UpdateRequest.Upsert upsert ->
           upsert.points().stream()
-              .map(
-                  point ->
-                      new PointCountAndBytes(
-                          1, bytes(point.vectors().values()), point.payload().cbor().length))
+              .map(point ->
+                  new PointCountAndBytes(
+                      1, bytes(point.vectors().values()), point.payload().cbor().length))
               .reduce(NONE, PointCountAndBytes::plus);
       case UpdateRequest.UpdateVectors update ->
           update.points().stream()

@@ -46,10 +46,9 @@ public final class RateLimits {
                     ? bucket
                     : new TokenBucket(kind, perMinute, now))
         .take(cost, now)
-        .ifPresent(
-            rejection -> {
-              throw new RejectedException(rejection);
-            });
+        .ifPresent(rejection -> {
+          throw new RejectedException(rejection);
+        });
   }
 
   /** Evicts the buckets of a deleted collection. */

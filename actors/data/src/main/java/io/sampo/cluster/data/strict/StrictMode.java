@@ -300,24 +300,23 @@ public final class StrictMode {
   }
 
   private void check(Map<String, VectorValue> vectors) {
-    vectors.forEach(
-        (name, vector) -> {
-          switch (vector) {
-            case VectorValue.Dense _, VectorValue.Pending _ -> {}
-            case VectorValue.Multi multi -> {
-              var most = of(limits.multivectorMaxVectors(), name);
-              if (most != null && multi.rows() > most) {
-                throw tooLong("Multivector", name, most, "vectors", multi.rows());
-              }
-            }
-            case VectorValue.Sparse(var indices, _) -> {
-              var most = of(limits.sparseMaxLength(), name);
-              if (most != null && indices.length > most) {
-                throw tooLong("Sparse vector", name, most, "indices", indices.length);
-              }
-            }
+    vectors.forEach((name, vector) -> {
+      switch (vector) {
+        case VectorValue.Dense _, VectorValue.Pending _ -> {}
+        case VectorValue.Multi multi -> {
+          var most = of(limits.multivectorMaxVectors(), name);
+          if (most != null && multi.rows() > most) {
+            throw tooLong("Multivector", name, most, "vectors", multi.rows());
           }
-        });
+        }
+        case VectorValue.Sparse(var indices, _) -> {
+          var most = of(limits.sparseMaxLength(), name);
+          if (most != null && indices.length > most) {
+            throw tooLong("Sparse vector", name, most, "indices", indices.length);
+          }
+        }
+      }
+    });
   }
 
   private static @Nullable Long of(@Nullable Map<String, Long> limits, String name) {

@@ -103,17 +103,13 @@ public final class ReplicaFileSnapshotStore {
   private CompletionStage<ShardSnapshotFiles> freezeNow(ReplicaId id, long transfer) {
     return replicas
         .find(id)
-        .filter(
-            replica ->
-                transfer < FIRST_NON_TRANSFER_ID
-                    ? replica.state().mayBeSource()
-                    : isCurrent(replica))
+        .filter(replica ->
+            transfer < FIRST_NON_TRANSFER_ID ? replica.state().mayBeSource() : isCurrent(replica))
         .map(replica -> replica.files().freeze(place(transfer)))
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.ShardUnavailable(
-                        "no complete replica of shard " + id.shard() + " is here")));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.ShardUnavailable(
+                    "no complete replica of shard " + id.shard() + " is here")));
   }
 
   /**
@@ -181,14 +177,13 @@ public final class ReplicaFileSnapshotStore {
   private Set<Long> over(CatalogState state) {
     long now = nanoTime.getAsLong();
     var over = new HashSet<Long>();
-    frozen.forEach(
-        (transfer, kept) -> {
-          if (transfer < FIRST_NON_TRANSFER_ID
-              ? transfer <= state.index()
-              : now - kept.sinceNanos() > HOLD_TIMEOUT_NANOS) {
-            over.add(transfer);
-          }
-        });
+    frozen.forEach((transfer, kept) -> {
+      if (transfer < FIRST_NON_TRANSFER_ID
+          ? transfer <= state.index()
+          : now - kept.sinceNanos() > HOLD_TIMEOUT_NANOS) {
+        over.add(transfer);
+      }
+    });
     state
         .busyCollections()
         .forEach(entry -> entry.transfers().forEach(going -> over.remove(going.number())));

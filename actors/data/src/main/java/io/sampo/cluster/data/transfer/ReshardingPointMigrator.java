@@ -86,10 +86,8 @@ public final class ReshardingPointMigrator {
     var division =
         rings(entry(source))
             .filter(found -> found.change().number() == resharding)
-            .orElseThrow(
-                () ->
-                    new RejectedException(
-                        new Rejection.Precondition("the resharding is not running")));
+            .orElseThrow(() ->
+                new RejectedException(new Rejection.Precondition("the resharding is not running")));
     boolean handsOver = division.change().stage() == ReshardingStage.HANDING_OVER;
     CompletionStage<?> fenced =
         handsOver && entry(source).config().settings().isLinearizable()
@@ -97,22 +95,20 @@ public final class ReshardingPointMigrator {
             : CompletableFuture.completedFuture(null);
     return fenced
         .thenCompose(_ -> feed.lastDrop(source))
-        .thenCompose(
-            lastDrop ->
-                feed.send(
-                    source,
-                    resharding,
-                    division.leaving(source.shard()),
-                    division.targetShards().size(),
-                    states ->
-                        client
-                            .awaitCommitted(source)
-                            .thenCompose(_ -> migrate(source, division, states, lastDrop))))
-        .thenCompose(
-            done ->
-                done && handsOver
-                    ? handOver(source, division).thenApply(_ -> true)
-                    : CompletableFuture.completedFuture(done));
+        .thenCompose(lastDrop ->
+            feed.send(
+                source,
+                resharding,
+                division.leaving(source.shard()),
+                division.targetShards().size(),
+                states ->
+                    client
+                        .awaitCommitted(source)
+                        .thenCompose(_ -> migrate(source, division, states, lastDrop))))
+        .thenCompose(done ->
+            done && handsOver
+                ? handOver(source, division).thenApply(_ -> true)
+                : CompletableFuture.completedFuture(done));
   }
 
   private CompletionStage<Void> handOver(ReplicaId source, ReshardingHashRings division) {
@@ -124,11 +120,10 @@ public final class ReshardingPointMigrator {
     return client
         .awaitCommitted(source)
         .thenCompose(_ -> client.copyReceipts(source, targets))
-        .thenCompose(
-            _ ->
-                entry(source).config().optimizers().hidesUnindexed()
-                    ? reveal(targets, division.change().number())
-                    : CompletableFuture.completedFuture(null));
+        .thenCompose(_ ->
+            entry(source).config().optimizers().hidesUnindexed()
+                ? reveal(targets, division.change().number())
+                : CompletableFuture.completedFuture(null));
   }
 
   /** Sends a merge of no points, at which replicas show the copies that are not indexed yet. */
@@ -158,13 +153,12 @@ public final class ReshardingPointMigrator {
     }
     return Futures.all(
         byShard.entrySet().stream()
-            .map(
-                part ->
-                    client.merge(
-                        new ReplicaId(source.collection(), part.getKey()),
-                        number,
-                        part.getValue(),
-                        lastDrop)));
+            .map(part ->
+                client.merge(
+                    new ReplicaId(source.collection(), part.getKey()),
+                    number,
+                    part.getValue(),
+                    lastDrop)));
   }
 
   /**
@@ -240,11 +234,10 @@ public final class ReshardingPointMigrator {
       return client
           .merge(shard, 0, marks, 0)
           .thenCompose(_ -> feed.rest(startNanos))
-          .thenCompose(
-              _ ->
-                  nanoTime.getAsLong() - untilNanos < 0
-                      ? forget(last)
-                      : CompletableFuture.completedFuture(false));
+          .thenCompose(_ ->
+              nanoTime.getAsLong() - untilNanos < 0
+                  ? forget(last)
+                  : CompletableFuture.completedFuture(false));
     }
   }
 
@@ -252,8 +245,7 @@ public final class ReshardingPointMigrator {
     return catalog
         .state()
         .collection(shard.collection())
-        .orElseThrow(
-            () ->
-                new RejectedException(new Rejection.Precondition("the collection does not exist")));
+        .orElseThrow(() ->
+            new RejectedException(new Rejection.Precondition("the collection does not exist")));
   }
 }

@@ -96,24 +96,22 @@ public final class IssueRegistry {
       return;
     }
     var now = clock.instant();
-    missing.forEach(
-        (path, type) -> {
-          var field = new Field(entry.uuid(), path);
-          if (fields.size() < MAX_FIELD_ISSUES || fields.containsKey(field)) {
-            fields.put(field, new UnindexedField(collection, path, type, now));
-          }
-        });
+    missing.forEach((path, type) -> {
+      var field = new Field(entry.uuid(), path);
+      if (fields.size() < MAX_FIELD_ISSUES || fields.containsKey(field)) {
+        fields.put(field, new UnindexedField(collection, path, type, now));
+      }
+    });
   }
 
   /** Records that a peer's replica differs from the local one. */
   public void differs(ReplicaId replica, PeerId peer, PeerId self) {
     entry(catalog.get(), replica)
-        .ifPresent(
-            entry ->
-                differing.put(
-                    new Pair(replica, peer),
-                    new DivergedReplicas(
-                        entry.name(), replica.shard().value(), peer, self, clock.instant())));
+        .ifPresent(entry ->
+            differing.put(
+                new Pair(replica, peer),
+                new DivergedReplicas(
+                    entry.name(), replica.shard().value(), peer, self, clock.instant())));
   }
 
   /** Records that a peer's replica matches the local one again. */
@@ -131,11 +129,10 @@ public final class IssueRegistry {
     fields.keySet().removeIf(field -> isSolved(state, field));
     differing
         .keySet()
-        .removeIf(
-            pair ->
-                entry(state, pair.replica())
-                    .flatMap(entry -> entry.stateAt(pair.peer(), pair.replica().shard()))
-                    .isEmpty());
+        .removeIf(pair ->
+            entry(state, pair.replica())
+                .flatMap(entry -> entry.stateAt(pair.peer(), pair.replica().shard()))
+                .isEmpty());
     var all = new ArrayList<Issue>(fields.values());
     all.addAll(differing.values());
     all.addAll(repairs.list(state));

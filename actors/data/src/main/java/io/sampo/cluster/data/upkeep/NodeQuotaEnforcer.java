@@ -159,10 +159,9 @@ public final class NodeQuotaEnforcer {
    */
   public void check(Optional<Long> ofCollection) {
     rejection(ofCollection.orElse(null))
-        .ifPresent(
-            rejection -> {
-              throw new RejectedException(rejection);
-            });
+        .ifPresent(rejection -> {
+          throw new RejectedException(rejection);
+        });
   }
 
   private ResourceUsage refreshState(QuotaConfig config) {

@@ -61,16 +61,13 @@ public final class PeerQuotaChecker {
       return CompletableFuture.completedFuture(null);
     }
     return recent(config)
-        .thenAccept(
-            all ->
-                all.forEach(
-                    (peer, standing) -> {
-                      if (standing.refusal() != null && collection.isOn(peer.value())) {
-                        throw new RejectedException(
-                            new Rejection.InsufficientStorage(
-                                standing.refusal() + " Peer: " + peer));
-                      }
-                    }));
+        .thenAccept(all ->
+            all.forEach((peer, standing) -> {
+              if (standing.refusal() != null && collection.isOn(peer.value())) {
+                throw new RejectedException(
+                    new Rejection.InsufficientStorage(standing.refusal() + " Peer: " + peer));
+              }
+            }));
   }
 
   private synchronized CompletionStage<Map<PeerId, PeerUsage>> recent(QuotaConfig config) {

@@ -46,14 +46,13 @@ public final class RepairedVectors {
   synchronized List<Issue> list(CatalogState state) {
     repairs.keySet().removeIf(kind -> state.collection(kind.collection).isEmpty());
     var issues = new ArrayList<Issue>();
-    repairs.forEach(
-        (kind, points) ->
-            issues.add(
-                new Issue.DamagedVectors(
-                    state.collection(kind.collection).orElseThrow().name(),
-                    new VectorRepair(kind.vector, kind.outcome, points.lowest),
-                    points.hasMore,
-                    points.seen)));
+    repairs.forEach((kind, points) ->
+        issues.add(
+            new Issue.DamagedVectors(
+                state.collection(kind.collection).orElseThrow().name(),
+                new VectorRepair(kind.vector, kind.outcome, points.lowest),
+                points.hasMore,
+                points.seen)));
     return issues;
   }
 

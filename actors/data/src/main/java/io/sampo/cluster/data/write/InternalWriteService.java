@@ -64,22 +64,18 @@ public final class InternalWriteService implements ReshardingPointMigrator.Shard
     return local(source)
         .log()
         .fsmState()
-        .thenCompose(
-            state -> {
-              var receipts = state.receipts().toList();
-              if (receipts.isEmpty()) {
-                return CompletableFuture.completedFuture(null);
-              }
-              var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(receipts));
-              return awaitCommitted(source)
-                  .thenCompose(
-                      _ ->
-                          Futures.all(
-                              targets.stream()
-                                  .map(
-                                      target ->
-                                          routes.router(target).write(write, WriteOptions.WAIT))));
-            });
+        .thenCompose(state -> {
+          var receipts = state.receipts().toList();
+          if (receipts.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+          }
+          var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(receipts));
+          return awaitCommitted(source)
+              .thenCompose(_ ->
+                  Futures.all(
+                      targets.stream()
+                          .map(target -> routes.router(target).write(write, WriteOptions.WAIT))));
+        });
   }
 
   @Override
@@ -95,9 +91,8 @@ public final class InternalWriteService implements ReshardingPointMigrator.Shard
   private ReplicaHandle local(ReplicaId id) {
     return replicas
         .find(id)
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.Precondition("no local replica of shard " + id.shard())));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.Precondition("no local replica of shard " + id.shard())));
   }
 }

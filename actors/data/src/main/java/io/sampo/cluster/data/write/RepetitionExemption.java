@@ -55,12 +55,11 @@ public final class RepetitionExemption {
     }
     return isRepeated
         .apply(given)
-        .thenAccept(
-            found -> {
-              if (!found) {
-                throw rejected;
-              }
-              isExempt = true;
-            });
+        .thenAccept(found -> {
+          if (!found) {
+            throw rejected;
+          }
+          isExempt = true;
+        });
   }
 }

@@ -37,11 +37,10 @@ public record RepetitionFinder(
       return CompletableFuture.completedStage(false);
     }
     return find(collection, batch.getFirst(), RequestIds.ofBatch(key, batch))
-        .thenCompose(
-            found ->
-                found
-                    ? CompletableFuture.completedStage(true)
-                    : findOperations(collection, key, batch));
+        .thenCompose(found ->
+            found
+                ? CompletableFuture.completedStage(true)
+                : findOperations(collection, key, batch));
   }
 
   /** A batch that a peer of 0.3.0 has routed has only the receipts of its operations. */
@@ -52,11 +51,10 @@ public record RepetitionFinder(
       var own = UpdateOptions.keyOfOperation(key, i);
       var operation = batch.get(i);
       all =
-          all.thenCompose(
-              found ->
-                  found
-                      ? isRepeated(collection, own, operation)
-                      : CompletableFuture.completedStage(false));
+          all.thenCompose(found ->
+              found
+                  ? isRepeated(collection, own, operation)
+                  : CompletableFuture.completedStage(false));
     }
     return all;
   }
@@ -64,27 +62,22 @@ public record RepetitionFinder(
   private CompletionStage<Boolean> find(String collection, UpdateRequest update, RequestId id) {
     var responses =
         shards(collection, update).stream()
-            .map(
-                shard ->
-                    routes.router(shard).readers().stream()
-                        .map(peer -> has(peer, shard, id))
-                        .toList())
+            .map(shard ->
+                routes.router(shard).readers().stream().map(peer -> has(peer, shard, id)).toList())
             .toList();
     var all = responses.stream().flatMap(List::stream).toList();
     return Futures.all(all)
-        .handle(
-            (_, _) -> {
-              if (all.stream().anyMatch(one -> !one.isCompletedExceptionally() && one.join())) {
-                return true;
-              }
-              if (responses.stream()
-                  .anyMatch(
-                      shard ->
-                          shard.stream().allMatch(CompletableFuture::isCompletedExceptionally))) {
-                throw new RejectedException(UNKNOWN);
-              }
-              return false;
-            });
+        .handle((_, _) -> {
+          if (all.stream().anyMatch(one -> !one.isCompletedExceptionally() && one.join())) {
+            return true;
+          }
+          if (responses.stream()
+              .anyMatch(
+                  shard -> shard.stream().allMatch(CompletableFuture::isCompletedExceptionally))) {
+            throw new RejectedException(UNKNOWN);
+          }
+          return false;
+        });
   }
 
   private List<ReplicaId> shards(String collection, UpdateRequest update) {
@@ -101,20 +94,18 @@ public record RepetitionFinder(
 
   private CompletableFuture<Boolean> has(PeerId peer, ReplicaId shard, RequestId id) {
     return CompletableFuture.completedFuture(peer)
-        .thenCompose(
-            _ ->
-                peer.equals(self)
-                    ? replicas
-                        .find(shard)
-                        .orElseThrow()
-                        .log()
-                        .fsmState()
-                        .thenApply(state -> state.receipts().of(id))
-                    : others.receipts(peer, shard, id))
-        .thenApply(
-            receipts ->
-                receipts.stream()
-                    .map(receipt -> receipt.id().request())
-                    .anyMatch(known -> known.matches(id) && known.hasSameUpdate(id)));
+        .thenCompose(_ ->
+            peer.equals(self)
+                ? replicas
+                    .find(shard)
+                    .orElseThrow()
+                    .log()
+                    .fsmState()
+                    .thenApply(state -> state.receipts().of(id))
+                : others.receipts(peer, shard, id))
+        .thenApply(receipts ->
+            receipts.stream()
+                .map(receipt -> receipt.id().request())
+                .anyMatch(known -> known.matches(id) && known.hasSameUpdate(id)));
   }
 }

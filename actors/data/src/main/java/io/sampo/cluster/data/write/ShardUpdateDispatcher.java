@@ -154,12 +154,11 @@ public final class ShardUpdateDispatcher {
     var parts = new ArrayList<Part>();
     for (var ring : rings) {
       UpdateSplitter.split(ring, request)
-          .forEach(
-              (shard, part) -> {
-                var scope = new ArrayList<>(within);
-                scope.add(RingSlice.of(shard, ring.shards()));
-                parts.add(new Part(ring.key(), shard, scope, part));
-              });
+          .forEach((shard, part) -> {
+            var scope = new ArrayList<>(within);
+            scope.add(RingSlice.of(shard, ring.shards()));
+            parts.add(new Part(ring.key(), shard, scope, part));
+          });
     }
     return parts;
   }
@@ -183,11 +182,10 @@ public final class ShardUpdateDispatcher {
     var options = way.options().within(step);
     return step.endAfter(
             way.retried() ? router.retry(write, options) : router.write(write, options))
-        .exceptionallyCompose(
-            failure ->
-                Futures.cause(failure) instanceof PointsMovedException
-                    ? later(target, part, way.retry(scheduler.nanoTime()))
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Futures.cause(failure) instanceof PointsMovedException
+                ? later(target, part, way.retry(scheduler.nanoTime()))
+                : CompletableFuture.failedFuture(failure));
   }
 
   /**
@@ -205,27 +203,25 @@ public final class ShardUpdateDispatcher {
     }
     return scheduler
         .pause(POLL)
-        .thenCompose(
-            _ -> {
-              var now = routes.of(before.entry().name());
-              if (!now.entry().uuid().equals(before.entry().uuid())) {
-                throw new RejectedException(Rejection.NotFound.collection(before.entry().name()));
-              }
-              routes.checkWritable(now.entry());
-              var ring =
-                  part.target() == null
-                      ? now.writer(part.key())
-                      : now.writers(part.request().shardKey()).getFirst();
-              boolean sameKey = Objects.equals(ring.key(), part.key());
-              if (sameKey && now.entry().ring() == before.entry().ring()) {
-                return send(now, part, way);
-              }
-              var own =
-                  UpdateSelections.within(part.request(), UpdateSelections.ranges(part.scope()));
-              // The receipts that a tenant's move has copied name only the new shard.
-              var within =
-                  part.scope().stream().filter(slice -> sameKey || !slice.coversAll()).toList();
-              return send(now, split(List.of(ring), own, within), way);
-            });
+        .thenCompose(_ -> {
+          var now = routes.of(before.entry().name());
+          if (!now.entry().uuid().equals(before.entry().uuid())) {
+            throw new RejectedException(Rejection.NotFound.collection(before.entry().name()));
+          }
+          routes.checkWritable(now.entry());
+          var ring =
+              part.target() == null
+                  ? now.writer(part.key())
+                  : now.writers(part.request().shardKey()).getFirst();
+          boolean sameKey = Objects.equals(ring.key(), part.key());
+          if (sameKey && now.entry().ring() == before.entry().ring()) {
+            return send(now, part, way);
+          }
+          var own = UpdateSelections.within(part.request(), UpdateSelections.ranges(part.scope()));
+          // The receipts that a tenant's move has copied name only the new shard.
+          var within =
+              part.scope().stream().filter(slice -> sameKey || !slice.coversAll()).toList();
+          return send(now, split(List.of(ring), own, within), way);
+        });
   }
 }

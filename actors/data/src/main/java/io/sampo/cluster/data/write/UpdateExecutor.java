@@ -44,38 +44,34 @@ public record UpdateExecutor(
 
   private CompletionStage<UpdateResult> write(
       String collection, UpdateRequest request, UpdateOptions options) {
-    return catching(
-        () -> {
-          var target = routes.of(collection);
-          var rings = target.writers(request.shardKey());
-          var exemption =
-              new RepetitionExemption(
-                  options.idempotencyKey(),
-                  key -> repetitions.isRepeated(collection, key, request));
-          var written =
-              checkVectors(exemption, target.entry(), request)
-                  .thenCompose(
-                      _ -> {
-                        var usage = options.context().usage();
-                        if (usage != null && options.write().await()) {
-                          PointCountAndBytes.charge(request, usage);
-                        }
-                        return updates.write(target, rings, request, options);
-                      });
-          return UpdateSelections.editsSeveralKeys(request)
-              ? written.thenCompose(result -> checkEdited(target.entry(), request, result))
-              : written;
-        });
+    return catching(() -> {
+      var target = routes.of(collection);
+      var rings = target.writers(request.shardKey());
+      var exemption =
+          new RepetitionExemption(
+              options.idempotencyKey(), key -> repetitions.isRepeated(collection, key, request));
+      var written =
+          checkVectors(exemption, target.entry(), request)
+              .thenCompose(_ -> {
+                var usage = options.context().usage();
+                if (usage != null && options.write().await()) {
+                  PointCountAndBytes.charge(request, usage);
+                }
+                return updates.write(target, rings, request, options);
+              });
+      return UpdateSelections.editsSeveralKeys(request)
+          ? written.thenCompose(result -> checkEdited(target.entry(), request, result))
+          : written;
+    });
   }
 
   /** A repetition passes even if its vector has been deleted since the first attempt. */
   private static CompletionStage<?> checkVectors(
       RepetitionExemption exemption, CollectionEntry entry, UpdateRequest request) {
-    return exemption.check(
-        () -> {
-          RequestVectorValidator.writable(entry.config().params(), request);
-          return CompletableFuture.completedStage(null);
-        });
+    return exemption.check(() -> {
+      RequestVectorValidator.writable(entry.config().params(), request);
+      return CompletableFuture.completedStage(null);
+    });
   }
 
   /** Reports a missing point in the cases in which a shard does for a single shard key. */
@@ -98,14 +94,12 @@ public record UpdateExecutor(
     for (int i = 0; i < requests.size(); i++) {
       int index = i;
       done =
-          done.thenCompose(
-              results ->
-                  write(collection, requests.get(index), options.forOperation(index))
-                      .thenApply(
-                          result -> {
-                            results.add(ChangeRequirement.check(requests, index, options, result));
-                            return results;
-                          }));
+          done.thenCompose(results ->
+              write(collection, requests.get(index), options.forOperation(index))
+                  .thenApply(result -> {
+                    results.add(ChangeRequirement.check(requests, index, options, result));
+                    return results;
+                  }));
     }
     return done;
   }

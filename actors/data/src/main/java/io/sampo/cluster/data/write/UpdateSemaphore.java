@@ -54,15 +54,14 @@ public final class UpdateSemaphore {
     } catch (RuntimeException e) {
       stage = CompletableFuture.failedStage(e);
     }
-    stage.whenComplete(
-        (response, failure) -> {
-          release();
-          if (failure == null) {
-            result.complete(response);
-          } else {
-            result.completeExceptionally(failure);
-          }
-        });
+    stage.whenComplete((response, failure) -> {
+      release();
+      if (failure == null) {
+        result.complete(response);
+      } else {
+        result.completeExceptionally(failure);
+      }
+    });
   }
 
   private void release() {

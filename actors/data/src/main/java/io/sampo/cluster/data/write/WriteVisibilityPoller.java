@@ -65,12 +65,11 @@ final class WriteVisibilityPoller {
   private CompletableFuture<Void> ask(PeerId peer) {
     return CompletableFuture.completedFuture(peer)
         .thenCompose(visibility)
-        .thenAccept(
-            now -> {
-              if (now.covers(first.computeIfAbsent(peer, _ -> now))) {
-                done.add(peer);
-              }
-            });
+        .thenAccept(now -> {
+          if (now.covers(first.computeIfAbsent(peer, _ -> now))) {
+            done.add(peer);
+          }
+        });
   }
 
   private void next(int round) {

@@ -48,10 +48,9 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
     Supplier<Duration> left = () -> timeout.minusNanos(scheduler.nanoTime() - startNanos);
     return write
         .get()
-        .exceptionallyCompose(
-            failure ->
-                awaitApplied(entry, updates, failure, left.get())
-                    .thenCompose(_ -> CompletableFuture.failedFuture(failure)))
+        .exceptionallyCompose(failure ->
+            awaitApplied(entry, updates, failure, left.get())
+                .thenCompose(_ -> CompletableFuture.failedFuture(failure)))
         .thenCompose(results -> await(entry, updates, results, left.get()));
   }
 
@@ -88,11 +87,10 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
         visible = visible.thenCombine(wait, Boolean::logicalAnd);
       }
       all.add(
-          visible.thenApply(
-              inTime ->
-                  inTime
-                      ? result
-                      : new UpdateResult(result.operationId(), UpdateResult.Status.WAIT_TIMEOUT)));
+          visible.thenApply(inTime ->
+              inTime
+                  ? result
+                  : new UpdateResult(result.operationId(), UpdateResult.Status.WAIT_TIMEOUT)));
     }
     return Futures.results(all);
   }
@@ -111,13 +109,12 @@ public record WriteVisibilityWaiter(RoutingTable routes, Scheduler scheduler) {
     long endNanos = scheduler.nanoTime() + (optimizers.hasThreads() ? timeout.toNanos() : 0);
     for (var shard : shards) {
       visible =
-          visible.thenCompose(
-              inTime ->
-                  inTime
-                      ? await(
-                          routes.router(entry.replica(shard)),
-                          Duration.ofNanos(endNanos - scheduler.nanoTime()))
-                      : CompletableFuture.completedFuture(false));
+          visible.thenCompose(inTime ->
+              inTime
+                  ? await(
+                      routes.router(entry.replica(shard)),
+                      Duration.ofNanos(endNanos - scheduler.nanoTime()))
+                  : CompletableFuture.completedFuture(false));
     }
     return visible;
   }

@@ -29,11 +29,10 @@ class CollectionSizeCacheTest {
   private PointCountAndBytes held = PointCountAndBytes.NONE;
   private int requests;
   private final CollectionSizeCache sizes =
-      new CollectionSizeCache(
-          _ -> {
-            requests++;
-            return CompletableFuture.completedStage(held);
-          });
+      new CollectionSizeCache(_ -> {
+        requests++;
+        return CompletableFuture.completedStage(held);
+      });
 
   private static CollectionConfig config() {
     var tenPoints =

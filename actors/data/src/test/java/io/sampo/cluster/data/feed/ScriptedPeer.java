@@ -103,15 +103,13 @@ final class ScriptedPeer implements FeedPeer {
   @Override
   public CompletionStage<Points> points(ReplicaId id, PointQuery query, Reservation memory) {
     return stamps(id, query, memory)
-        .thenApply(
-            states ->
-                new Points(
-                    states.stream()
-                        .filter(state -> state.stamps().alive())
-                        .map(
-                            state -> new PointRecord(state.id(), state.payload(), null, null, null))
-                        .toList(),
-                    versions(id.shard())));
+        .thenApply(states ->
+            new Points(
+                states.stream()
+                    .filter(state -> state.stamps().alive())
+                    .map(state -> new PointRecord(state.id(), state.payload(), null, null, null))
+                    .toList(),
+                versions(id.shard())));
   }
 
   @Override

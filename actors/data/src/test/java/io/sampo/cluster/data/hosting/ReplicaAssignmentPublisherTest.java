@@ -95,13 +95,12 @@ class ReplicaAssignmentPublisherTest {
       assertThat(assigned.get(true)).isEqualTo(new Host(state, false).desired());
       assertThat(assigned.get(false))
           .as("leaving replicas")
-          .allMatch(
-              replica ->
-                  replica.state() == ReplicaState.DEAD
-                      && state
-                          .collection(replica.id().collection())
-                          .orElseThrow()
-                          .hasActive(replica.id().shard()));
+          .allMatch(replica ->
+              replica.state() == ReplicaState.DEAD
+                  && state
+                      .collection(replica.id().collection())
+                      .orElseThrow()
+                      .hasActive(replica.id().shard()));
     }
   }
 

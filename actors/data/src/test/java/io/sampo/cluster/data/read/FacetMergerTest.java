@@ -55,11 +55,10 @@ class FacetMergerTest {
   void failsIfLaterPageFails() {
     var shard = paged(createShard(2));
     assertThat(
-            merge(
-                (page, memory) ->
-                    page.after() == null
-                        ? shard.read(page, memory)
-                        : CompletableFuture.failedFuture(new IllegalStateException())))
+            merge((page, memory) ->
+                page.after() == null
+                    ? shard.read(page, memory)
+                    : CompletableFuture.failedFuture(new IllegalStateException())))
         .isCompletedExceptionally();
   }
 }

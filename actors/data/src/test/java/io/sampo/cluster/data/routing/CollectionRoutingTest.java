@@ -109,15 +109,14 @@ class CollectionRoutingTest {
     var table = table(catalog);
     assertThat(table.of("c").entry().shardIds().stream().map(table.of("c")::router))
         .hasSize(tenants);
-    return Allocations.of(
-        () -> {
-          int number = CatalogFixtures.entry(catalog.state()).keys().size() + 1;
-          catalog.publish(
-              CatalogFixtures.after(
-                  catalog.state(), ShardKeyFixtures.tenant(number, ReplicaState.ACTIVE)));
-          assertThat(table.of("c").writer(new ShardKey.Num(number)).shards())
-              .containsExactly(new ShardId(number));
-        });
+    return Allocations.of(() -> {
+      int number = CatalogFixtures.entry(catalog.state()).keys().size() + 1;
+      catalog.publish(
+          CatalogFixtures.after(
+              catalog.state(), ShardKeyFixtures.tenant(number, ReplicaState.ACTIVE)));
+      assertThat(table.of("c").writer(new ShardKey.Num(number)).shards())
+          .containsExactly(new ShardId(number));
+    });
   }
 
   @Test

@@ -56,14 +56,13 @@ class HedgedReadTest {
 
   @Test
   void tellsAllFailuresWhenTooFewAreLeft() {
-    assertThatThrownBy(
-            () ->
-                join(
-                    2,
-                    List.of(
-                        good(1),
-                        bad(2, new Rejection.Internal("two")),
-                        bad(3, new Rejection.Internal("three")))))
+    assertThatThrownBy(() ->
+            join(
+                2,
+                List.of(
+                    good(1),
+                    bad(2, new Rejection.Internal("two")),
+                    bad(3, new Rejection.Internal("three")))))
         .hasMessageContaining("2 of 3 read operations failed")
         .hasMessageContaining("two")
         .hasMessageContaining("three");

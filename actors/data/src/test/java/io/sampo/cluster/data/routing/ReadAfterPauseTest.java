@@ -39,12 +39,11 @@ class ReadAfterPauseTest {
   @Test
   void isRepeatedIfAKeyHasBegunToServeReads() {
     int attempts =
-        countAttempts(
-            attempt -> {
-              if (attempt == 1) {
-                apply(ShardKeyFixtures.tenant(1, ReplicaState.ACTIVE));
-              }
-            });
+        countAttempts(attempt -> {
+          if (attempt == 1) {
+            apply(ShardKeyFixtures.tenant(1, ReplicaState.ACTIVE));
+          }
+        });
 
     assertThat(attempts).isEqualTo(2);
   }

@@ -181,13 +181,12 @@ class ReconcilingReadTest {
   /** Returns points in a form whose equality includes their payloads. */
   private static List<Object> contents(List<PointRecord> points) {
     return points.stream()
-        .<Object>map(
-            point ->
-                Arrays.asList(
-                    point.id(),
-                    point.orderValue(),
-                    ContentHash.payload(Objects.requireNonNull(point.payload())),
-                    point.vectors()))
+        .<Object>map(point ->
+            Arrays.asList(
+                point.id(),
+                point.orderValue(),
+                ContentHash.payload(Objects.requireNonNull(point.payload())),
+                point.vectors()))
         .toList();
   }
 

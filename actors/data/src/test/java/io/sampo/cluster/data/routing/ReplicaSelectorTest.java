@@ -95,12 +95,11 @@ class ReplicaSelectorTest {
           .read(
               new ShardReadRequest.Count(Filter.ALL, true),
               Deadline.in("Count", Duration.ofDays(1)).reserving(memory))
-          .thenAccept(
-              peer -> {
-                memory.close();
-                served.add(new PeerId(peer));
-                waited += time.nowNanos() - start >= DELAY ? 1 : 0;
-              });
+          .thenAccept(peer -> {
+            memory.close();
+            served.add(new PeerId(peer));
+            waited += time.nowNanos() - start >= DELAY ? 1 : 0;
+          });
       time.run(pauseNanos, () -> false);
     }
     time.run(2 * DELAY, () -> false);

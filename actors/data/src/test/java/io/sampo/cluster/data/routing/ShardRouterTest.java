@@ -69,10 +69,9 @@ class ShardRouterTest {
   private static final ShardReader UNREACHABLE =
       rejecting(new Rejection.Internal("the peer cannot answer"));
   private static final ShardReader SILENT =
-      new StubShardView(
-          _ ->
-              CompletableFuture.failedFuture(
-                  new SilentPeerException(new Rejection.Internal("no heartbeats"))));
+      new StubShardView(_ ->
+          CompletableFuture.failedFuture(
+              new SilentPeerException(new Rejection.Internal("no heartbeats"))));
   private static final ShardReader GONE =
       rejecting(new Rejection.Precondition("no local replica of shard 0"));
   private static final ShardReader NOT_READY =
@@ -176,10 +175,9 @@ class ShardRouterTest {
   /** Returns a view that sends each read to the next of {@code views}, repeating the last one. */
   private static ShardReader inTurn(ShardReader... views) {
     var asked = new AtomicInteger();
-    return new StubShardView(
-        request ->
-            views[Math.min(asked.getAndIncrement(), views.length - 1)].read(
-                request, Deadline.in("Count", PATIENCE)));
+    return new StubShardView(request ->
+        views[Math.min(asked.getAndIncrement(), views.length - 1)].read(
+            request, Deadline.in("Count", PATIENCE)));
   }
 
   @Test

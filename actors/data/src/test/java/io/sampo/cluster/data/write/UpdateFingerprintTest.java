@@ -96,10 +96,9 @@ class UpdateFingerprintTest {
                 InferenceInput.text("b", "m", options),
                 InferenceInput.text("a", "n", options),
                 InferenceInput.text("a", "m", Map.of()))
-            .map(
-                input ->
-                    new Point(
-                        PointId.num(1), Map.of("", new VectorValue.Pending(input)), Payload.EMPTY))
+            .map(input ->
+                new Point(
+                    PointId.num(1), Map.of("", new VectorValue.Pending(input)), Payload.EMPTY))
             .map(point -> UpdateFingerprint.of(upsert(point)));
 
     assertThat(hashes).doesNotHaveDuplicates();

@@ -38,15 +38,13 @@ class UpdateSemaphoreTest {
   @Test
   void aFailedUpdateReleasesItsPermit() {
     for (int i = 0; i < 3; i++) {
-      assertThatThrownBy(
-              () ->
-                  permits
-                      .run(
-                          () -> {
-                            throw new IllegalStateException("at once");
-                          })
-                      .toCompletableFuture()
-                      .join())
+      assertThatThrownBy(() ->
+              permits
+                  .run(() -> {
+                    throw new IllegalStateException("at once");
+                  })
+                  .toCompletableFuture()
+                  .join())
           .hasMessageContaining("at once");
     }
     change();
@@ -65,11 +63,10 @@ class UpdateSemaphoreTest {
   }
 
   private CompletionStage<Integer> change() {
-    return permits.run(
-        () -> {
-          var change = new CompletableFuture<Integer>();
-          begun.add(change);
-          return change;
-        });
+    return permits.run(() -> {
+      var change = new CompletableFuture<Integer>();
+      begun.add(change);
+      return change;
+    });
   }
 }

@@ -26,12 +26,11 @@ class UpdateSplitterTest {
     var parts =
         UpdateSplitter.split(RING, new UpdateRequest.Delete(new PointSelector.Ids(ids), null));
     var seen = new ArrayList<PointId>();
-    parts.forEach(
-        (shard, part) -> {
-          var mine = ((PointSelector.Ids) ((UpdateRequest.Delete) part).points()).ids();
-          assertThat(mine).allSatisfy(id -> assertThat(RING.owner(id)).isEqualTo(shard));
-          seen.addAll(mine);
-        });
+    parts.forEach((shard, part) -> {
+      var mine = ((PointSelector.Ids) ((UpdateRequest.Delete) part).points()).ids();
+      assertThat(mine).allSatisfy(id -> assertThat(RING.owner(id)).isEqualTo(shard));
+      seen.addAll(mine);
+    });
     assertThat(parts).containsOnlyKeys(new ShardId(4), new ShardId(9));
     assertThat(seen).containsExactlyInAnyOrderElementsOf(ids);
   }

@@ -48,12 +48,11 @@ public final class AuditSearch {
   CompletionStage<ClusterWideResult<AuditEntry>> search(AuditQuery query, Duration timeout) {
     var bounded = timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout;
     var request = new Request(query, bounded.toMillis());
-    return limit.run(
-        () ->
-            local(request)
-                .thenCombine(
-                    peers.askOthers(QUERY, request, bounded),
-                    (local, remote) -> merge(query, local, remote)));
+    return limit.run(() ->
+        local(request)
+            .thenCombine(
+                peers.askOthers(QUERY, request, bounded),
+                (local, remote) -> merge(query, local, remote)));
   }
 
   private CompletionStage<Response> local(Request request) {

@@ -53,11 +53,10 @@ public final class MemoryReporter {
     var entry = catalog.state().require(nameOrAlias);
     var request = new Request(entry.uuid());
     return local(request)
-        .thenCompose(
-            local ->
-                peers
-                    .askOthers(QUERY, request, PEER_TIMEOUT)
-                    .thenApply(remote -> merge(entry, local, remote)));
+        .thenCompose(local ->
+            peers
+                .askOthers(QUERY, request, PEER_TIMEOUT)
+                .thenApply(remote -> merge(entry, local, remote)));
   }
 
   private static ClusterWideResult<ShardComponentMemoryUsage> merge(

@@ -90,9 +90,8 @@ public final class NodeHealthProbe {
   private CompletableFuture<List<NodeHealth.RunningTransfer>> transfers() {
     var pending =
         dependencies.catalog().state().collections().values().stream()
-            .filter(
-                entry ->
-                    entry.transfers().stream().map(TransferEntry::info).anyMatch(this::isOutgoing))
+            .filter(entry ->
+                entry.transfers().stream().map(TransferEntry::info).anyMatch(this::isOutgoing))
             .map(entry -> transfers(entry.name()).toCompletableFuture())
             .toList();
     return Futures.all(pending)

@@ -217,14 +217,13 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
             .collect(Collectors.groupingBy(alias -> catalog.aliases().get(alias)));
     return catalog.collections().values().stream()
         .filter(entry -> rights.lists(entry.name()))
-        .map(
-            entry ->
-                new CollectionOverviewBuilder(entry, found.alive(), found.reports())
-                    .build(
-                        rights,
-                        aliases.getOrDefault(entry.name(), List.of()),
-                        found.transfers(),
-                        local.reshardingTime(entry)))
+        .map(entry ->
+            new CollectionOverviewBuilder(entry, found.alive(), found.reports())
+                .build(
+                    rights,
+                    aliases.getOrDefault(entry.name(), List.of()),
+                    found.transfers(),
+                    local.reshardingTime(entry)))
         .toList();
   }
 }

@@ -86,12 +86,11 @@ record CollectionOverviewBuilder(
     var keys = new HashMap<Integer, ShardKey>();
     entry.keys().forEach(key -> key.shards().forEach(shard -> keys.put(shard, key.key())));
     return entry.shards().keySet().stream()
-        .map(
-            shard ->
-                new CollectionOverview.Shard(
-                    shard,
-                    keys.get(shard),
-                    replicas(shard).map(replica -> describe(replica, shard)).toList()))
+        .map(shard ->
+            new CollectionOverview.Shard(
+                shard,
+                keys.get(shard),
+                replicas(shard).map(replica -> describe(replica, shard)).toList()))
         .toList();
   }
 
@@ -108,14 +107,13 @@ record CollectionOverviewBuilder(
 
   private List<CollectionOverview.Transfer> transfers(Map<Long, TransferProgress> known) {
     return entry.transfers().stream()
-        .map(
-            transfer -> {
-              var progress = known.getOrDefault(transfer.number(), JUST_STARTED);
-              return new CollectionOverview.Transfer(
-                  transfer.info(),
-                  progress.stage(),
-                  TransferOrReshardingProgress.of(progress).describe());
-            })
+        .map(transfer -> {
+          var progress = known.getOrDefault(transfer.number(), JUST_STARTED);
+          return new CollectionOverview.Transfer(
+              transfer.info(),
+              progress.stage(),
+              TransferOrReshardingProgress.of(progress).describe());
+        })
         .toList();
   }
 
@@ -152,12 +150,9 @@ record CollectionOverviewBuilder(
 
   private static Optional<TransferOrReshardingProgress.Amount> points(
       Optional<Long> done, Optional<Long> total) {
-    return done.flatMap(
-        some ->
-            total.map(
-                all ->
-                    new TransferOrReshardingProgress.Amount(
-                        CollectionOverview.Unit.POINTS, some, all)));
+    return done.flatMap(some ->
+        total.map(all ->
+            new TransferOrReshardingProgress.Amount(CollectionOverview.Unit.POINTS, some, all)));
   }
 
   /**
@@ -168,12 +163,11 @@ record CollectionOverviewBuilder(
       List<Integer> shards, Function<PeerStatsReport.Replica, Optional<Long>> value) {
     var values =
         shards.stream()
-            .flatMap(
-                shard ->
-                    replicas(shard)
-                        .flatMap(replica -> report(replica.getKey(), shard).flatMap(value).stream())
-                        .max(Long::compare)
-                        .stream())
+            .flatMap(shard ->
+                replicas(shard)
+                    .flatMap(replica -> report(replica.getKey(), shard).flatMap(value).stream())
+                    .max(Long::compare)
+                    .stream())
             .toList();
     return values.stream().reduce(Long::sum).filter(_ -> values.size() == shards.size());
   }

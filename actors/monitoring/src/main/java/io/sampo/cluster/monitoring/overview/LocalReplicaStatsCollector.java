@@ -70,11 +70,10 @@ final class LocalReplicaStatsCollector {
         replicas
             .find(entry.replica(shard))
             .flatMap(replica -> report(replica, rings.flatMap(now -> now.staying(shard)), deadline))
-            .ifPresent(
-                replica ->
-                    report
-                        .computeIfAbsent(entry.uuid(), _ -> new HashMap<>())
-                        .put(shard.value(), replica));
+            .ifPresent(replica ->
+                report
+                    .computeIfAbsent(entry.uuid(), _ -> new HashMap<>())
+                    .put(shard.value(), replica));
       }
     }
     return report;

@@ -25,12 +25,11 @@ record TransferOrReshardingProgress(Duration elapsed, Optional<Amount> amount) {
         transfer
             .records()
             .map(points -> new Amount(Unit.POINTS, points.done(), points.all()))
-            .or(
-                () ->
-                    transfer
-                        .files()
-                        .filter(files -> files.ofBytes() > 0)
-                        .map(files -> new Amount(Unit.BYTES, files.bytes(), files.ofBytes()))));
+            .or(() ->
+                transfer
+                    .files()
+                    .filter(files -> files.ofBytes() > 0)
+                    .map(files -> new Amount(Unit.BYTES, files.bytes(), files.ofBytes()))));
   }
 
   /** Extrapolates the remaining time from the average rate so far. */

@@ -17,10 +17,9 @@ class ConcurrentTaskLimiterTest {
 
     running.completeExceptionally(new IllegalStateException());
     assertThat(
-            limit.<Integer>run(
-                () -> {
-                  throw new IllegalStateException();
-                }))
+            limit.<Integer>run(() -> {
+              throw new IllegalStateException();
+            }))
         .isCompletedExceptionally();
     assertThat(limit.run(() -> done)).isCompletedWithValue(1);
   }

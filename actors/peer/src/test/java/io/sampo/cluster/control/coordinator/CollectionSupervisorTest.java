@@ -81,27 +81,24 @@ class CollectionSupervisorTest {
   @Test
   void runsWorkflowsPassivatesWhenIdleAndStartsAgain() {
     var member = new Member(DEGRADED, SHORT);
-    await(
-        () -> {
-          member.region.wake(COLLECTION_ID, DEGRADED.index());
-          return member.recoveries.get() > 0 && member.runs(ENTITY);
-        });
+    await(() -> {
+      member.region.wake(COLLECTION_ID, DEGRADED.index());
+      return member.recoveries.get() > 0 && member.runs(ENTITY);
+    });
     await(() -> !member.runs(ENTITY));
 
     member.catalog.publish(RESHARDING);
-    await(
-        () -> {
-          member.region.wake(COLLECTION_ID, RESHARDING.index());
-          return member.reshardingCalls.get() > 0 && member.runs(ENTITY + "/resharding-\\d+");
-        });
+    await(() -> {
+      member.region.wake(COLLECTION_ID, RESHARDING.index());
+      return member.reshardingCalls.get() > 0 && member.runs(ENTITY + "/resharding-\\d+");
+    });
   }
 
   @Test
   void restartsOnAnotherMemberWhenItsHostDies() {
     var pair = List.of(new Member(RESHARDING, LONG), new Member(RESHARDING, LONG));
-    pair.forEach(
-        member ->
-            member.region.wake(COLLECTION_ID, RESHARDING.index()).toCompletableFuture().join());
+    pair.forEach(member ->
+        member.region.wake(COLLECTION_ID, RESHARDING.index()).toCompletableFuture().join());
     var hosts = pair.stream().filter(member -> member.runs(ENTITY)).toList();
     assertThat(hosts).hasSize(1);
     var survivor = pair.get(1 - pair.indexOf(hosts.getFirst()));
@@ -110,22 +107,20 @@ class CollectionSupervisorTest {
     hosts.getFirst().system.terminate();
     survivor.cluster.down(hosts.getFirst().cluster.selfAddress());
 
-    await(
-        () -> {
-          survivor.region.wake(COLLECTION_ID, RESHARDING.index());
-          return survivor.reshardingCalls.get() > 0;
-        });
+    await(() -> {
+      survivor.region.wake(COLLECTION_ID, RESHARDING.index());
+      return survivor.reshardingCalls.get() > 0;
+    });
     assertThat(survivor.runs(ENTITY)).isTrue();
   }
 
   @Test
   void theCoordinatorRunsTheWorkflowsWhileTheSupervisorsCatalogLags() {
     var lagging = new Member(HEALTHY, SHORT);
-    await(
-        () -> {
-          lagging.region.wake(COLLECTION_ID, RESHARDING.index());
-          return lagging.runs(ENTITY);
-        });
+    await(() -> {
+      lagging.region.wake(COLLECTION_ID, RESHARDING.index());
+      return lagging.runs(ENTITY);
+    });
     var current = new Member(RESHARDING, SHORT);
 
     current.follow(RESHARDING, () -> current.reshardingCalls.get() > 0 && current.runs(FALLBACK));
@@ -207,15 +202,13 @@ class CollectionSupervisorTest {
                   idleTimeout));
       coordinator =
           system.systemActorOf(
-              Behaviors.setup(
-                  context -> {
-                    var supervisors = new CollectionSupervisorKeepAlive(context, region);
-                    return Behaviors.<CatalogState>receiveMessage(
-                        next -> {
-                          supervisors.follow(next);
-                          return Behaviors.same();
-                        });
-                  }),
+              Behaviors.setup(context -> {
+                var supervisors = new CollectionSupervisorKeepAlive(context, region);
+                return Behaviors.<CatalogState>receiveMessage(next -> {
+                  supervisors.follow(next);
+                  return Behaviors.same();
+                });
+              }),
               "coordinator",
               Props.empty());
       cluster.join(members.getFirst().cluster.selfAddress());
@@ -224,11 +217,10 @@ class CollectionSupervisorTest {
 
     /** Acts as the coordinator's host until the condition holds. */
     void follow(CatalogState state, BooleanSupplier until) {
-      await(
-          () -> {
-            coordinator.tell(state);
-            return until.getAsBoolean();
-          });
+      await(() -> {
+        coordinator.tell(state);
+        return until.getAsBoolean();
+      });
     }
 
     boolean runs(String path) {

@@ -455,11 +455,10 @@ class MembershipServiceTest {
   @Test
   void aFailedMembershipChangeBacksOff() throws Exception {
     var looks = new LinkedBlockingQueue<Long>();
-    group.see(
-        () -> {
-          looks.add(System.nanoTime());
-          throw new IllegalStateException("stumbles, as the test says");
-        });
+    group.see(() -> {
+      looks.add(System.nanoTime());
+      throw new IllegalStateException("stumbles, as the test says");
+    });
     letIn();
 
     long first = looked(looks);

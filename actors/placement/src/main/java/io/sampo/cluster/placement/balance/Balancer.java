@@ -254,20 +254,16 @@ public final class Balancer {
   /** Returns commands that persist changed replication factors as target replica counts. */
   private List<CatalogCommand> factorCommands(BalancerClusterSnapshot now) {
     var commands = new ArrayList<CatalogCommand>();
-    changed.forEach(
-        (collection, factor) -> {
-          var replicas = new HashMap<ReplicaId, Integer>();
-          now.catalog()
-              .collection(collection)
-              .ifPresent(
-                  entry ->
-                      entry
-                          .shardIds()
-                          .forEach(shard -> replicas.put(entry.replica(shard), factor)));
-          if (!replicas.isEmpty()) {
-            commands.add(BalancerState.order(collection.toString(), replicas));
-          }
-        });
+    changed.forEach((collection, factor) -> {
+      var replicas = new HashMap<ReplicaId, Integer>();
+      now.catalog()
+          .collection(collection)
+          .ifPresent(entry ->
+              entry.shardIds().forEach(shard -> replicas.put(entry.replica(shard), factor)));
+      if (!replicas.isEmpty()) {
+        commands.add(BalancerState.order(collection.toString(), replicas));
+      }
+    });
     return commands;
   }
 
@@ -286,13 +282,11 @@ public final class Balancer {
   private void measure(BalancerClusterSnapshot before) {
     loads
         .measureIfDue()
-        .ifPresent(
-            measured ->
-                measured.thenAccept(
-                    sizes ->
-                        dependencies
-                            .splitter()
-                            .startNext(before, sizes, dependencies.scheduler().nanoTime())));
+        .ifPresent(measured ->
+            measured.thenAccept(sizes ->
+                dependencies
+                    .splitter()
+                    .startNext(before, sizes, dependencies.scheduler().nanoTime())));
   }
 
   private CatalogCommand command(BalanceStep step) {
@@ -337,15 +331,14 @@ public final class Balancer {
     return dependencies
         .propose()
         .apply(command)
-        .handle(
-            (_, failure) -> {
-              if (failure == null) {
-                LOG.info("Balancer: {}", action);
-              } else {
-                LOG.debug("Balancer could not {}: {}", action, failure.getMessage());
-              }
-              return null;
-            });
+        .handle((_, failure) -> {
+          if (failure == null) {
+            LOG.info("Balancer: {}", action);
+          } else {
+            LOG.debug("Balancer could not {}: {}", action, failure.getMessage());
+          }
+          return null;
+        });
   }
 
   /** Fetches current shard sizes and returns the balancer's status and plan. */
@@ -423,12 +416,11 @@ public final class Balancer {
         now.balancerState().draining().contains(peer)
             ? CompletableFuture.completedStage(true)
             : dependencies.propose().apply(BalancerState.drain(peer, true));
-    return ordered.thenCompose(
-        _ -> {
-          var removed = new CompletableFuture<Boolean>();
-          awaitRemoval(peer, deadlineNanos, removed);
-          return removed;
-        });
+    return ordered.thenCompose(_ -> {
+      var removed = new CompletableFuture<Boolean>();
+      awaitRemoval(peer, deadlineNanos, removed);
+      return removed;
+    });
   }
 
   private boolean isGone(PeerId peer) {

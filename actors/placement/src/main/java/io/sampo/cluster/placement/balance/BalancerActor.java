@@ -32,17 +32,15 @@ public final class BalancerActor {
   }
 
   private static Behavior<Command> acting(Supplier<CompletionStage<Void>> act) {
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startSingleTimer(Command.LOOK, PERIOD);
-          return Behaviors.receive(
-              (context, command) -> {
-                switch (command) {
-                  case LOOK -> context.pipeToSelf(act.get(), (_, _) -> Command.DONE);
-                  case DONE -> timers.startSingleTimer(Command.LOOK, PERIOD);
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startSingleTimer(Command.LOOK, PERIOD);
+      return Behaviors.receive((context, command) -> {
+        switch (command) {
+          case LOOK -> context.pipeToSelf(act.get(), (_, _) -> Command.DONE);
+          case DONE -> timers.startSingleTimer(Command.LOOK, PERIOD);
+        }
+        return Behaviors.same();
+      });
+    });
   }
 }

@@ -163,13 +163,12 @@ record BalancerClusterSnapshot(
     for (var entry : catalog.collections().values()) {
       entry
           .shards()
-          .forEach(
-              (shard, states) -> {
-                if (states.containsKey(peer.value())) {
-                  var id = entry.replica(new ShardId(shard));
-                  held.put(id, balancerState.replicaTarget(id).orElse(states.size()));
-                }
-              });
+          .forEach((shard, states) -> {
+            if (states.containsKey(peer.value())) {
+              var id = entry.replica(new ShardId(shard));
+              held.put(id, balancerState.replicaTarget(id).orElse(states.size()));
+            }
+          });
     }
     return held;
   }

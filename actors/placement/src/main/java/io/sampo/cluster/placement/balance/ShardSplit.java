@@ -28,13 +28,12 @@ public record ShardSplit(String collection, @Nullable ShardKey key, int shardNum
   static List<ShardSplit> plan(CatalogState catalog, Map<ReplicaId, Long> bytes, long maxBytes) {
     return catalog.collections().values().stream()
         .filter(entry -> maxBytes > 0 && entry.resharding() == null)
-        .flatMap(
-            entry ->
-                entry.isKeyed()
-                    ? entry.keys().stream()
-                        .flatMap(key -> plan(entry, key.key(), key.shardIds(), bytes, maxBytes))
-                        .limit(1)
-                    : plan(entry, null, entry.shardIds(), bytes, maxBytes))
+        .flatMap(entry ->
+            entry.isKeyed()
+                ? entry.keys().stream()
+                    .flatMap(key -> plan(entry, key.key(), key.shardIds(), bytes, maxBytes))
+                    .limit(1)
+                : plan(entry, null, entry.shardIds(), bytes, maxBytes))
         .toList();
   }
 

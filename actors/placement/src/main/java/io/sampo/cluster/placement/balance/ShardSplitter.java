@@ -85,13 +85,12 @@ public final class ShardSplitter {
             .formatted(entry.name(), split.shardNumber(), split.why());
     CompletableFuture.completedStage(split)
         .thenCompose(_ -> starter.start(entry, split))
-        .whenComplete(
-            (_, failure) -> {
-              if (failure == null) {
-                LOG.info("Balancer: {}", action);
-              } else {
-                LOG.warn("Balancer could not {}: {}", action, Futures.cause(failure).getMessage());
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure == null) {
+            LOG.info("Balancer: {}", action);
+          } else {
+            LOG.warn("Balancer could not {}: {}", action, Futures.cause(failure).getMessage());
+          }
+        });
   }
 }

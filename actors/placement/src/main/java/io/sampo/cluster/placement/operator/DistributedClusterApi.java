@@ -102,12 +102,11 @@ public final class DistributedClusterApi implements ClusterApi {
         .state()
         .peers()
         .known()
-        .forEach(
-            (peer, known) ->
-                peers.put(
-                    new PeerId(peer),
-                    new ClusterStatus.Peer(
-                        known.uri() + "/", known.version(), voters.contains(known.memberId()))));
+        .forEach((peer, known) ->
+            peers.put(
+                new PeerId(peer),
+                new ClusterStatus.Peer(
+                    known.uri() + "/", known.version(), voters.contains(known.memberId()))));
     var failures = new HashMap<String, RaftSendFailureStats>();
     dependencies.sendFailures().get().forEach((uri, failed) -> failures.put(uri + "/", failed));
     return Optional.of(
@@ -155,11 +154,8 @@ public final class DistributedClusterApi implements ClusterApi {
     return order
         .map(replacement -> dependencies.commands().execute(replacement, timeout))
         .orElseGet(() -> CompletableFuture.completedStage(true))
-        .thenCompose(
-            _ ->
-                dependencies
-                    .commands()
-                    .execute(new CatalogCommand.RemovePeer(peer, force), timeout))
+        .thenCompose(_ ->
+            dependencies.commands().execute(new CatalogCommand.RemovePeer(peer, force), timeout))
         .thenCompose(removed -> awaitVoterRemoval(peer, removed));
   }
 
@@ -168,9 +164,8 @@ public final class DistributedClusterApi implements ClusterApi {
     return dependencies
         .balancer()
         .drain(peer, timeout)
-        .thenCompose(
-            removed ->
-                removed ? voterRemoval.await(peer) : CompletableFuture.completedStage(false));
+        .thenCompose(removed ->
+            removed ? voterRemoval.await(peer) : CompletableFuture.completedStage(false));
   }
 
   private CompletionStage<Boolean> awaitVoterRemoval(PeerId peer, boolean removed) {
@@ -227,16 +222,15 @@ public final class DistributedClusterApi implements ClusterApi {
     if (!wait) {
       return CompletableFuture.completedFuture(true);
     }
-    return done.exceptionallyCompose(
-        failure ->
-            Futures.cause(failure) instanceof RejectedException rejected
-                    && rejected.rejection() instanceof Rejection.Internal
-                ? rejected(
-                    new Rejection.Internal(
-                        "Failed to propose and confirm metadata update operation through"
-                            + " consensus: "
-                            + rejected.rejection().text()))
-                : CompletableFuture.failedFuture(failure));
+    return done.exceptionallyCompose(failure ->
+        Futures.cause(failure) instanceof RejectedException rejected
+                && rejected.rejection() instanceof Rejection.Internal
+            ? rejected(
+                new Rejection.Internal(
+                    "Failed to propose and confirm metadata update operation through"
+                        + " consensus: "
+                        + rejected.rejection().text()))
+            : CompletableFuture.failedFuture(failure));
   }
 
   @Override
@@ -251,13 +245,12 @@ public final class DistributedClusterApi implements ClusterApi {
       SortedMap<Long, Optional<StatusReport>> reports, int detailsLevel) {
     var peers = new TreeMap<PeerId, Peer>((a, b) -> Long.compare(a.value(), b.value()));
     var known = dependencies.metadata().state().peers();
-    reports.forEach(
-        (peer, report) ->
-            peers.put(
-                new PeerId(peer),
-                new Peer(
-                    known.of(new PeerId(peer)).map(at -> at.uri() + "/").orElse(""),
-                    report.map(DistributedClusterApi::details))));
+    reports.forEach((peer, report) ->
+        peers.put(
+            new PeerId(peer),
+            new Peer(
+                known.of(new PeerId(peer)).map(at -> at.uri() + "/").orElse(""),
+                report.map(DistributedClusterApi::details))));
     var collections = new TreeMap<String, List<Shard>>();
     for (var entry : dependencies.metadata().catalog().state().collections().values()) {
       var shards = new ArrayList<Shard>();
@@ -278,26 +271,23 @@ public final class DistributedClusterApi implements ClusterApi {
   private static List<Replica> replicas(
       String collection, int shard, SortedMap<Long, Optional<StatusReport>> reports) {
     var replicas = new ArrayList<Replica>();
-    reports.forEach(
-        (peer, report) ->
-            report.ifPresent(
-                said ->
-                    said.replicas().getOrDefault(collection, List.of()).stream()
-                        .filter(replica -> replica.shard() == shard)
-                        .map(
-                            replica ->
-                                new Replica(
-                                    new PeerId(peer),
-                                    ReplicaState.valueOf(replica.state()),
-                                    replica.status().toLowerCase(Locale.ROOT),
-                                    replica.optimizedPoints(),
-                                    replica.vectorsBytes(),
-                                    replica.payloadsBytes(),
-                                    replica.points(),
-                                    replica.vectors(),
-                                    replica.vectorsByName(),
-                                    replica.history()))
-                        .forEach(replicas::add)));
+    reports.forEach((peer, report) ->
+        report.ifPresent(said ->
+            said.replicas().getOrDefault(collection, List.of()).stream()
+                .filter(replica -> replica.shard() == shard)
+                .map(replica ->
+                    new Replica(
+                        new PeerId(peer),
+                        ReplicaState.valueOf(replica.state()),
+                        replica.status().toLowerCase(Locale.ROOT),
+                        replica.optimizedPoints(),
+                        replica.vectorsBytes(),
+                        replica.payloadsBytes(),
+                        replica.points(),
+                        replica.vectors(),
+                        replica.vectorsByName(),
+                        replica.history()))
+                .forEach(replicas::add)));
     return replicas;
   }
 
@@ -329,11 +319,10 @@ public final class DistributedClusterApi implements ClusterApi {
     return dependencies
         .report()
         .of(collection)
-        .thenCompose(
-            found ->
-                found.transfers().isEmpty()
-                    ? CompletableFuture.completedStage(found)
-                    : dependencies.transfers().of(collection).thenApply(found::with));
+        .thenCompose(found ->
+            found.transfers().isEmpty()
+                ? CompletableFuture.completedStage(found)
+                : dependencies.transfers().of(collection).thenApply(found::with));
   }
 
   @Override

@@ -78,21 +78,17 @@ public final class TransferProgressTracker {
   public CompletionStage<Map<Long, TransferProgress>> of(String nameOrAlias) {
     var entry = catalog.state().resolve(nameOrAlias);
     var asked = new HashMap<Long, CompletableFuture<TransferProgress>>();
-    entry.ifPresent(
-        found ->
-            found
-                .transfers()
-                .forEach(
-                    transfer ->
-                        asked.put(
-                            transfer.number(), progress(found, transfer).toCompletableFuture())));
+    entry.ifPresent(found ->
+        found
+            .transfers()
+            .forEach(transfer ->
+                asked.put(transfer.number(), progress(found, transfer).toCompletableFuture())));
     return Futures.all(asked.values())
-        .thenApply(
-            _ -> {
-              var progress = new HashMap<Long, TransferProgress>();
-              asked.forEach((number, response) -> progress.put(number, response.join()));
-              return Map.copyOf(progress);
-            });
+        .thenApply(_ -> {
+          var progress = new HashMap<Long, TransferProgress>();
+          asked.forEach((number, response) -> progress.put(number, response.join()));
+          return Map.copyOf(progress);
+        });
   }
 
   private CompletionStage<TransferProgress> progress(
@@ -136,8 +132,7 @@ public final class TransferProgressTracker {
     }
     return scheduler
         .within(REQUEST_TIMEOUT, others.stats(peer, replica).toCompletableFuture().copy())
-        .handle(
-            (stats, failure) ->
-                failure == null ? Optional.of(stats.points()) : Optional.<Long>empty());
+        .handle((stats, failure) ->
+            failure == null ? Optional.of(stats.points()) : Optional.<Long>empty());
   }
 }

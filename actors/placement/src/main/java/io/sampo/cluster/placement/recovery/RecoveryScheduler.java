@@ -116,18 +116,17 @@ public final class RecoveryScheduler {
       var recovery = one.getValue();
       recovery
           .next(entry, (from, to) -> admit(entry, shard, running, from, to))
-          .ifPresent(
-              recover -> {
-                running.add(
-                    new TransferEntry(
-                        0,
-                        shard.value(),
-                        recover.from().value(),
-                        recover.to().value(),
-                        true,
-                        TransferMethod.WAL_DELTA));
-                ask(entry.name(), recover, recovery);
-              });
+          .ifPresent(recover -> {
+            running.add(
+                new TransferEntry(
+                    0,
+                    shard.value(),
+                    recover.from().value(),
+                    recover.to().value(),
+                    true,
+                    TransferMethod.WAL_DELTA));
+            ask(entry.name(), recover, recovery);
+          });
     }
   }
 

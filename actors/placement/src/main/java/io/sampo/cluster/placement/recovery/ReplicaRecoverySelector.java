@@ -30,18 +30,14 @@ final class ReplicaRecoverySelector {
       Predicate<PeerId> mayBegin) {
     return inState(entry, shard, ReplicaState.DEAD).stream()
         .filter(alive.and(mayBegin))
-        .flatMap(
-            dead ->
-                inState(entry, shard, ReplicaState.ACTIVE).stream()
-                    .filter(alive)
-                    .flatMap(
-                        from ->
-                            admit
-                                .apply(from, dead)
-                                .map(
-                                    policy ->
-                                        new RecoverReplica(entry.uuid(), shard, from, dead, policy))
-                                .stream()))
+        .flatMap(dead ->
+            inState(entry, shard, ReplicaState.ACTIVE).stream()
+                .filter(alive)
+                .flatMap(from ->
+                    admit
+                        .apply(from, dead)
+                        .map(policy -> new RecoverReplica(entry.uuid(), shard, from, dead, policy))
+                        .stream()))
         .findFirst();
   }
 

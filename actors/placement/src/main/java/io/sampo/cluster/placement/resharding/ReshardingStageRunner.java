@@ -187,12 +187,10 @@ final class ReshardingStageRunner {
   private CompletionStage<Void> handOver() {
     var given =
         awaitStageOnAllPeers()
-            .thenCompose(
-                _ ->
-                    concurrently(
-                        rings.sourceShards(),
-                        sourceShard ->
-                            gather(sourceShard).thenCompose(_ -> migrateFrom(sourceShard))));
+            .thenCompose(_ ->
+                concurrently(
+                    rings.sourceShards(),
+                    sourceShard -> gather(sourceShard).thenCompose(_ -> migrateFrom(sourceShard))));
     return port.within(HAND_OVER_TIMEOUT, given)
         .thenCompose(_ -> advance(ReshardingStage.READ_HASH_RING_COMMITTED));
   }
@@ -218,18 +216,14 @@ final class ReshardingStageRunner {
     var source = source(shard);
 
     return port.awaitCatalogOn(source, id, since())
-        .thenCompose(
-            _ ->
-                each(
-                    others(shard),
-                    peer ->
-                        port.awaitCatalogOn(peer, id, since())
-                            .handle(
-                                (_, failure) ->
-                                    failure == null
-                                        ? port.pull(source, id, peer)
-                                        : silent.apply(peer))
-                            .thenCompose(done -> done)));
+        .thenCompose(_ ->
+            each(
+                others(shard),
+                peer ->
+                    port.awaitCatalogOn(peer, id, since())
+                        .handle((_, failure) ->
+                            failure == null ? port.pull(source, id, peer) : silent.apply(peer))
+                        .thenCompose(done -> done)));
   }
 
   /**
@@ -256,11 +250,10 @@ final class ReshardingStageRunner {
         .thenCompose(_ -> byPeer(rings.sourceShards(), this::migrateFrom))
         .thenCompose(_ -> each(rings.sourceShards(), this::gatherAll))
         .thenCompose(_ -> sourceVersions())
-        .thenCompose(
-            versions ->
-                byPeer(rings.sourceShards(), this::migrateFrom)
-                    .thenCompose(_ -> cleanAfterGrowth())
-                    .thenCompose(_ -> end(versions)));
+        .thenCompose(versions ->
+            byPeer(rings.sourceShards(), this::migrateFrom)
+                .thenCompose(_ -> cleanAfterGrowth())
+                .thenCompose(_ -> end(versions)));
   }
 
   private CompletionStage<Void> cleanAfterGrowth() {
@@ -304,14 +297,12 @@ final class ReshardingStageRunner {
             shard ->
                 port.versions(source(shard), entry.replica(shard))
                     .thenApply(VersionVectorCodec::write)
-                    .thenAccept(
-                        bytes ->
-                            versions.put(shard.value(), Base64.getEncoder().encodeToString(bytes))))
-        .thenApply(
-            _ ->
-                versions.values().stream().mapToLong(String::length).sum() <= MAX_VERSION_CHARS
-                    ? versions
-                    : Map.of());
+                    .thenAccept(bytes ->
+                        versions.put(shard.value(), Base64.getEncoder().encodeToString(bytes))))
+        .thenApply(_ ->
+            versions.values().stream().mapToLong(String::length).sum() <= MAX_VERSION_CHARS
+                ? versions
+                : Map.of());
   }
 
   private CompletionStage<Void> become(

@@ -189,11 +189,10 @@ class BalancerTest {
       if (entry != null) {
         entry
             .transfers()
-            .forEach(
-                it -> {
-                  execute(new CatalogCommand.OpenTransfer(LIFE, it.number()));
-                  execute(new CatalogCommand.FinishTransfer(LIFE, it.number()));
-                });
+            .forEach(it -> {
+              execute(new CatalogCommand.OpenTransfer(LIFE, it.number()));
+              execute(new CatalogCommand.FinishTransfer(LIFE, it.number()));
+            });
       }
     }
   }
@@ -213,11 +212,10 @@ class BalancerTest {
     long bytes = Allocations.of(() -> execute(new CatalogCommand.SetKey("k", "1")));
 
     long withRound =
-        Allocations.of(
-            () -> {
-              execute(new CatalogCommand.SetKey("k", "1"));
-              look(balancer, 1);
-            });
+        Allocations.of(() -> {
+          execute(new CatalogCommand.SetKey("k", "1"));
+          look(balancer, 1);
+        });
 
     assertThat(withRound - bytes).isLessThan(8L * shards);
   }
@@ -304,18 +302,16 @@ class BalancerTest {
       return reports;
     }
     var uses = new ArrayList<ReplicaLoadReport>();
-    searched.forEach(
-        (shard, bytes) ->
-            replicas()
-                .get(shard)
-                .forEach(
-                    peer ->
-                        uses.add(
-                            new ReplicaLoadReport(
-                                new ReplicaId(LIFE, new ShardId(shard)),
-                                new PeerId(peer),
-                                shardBytes,
-                                bytes))));
+    searched.forEach((shard, bytes) ->
+        replicas()
+            .get(shard)
+            .forEach(peer ->
+                uses.add(
+                    new ReplicaLoadReport(
+                        new ReplicaId(LIFE, new ShardId(shard)),
+                        new PeerId(peer),
+                        shardBytes,
+                        bytes))));
     return uses;
   }
 

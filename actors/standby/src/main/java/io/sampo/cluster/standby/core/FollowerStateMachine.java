@@ -153,10 +153,9 @@ public final class FollowerStateMachine {
     }
     for (var part : changes.unresolved()) {
       part.points()
-          .forEach(
-              point ->
-                  late.computeIfAbsent(Optional.ofNullable(part.key()), _ -> new LinkedHashSet<>())
-                      .add(point.id()));
+          .forEach(point ->
+              late.computeIfAbsent(Optional.ofNullable(part.key()), _ -> new LinkedHashSet<>())
+                  .add(point.id()));
     }
     var ids =
         late.entrySet().stream()

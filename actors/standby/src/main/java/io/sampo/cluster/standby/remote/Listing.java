@@ -88,10 +88,9 @@ public record Listing(
       CollectionEntry entry, BalancerState balancer) {
     int factor = entry.config().params().replicationFactor();
     return entry.keys().stream()
-        .filter(
-            key ->
-                key.shardIds().stream()
-                    .allMatch(shard -> balancer.replicaTarget(entry.replica(shard)).isEmpty()))
+        .filter(key ->
+            key.shardIds().stream()
+                .allMatch(shard -> balancer.replicaTarget(entry.replica(shard)).isEmpty()))
         .map(key -> ShardKeyProperties.of(entry, key))
         .filter(key -> key.replicas() != null && key.replicas() > factor)
         .toList();

@@ -62,13 +62,12 @@ final class ClusterHealthRules {
         .map(Replica::peerId)
         .filter(peer -> cluster.enabled() && !cluster.peers().containsKey(peer))
         .distinct()
-        .map(
-            peer ->
-                new Problem(
-                    Health.DEGRADED,
-                    "Peer %s has replicas, but is not a member".formatted(peer),
-                    "Start it with --reinit --bootstrap. If it is gone for good, send DELETE /cluster/peer/%s?force=true"
-                        .formatted(peer)))
+        .map(peer ->
+            new Problem(
+                Health.DEGRADED,
+                "Peer %s has replicas, but is not a member".formatted(peer),
+                "Start it with --reinit --bootstrap. If it is gone for good, send DELETE /cluster/peer/%s?force=true"
+                    .formatted(peer)))
         .toList();
   }
 
@@ -87,12 +86,11 @@ final class ClusterHealthRules {
 
   static Optional<Problem> damagedArchive(ArchivesApi.Status archive) {
     return Optional.ofNullable(archive.damage())
-        .map(
-            damage ->
-                new Problem(
-                    Health.DEGRADED,
-                    "The archive of '%s' was damaged: %s".formatted(archive.collection(), damage),
-                    "Find out what else writes to the backup store. 'sampo restore --ranges' lists what can be restored"));
+        .map(damage ->
+            new Problem(
+                Health.DEGRADED,
+                "The archive of '%s' was damaged: %s".formatted(archive.collection(), damage),
+                "Find out what else writes to the backup store. 'sampo restore --ranges' lists what can be restored"));
   }
 
   /** Returns the problem if a shard has no reachable replica that serves reads. */
@@ -100,10 +98,9 @@ final class ClusterHealthRules {
       String name, CollectionReplicaPlacement layout, Predicate<Replica> reachable) {
     long available =
         shards(layout)
-            .filter(
-                shard ->
-                    isBeingCreated(shard, layout)
-                        || shard.stream().filter(reachable).anyMatch(Replica::servesReads))
+            .filter(shard ->
+                isBeingCreated(shard, layout)
+                    || shard.stream().filter(reachable).anyMatch(Replica::servesReads))
             .count();
     return available >= layout.shardCount()
         ? Optional.empty()
@@ -120,10 +117,8 @@ final class ClusterHealthRules {
       String name, CollectionReplicaPlacement layout, Predicate<Replica> reachable, int wanted) {
     long affected =
         shards(layout)
-            .filter(
-                shard ->
-                    !isBeingCreated(shard, layout)
-                        && lacksReplicas(shard, layout, reachable, wanted))
+            .filter(shard ->
+                !isBeingCreated(shard, layout) && lacksReplicas(shard, layout, reachable, wanted))
             .count();
     return affected == 0
         ? Optional.empty()

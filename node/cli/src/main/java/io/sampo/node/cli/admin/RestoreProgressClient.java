@@ -42,11 +42,10 @@ public record RestoreProgressClient(RestClient client) {
   public void follow(Request request, Predicate<Status> isOwn, Poller poller)
       throws AdminException, InterruptedException {
     var response =
-        new FutureTask<>(
-            () -> {
-              request.send();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          request.send();
+          return true;
+        });
     Thread.startVirtualThread(response);
     try {
       while (true) {

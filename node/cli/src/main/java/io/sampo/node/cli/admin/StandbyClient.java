@@ -38,10 +38,9 @@ public record StandbyClient(RestClient client) {
       var report =
           poller
               .retry(() -> StandbyReport.read(client))
-              .orElseThrow(
-                  () ->
-                      new AdminException(
-                          AdminException.Kind.ABORTED, "The cluster is no longer a standby"));
+              .orElseThrow(() ->
+                  new AdminException(
+                      AdminException.Kind.ABORTED, "The cluster is no longer a standby"));
       var waiting = report.collections().stream().filter(pending).toList();
       if (report.error() == null && waiting.isEmpty()) {
         return report;
@@ -49,12 +48,11 @@ public record StandbyClient(RestClient client) {
       int total = report.collections().size();
       var error =
           Optional.ofNullable(report.error())
-              .or(
-                  () ->
-                      waiting.stream()
-                          .map(StandbyStatus.Copy::error)
-                          .filter(Objects::nonNull)
-                          .findFirst());
+              .or(() ->
+                  waiting.stream()
+                      .map(StandbyStatus.Copy::error)
+                      .filter(Objects::nonNull)
+                      .findFirst());
       poller.report(
           new Progress(
               total - waiting.size(),

@@ -50,13 +50,12 @@ public record TextSearch(
     var sources = new TreeMap<String, TextSource>();
     stored
         .path("sources")
-        .forEachEntry(
-            (vector, paths) -> {
-              if (paths.isArray() && !paths.isEmpty()) {
-                sources.put(
-                    vector, TextSource.parse(paths.valueStream().map(JsonNode::asText).toList()));
-              }
-            });
+        .forEachEntry((vector, paths) -> {
+          if (paths.isArray() && !paths.isEmpty()) {
+            sources.put(
+                vector, TextSource.parse(paths.valueStream().map(JsonNode::asText).toList()));
+          }
+        });
     if (config.has("params")) {
       vectors.keySet().retainAll(ColumnShape.ofCollection(config).keySet());
       sources.keySet().retainAll(vectors.keySet());
@@ -101,11 +100,10 @@ public record TextSearch(
   public ObjectNode toMetadata() {
     var stored = JSON.objectNode().put("field", field);
     stored.putObject("vectors").setAll(vectors);
-    sources.forEach(
-        (vector, source) -> {
-          var paths = stored.withObjectProperty("sources").putArray(vector);
-          source.keys().forEach(key -> paths.add(key.path()));
-        });
+    sources.forEach((vector, source) -> {
+      var paths = stored.withObjectProperty("sources").putArray(vector);
+      source.keys().forEach(key -> paths.add(key.path()));
+    });
     return stored;
   }
 
@@ -136,12 +134,11 @@ public record TextSearch(
       String text, int limit, int maxLimit, Optional<JsonNode> filter, Optional<String> reranker) {
     int candidates = Math.max(limit, Math.min(MIN_CANDIDATES, maxLimit));
     var searches = JSON.arrayNode();
-    vectors.forEach(
-        (name, document) -> {
-          var search = searches.addObject().put("using", name).put("limit", candidates);
-          search.set("query", document.<ObjectNode>deepCopy().put("text", normalize(text)));
-          filter.ifPresent(condition -> search.set("filter", condition));
-        });
+    vectors.forEach((name, document) -> {
+      var search = searches.addObject().put("using", name).put("limit", candidates);
+      search.set("query", document.<ObjectNode>deepCopy().put("text", normalize(text)));
+      filter.ifPresent(condition -> search.set("filter", condition));
+    });
     var query = (ObjectNode) searches.get(0);
     if (searches.size() > 1) {
       query = JSON.objectNode().put("limit", candidates).set("prefetch", searches);

@@ -74,11 +74,10 @@ final class VectorSetup {
               TextSource.parse(pending.path("text").valueStream().map(JsonNode::asText).toList())));
     }
     return TextSearch.of(config)
-        .flatMap(
-            search ->
-                search.vectors().get(options.vector()) instanceof ObjectNode document
-                    ? Optional.of(new Recipe(document, search.source(options.vector())))
-                    : Optional.empty());
+        .flatMap(search ->
+            search.vectors().get(options.vector()) instanceof ObjectNode document
+                ? Optional.of(new Recipe(document, search.source(options.vector())))
+                : Optional.empty());
   }
 
   private boolean isWanted(Recipe recorded) {

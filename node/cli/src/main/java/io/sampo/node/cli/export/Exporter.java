@@ -82,9 +82,8 @@ public final class Exporter {
     }
     chosen
         .keySet()
-        .removeIf(
-            present ->
-                !shardKeys.isEmpty() && shardKeys.stream().noneMatch(key -> matches(present, key)));
+        .removeIf(present ->
+            !shardKeys.isEmpty() && shardKeys.stream().noneMatch(key -> matches(present, key)));
     collection =
         new CollectionDefinition(
             name, whole.config(), whole.indexes(), chosen, whole.points(), 0, false);
@@ -217,13 +216,12 @@ public final class Exporter {
       request.put("offset", new BigInteger(offset.toString()));
     }
     poller.checkTimeout();
-    return poller.retry(
-        () ->
-            client.exchange(
-                "POST",
-                path + "/scroll",
-                request.toString().getBytes(UTF_8),
-                limit == 1 ? MAX_POINT_BYTES : MAX_PAGE_BYTES));
+    return poller.retry(() ->
+        client.exchange(
+            "POST",
+            path + "/scroll",
+            request.toString().getBytes(UTF_8),
+            limit == 1 ? MAX_POINT_BYTES : MAX_PAGE_BYTES));
   }
 
   private Map<String, @Nullable Object> result(byte[] body) throws AdminException {

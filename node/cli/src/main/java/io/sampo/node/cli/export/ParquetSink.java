@@ -156,15 +156,14 @@ final class ParquetSink implements PointSink {
         throw new IOException("point " + id + ": " + e.getMessage(), e);
       }
     }
-    rows.writeRow(
-        row -> {
-          setKey(row, "id", idType, id);
-          if (shardKey != null) {
-            setKey(row, "shard_key", keyType, shardKey);
-          }
-          parsed.forEach((column, vector) -> setVector(row, column, vector));
-          setKey(row, "payload", KeyType.JSON, payload);
-        });
+    rows.writeRow(row -> {
+      setKey(row, "id", idType, id);
+      if (shardKey != null) {
+        setKey(row, "shard_key", keyType, shardKey);
+      }
+      parsed.forEach((column, vector) -> setVector(row, column, vector));
+      setKey(row, "payload", KeyType.JSON, payload);
+    });
   }
 
   private static void setKey(StructBuilder row, String column, KeyType type, Object value) {

@@ -57,9 +57,8 @@ public record UnsentWrites(RestClient client, Poller poller, String collection) 
     try {
       var folder = Files.createDirectories(Path.of(directory));
       return IntStream.iterate(1, number -> number + 1)
-          .mapToObj(
-              number ->
-                  folder.resolve(PortableFileNames.portable(collection) + "-" + number + ".jsonl"))
+          .mapToObj(number ->
+              folder.resolve(PortableFileNames.portable(collection) + "-" + number + ".jsonl"))
           .filter(file -> !Files.exists(file, LinkOption.NOFOLLOW_LINKS))
           .findFirst()
           .orElseThrow()

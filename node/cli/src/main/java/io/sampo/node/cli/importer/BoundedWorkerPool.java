@@ -42,11 +42,10 @@ final class BoundedWorkerPool implements AutoCloseable {
     }
     running++;
     var _ =
-        finished.submit(
-            () -> {
-              task.run();
-              return true;
-            });
+        finished.submit(() -> {
+          task.run();
+          return true;
+        });
   }
 
   /** Runs a memory-intensive task on the calling thread. Only one such task runs at a time. */

@@ -44,18 +44,16 @@ public final class CollectionConfigRequestBuilder {
     var patch = changes(from, to);
     var metadata = plainMetadata(wanted);
     var present = plainMetadata(target);
-    metadata.forEachEntry(
-        (key, value) -> {
-          if (!value.isNull() && !PointEquivalenceChecker.sameJson(value, present.path(key))) {
-            patch.withObjectProperty("metadata").set(key, value);
-          }
-        });
-    present.forEachEntry(
-        (key, value) -> {
-          if (!wanted.partial() && !value.isNull() && !metadata.hasNonNull(key)) {
-            patch.withObjectProperty("metadata").putNull(key);
-          }
-        });
+    metadata.forEachEntry((key, value) -> {
+      if (!value.isNull() && !PointEquivalenceChecker.sameJson(value, present.path(key))) {
+        patch.withObjectProperty("metadata").set(key, value);
+      }
+    });
+    present.forEachEntry((key, value) -> {
+      if (!wanted.partial() && !value.isNull() && !metadata.hasNonNull(key)) {
+        patch.withObjectProperty("metadata").putNull(key);
+      }
+    });
     return patch;
   }
 
@@ -79,10 +77,9 @@ public final class CollectionConfigRequestBuilder {
         .map(CollectionSetting::key)
         .filter(
             key -> metadata.hasNonNull(key) && !target.config().path("metadata").hasNonNull(key))
-        .map(
-            key ->
-                "the setting '%s' (%s) is not copied; set it on the target"
-                    .formatted(key, metadata.get(key)))
+        .map(key ->
+            "the setting '%s' (%s) is not copied; set it on the target"
+                .formatted(key, metadata.get(key)))
         .toList();
   }
 
@@ -107,25 +104,24 @@ public final class CollectionConfigRequestBuilder {
 
   private static ObjectNode changes(JsonNode wanted, JsonNode actual) {
     var changes = PointJsonCodec.object();
-    wanted.forEachEntry(
-        (name, value) -> {
-          var present = actual.path(name);
-          if (name.equals(QUANTIZATION) && value.isObject()) {
-            // A quantization config has one key, the method's name. Send the whole config, because
-            // an update replaces all parameters of the method.
-            if (!includes(present, value)
-                || !value.propertyStream().allMatch(method -> present.has(method.getKey()))) {
-              changes.set(name, value);
-            }
-          } else if (value.isObject()) {
-            var inner = changes(value, present);
-            if (!inner.isEmpty()) {
-              changes.set(name, inner);
-            }
-          } else if (!includes(present, value)) {
-            changes.set(name, value);
-          }
-        });
+    wanted.forEachEntry((name, value) -> {
+      var present = actual.path(name);
+      if (name.equals(QUANTIZATION) && value.isObject()) {
+        // A quantization config has one key, the method's name. Send the whole config, because
+        // an update replaces all parameters of the method.
+        if (!includes(present, value)
+            || !value.propertyStream().allMatch(method -> present.has(method.getKey()))) {
+          changes.set(name, value);
+        }
+      } else if (value.isObject()) {
+        var inner = changes(value, present);
+        if (!inner.isEmpty()) {
+          changes.set(name, inner);
+        }
+      } else if (!includes(present, value)) {
+        changes.set(name, value);
+      }
+    });
     return changes;
   }
 
@@ -141,13 +137,12 @@ public final class CollectionConfigRequestBuilder {
     var vectors = settings.putObject("vectors");
     collection
         .denseVectors()
-        .forEach(
-            (name, vector) ->
-                vectors.set(
-                    name,
-                    vector
-                        .<ObjectNode>deepCopy()
-                        .remove(List.of("size", "distance", "datatype", "multivector_config"))));
+        .forEach((name, vector) ->
+            vectors.set(
+                name,
+                vector
+                    .<ObjectNode>deepCopy()
+                    .remove(List.of("size", "distance", "datatype", "multivector_config"))));
     if (settings.has("hnsw_config")) { // the files of a single shard lack collection-wide settings
       Stream.concat(Stream.of(settings), vectors.valueStream())
           .filter(section -> !section.hasNonNull(QUANTIZATION))

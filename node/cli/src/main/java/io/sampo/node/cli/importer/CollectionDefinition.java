@@ -54,10 +54,8 @@ public record CollectionDefinition(
     }
     var indexes = new TreeMap<String, JsonNode>();
     info.path("payload_schema")
-        .forEachEntry(
-            (field, index) ->
-                indexes.put(
-                    field, index.path(index.hasNonNull("params") ? "params" : "data_type")));
+        .forEachEntry((field, index) ->
+            indexes.put(field, index.path(index.hasNonNull("params") ? "params" : "data_type")));
     return new CollectionDefinition(
         collection,
         config,
@@ -97,17 +95,14 @@ public record CollectionDefinition(
   public Map<String, DenseVectorEncoding> cosineEncodings() {
     var encodings = new TreeMap<String, DenseVectorEncoding>();
     denseVectors()
-        .forEach(
-            (vector, params) -> {
-              for (var datatype : Datatype.values()) {
-                if (params.path("distance").asText().equals("Cosine")
-                    && datatype
-                        .name()
-                        .equalsIgnoreCase(params.path("datatype").asText("float32"))) {
-                  encodings.put(vector, DenseVectorEncoding.of(datatype));
-                }
-              }
-            });
+        .forEach((vector, params) -> {
+          for (var datatype : Datatype.values()) {
+            if (params.path("distance").asText().equals("Cosine")
+                && datatype.name().equalsIgnoreCase(params.path("datatype").asText("float32"))) {
+              encodings.put(vector, DenseVectorEncoding.of(datatype));
+            }
+          }
+        });
     return encodings;
   }
 
@@ -124,16 +119,15 @@ public record CollectionDefinition(
   Set<String> shape() {
     var shape = new TreeSet<String>();
     denseVectors()
-        .forEach(
-            (vector, params) ->
-                shape.add(
-                    "%s '%s' (%s, %s, %s)"
-                        .formatted(
-                            params.hasNonNull("multivector_config") ? "multivector" : "vector",
-                            vector,
-                            params.path("size"),
-                            params.path("distance").asText(),
-                            params.path("datatype").asText("float32"))));
+        .forEach((vector, params) ->
+            shape.add(
+                "%s '%s' (%s, %s, %s)"
+                    .formatted(
+                        params.hasNonNull("multivector_config") ? "multivector" : "vector",
+                        vector,
+                        params.path("size"),
+                        params.path("distance").asText(),
+                        params.path("datatype").asText("float32"))));
     config
         .at("/params/sparse_vectors")
         .forEachEntry((vector, _) -> shape.add("sparse vector '" + vector + "'"));

@@ -86,12 +86,11 @@ record CollectionImporter(
     var aliases = wantedAliases(present);
     without(aliases, present).forEach(alias -> differences.add("alias '" + alias + "' is missing"));
     without(present, aliases)
-        .forEach(
-            alias ->
-                differences.add(
-                    ImportInProgressMarker.matches(alias)
-                        ? "an import is unfinished"
-                        : "alias '" + alias + "' is only on the target"));
+        .forEach(alias ->
+            differences.add(
+                ImportInProgressMarker.matches(alias)
+                    ? "an import is unfinished"
+                    : "alias '" + alias + "' is only on the target"));
     if (wanted.deferredPoints() > 0) {
       differences.add(
           "the source hides " + wanted.deferredPoints() + " points until it has indexed them");

@@ -26,38 +26,29 @@ public record CollectionSchemaUpdateRequest(
     }
     wanted
         .shardKeys()
-        .forEach(
-            (key, shards) -> {
-              if (!target.shardKeys().containsKey(key)) {
-                changes.add(
-                    new CollectionSchemaUpdateRequest(
-                        "shard key " + key + " is missing",
-                        "PUT",
-                        "/shards",
-                        PointJsonCodec.object()
-                            .put("shards_number", shards)
-                            .set("shard_key", key)));
-              }
-            });
+        .forEach((key, shards) -> {
+          if (!target.shardKeys().containsKey(key)) {
+            changes.add(
+                new CollectionSchemaUpdateRequest(
+                    "shard key " + key + " is missing",
+                    "PUT",
+                    "/shards",
+                    PointJsonCodec.object().put("shards_number", shards).set("shard_key", key)));
+          }
+        });
     wanted
         .indexes()
-        .forEach(
-            (field, schema) -> {
-              var present = target.indexes().get(field);
-              if (present == null || !CollectionConfigRequestBuilder.includes(present, schema)) {
-                changes.add(
-                    new CollectionSchemaUpdateRequest(
-                        "the index on '"
-                            + field
-                            + "' "
-                            + (present == null ? "is missing" : "differs"),
-                        "PUT",
-                        "/index?wait=true",
-                        PointJsonCodec.object()
-                            .put("field_name", field)
-                            .set("field_schema", schema)));
-              }
-            });
+        .forEach((field, schema) -> {
+          var present = target.indexes().get(field);
+          if (present == null || !CollectionConfigRequestBuilder.includes(present, schema)) {
+            changes.add(
+                new CollectionSchemaUpdateRequest(
+                    "the index on '" + field + "' " + (present == null ? "is missing" : "differs"),
+                    "PUT",
+                    "/index?wait=true",
+                    PointJsonCodec.object().put("field_name", field).set("field_schema", schema)));
+          }
+        });
     if (!wanted.partial()) {
       target.shardKeys().keySet().stream()
           .filter(key -> !wanted.shardKeys().containsKey(key))

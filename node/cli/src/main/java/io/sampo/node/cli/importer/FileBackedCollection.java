@@ -41,12 +41,11 @@ record FileBackedCollection(
 
   SourcePointReader points(JsonNode shardKey) {
     var selected = new TreeMap<>(shards);
-    keys.forEach(
-        (key, ids) -> {
-          if (json(key).equals(shardKey)) {
-            selected.keySet().retainAll(ids);
-          }
-        });
+    keys.forEach((key, ids) -> {
+      if (json(key).equals(shardKey)) {
+        selected.keySet().retainAll(ids);
+      }
+    });
     return new FileBackedPointReader(selected);
   }
 

@@ -120,12 +120,11 @@ final class PointSynchronizer {
           }
         }
       }
-      workers.submit(
-          () -> {
-            delete(keepExtra ? List.of() : extra);
-            syncInParts(ids, onTarget);
-            pass.advance(ids.size());
-          });
+      workers.submit(() -> {
+        delete(keepExtra ? List.of() : extra);
+        syncInParts(ids, onTarget);
+        pass.advance(ids.size());
+      });
     }
   }
 
@@ -140,14 +139,13 @@ final class PointSynchronizer {
       }
       return;
     }
-    workers.runExclusively(
-        () -> {
-          if (!trySync(ids, onTarget, MAX_POINT_BYTES)) {
-            throw ImportException.tooLarge(
-                "In '%s', %s is too large to read"
-                    .formatted(target.collection().name(), label(ids.getFirst())));
-          }
-        });
+    workers.runExclusively(() -> {
+      if (!trySync(ids, onTarget, MAX_POINT_BYTES)) {
+        throw ImportException.tooLarge(
+            "In '%s', %s is too large to read"
+                .formatted(target.collection().name(), label(ids.getFirst())));
+      }
+    });
   }
 
   /**
@@ -186,10 +184,8 @@ final class PointSynchronizer {
       throws ImportException, InterruptedException {
     var unverified =
         points.stream()
-            .filter(
-                point ->
-                    !onTarget.contains(point.id())
-                        || !verified.contains(verified.entry(scope, point)))
+            .filter(point ->
+                !onTarget.contains(point.id()) || !verified.contains(verified.entry(scope, point)))
             .toList();
     var stored =
         target.fetchCopies(

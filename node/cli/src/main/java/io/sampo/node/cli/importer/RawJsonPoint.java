@@ -46,16 +46,13 @@ record RawJsonPoint(PointId id, byte[] vector, byte[] payload, @Nullable String 
       return this;
     }
     return PointVectorReader.parse(vector)
-        .map(
-            read -> {
-              var written = new LinkedHashMap<>(read);
-              cosine.forEach(
-                  (name, encoding) ->
-                      written.computeIfPresent(
-                          name, (_, value) -> CosinePreimage.of(value, encoding)));
-              var json = PointJsonCodec.of(new Point(id, written, Payload.EMPTY));
-              return new RawJsonPoint(id, json.vector, payload);
-            })
+        .map(read -> {
+          var written = new LinkedHashMap<>(read);
+          cosine.forEach((name, encoding) ->
+              written.computeIfPresent(name, (_, value) -> CosinePreimage.of(value, encoding)));
+          var json = PointJsonCodec.of(new Point(id, written, Payload.EMPTY));
+          return new RawJsonPoint(id, json.vector, payload);
+        })
         .orElse(this);
   }
 

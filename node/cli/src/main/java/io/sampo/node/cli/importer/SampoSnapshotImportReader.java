@@ -63,20 +63,17 @@ final class SampoSnapshotImportReader {
     var shards = new TreeMap<Integer, FileBackedShard>();
     entry
         .shards()
-        .forEach(
-            (id, folder) -> {
-              var engine = engines.open(folder, entry.config());
-              onClose.accept(engine::close);
-              shards.put(id, new OpenShard(engine.view().stored()));
-            });
+        .forEach((id, folder) -> {
+          var engine = engines.open(folder, entry.config());
+          onClose.accept(engine::close);
+          shards.put(id, new OpenShard(engine.view().stored()));
+        });
     var indexes = new TreeMap<String, JsonNode>();
     entry
         .indexes()
-        .forEach(
-            (field, schema) ->
-                indexes.put(
-                    field,
-                    PointJsonCodec.tree(CollectionInfoWriter.fieldSchema(schema).toBytes())));
+        .forEach((field, schema) ->
+            indexes.put(
+                field, PointJsonCodec.tree(CollectionInfoWriter.fieldSchema(schema).toBytes())));
     var keys = new LinkedHashMap<ShardKey, List<Integer>>();
     entry.keys().forEach(key -> keys.put(key.key(), key.shards()));
     return new FileBackedCollection(

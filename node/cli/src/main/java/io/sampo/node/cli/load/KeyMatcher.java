@@ -54,27 +54,26 @@ record KeyMatcher(
                     column -> ColumnNames.simplify(survey.key(column)),
                     LinkedHashMap::new,
                     Collectors.toList()));
-    ours.forEach(
-        (simple, columns) -> {
-          var column = columns.getFirst();
-          var similar = theirs.getOrDefault(simple, List.of());
-          if (columns.stream().map(survey::key).distinct().count() > 1) {
-            if (columns.stream().mapToLong(other -> survey.profile(other).values()).sum()
-                    <= survey.rows()
-                && !survey.isInPayload(column)) {
-              warnings.accept(
-                  "the columns '%s' differ only in spelling, and are loaded as separate ones"
-                      .formatted(String.join("' and '", columns)));
-            }
-          } else if (similar.size() == 1
-              && !known.contains(survey.key(column))
-              && isPlainPayload(survey, column)) {
-            columns.forEach(other -> keys.put(other, PayloadKey.of(similar.getFirst())));
-            warnings.accept(
-                "column '%s' is stored as '%s', as the collection spells it"
-                    .formatted(survey.key(column), similar.getFirst()));
-          }
-        });
+    ours.forEach((simple, columns) -> {
+      var column = columns.getFirst();
+      var similar = theirs.getOrDefault(simple, List.of());
+      if (columns.stream().map(survey::key).distinct().count() > 1) {
+        if (columns.stream().mapToLong(other -> survey.profile(other).values()).sum()
+                <= survey.rows()
+            && !survey.isInPayload(column)) {
+          warnings.accept(
+              "the columns '%s' differ only in spelling, and are loaded as separate ones"
+                  .formatted(String.join("' and '", columns)));
+        }
+      } else if (similar.size() == 1
+          && !known.contains(survey.key(column))
+          && isPlainPayload(survey, column)) {
+        columns.forEach(other -> keys.put(other, PayloadKey.of(similar.getFirst())));
+        warnings.accept(
+            "column '%s' is stored as '%s', as the collection spells it"
+                .formatted(survey.key(column), similar.getFirst()));
+      }
+    });
   }
 
   /** A table has no objects, so programs flatten them into columns such as {@code page.body}. */
@@ -104,10 +103,9 @@ record KeyMatcher(
         known.stream()
             .filter(flat -> flat.startsWith(name + "."))
             .findFirst()
-            .map(
-                flat ->
-                    "column '%s' is a new key, but the collection has flat keys such as '%s'"
-                        .formatted(name, flat))
+            .map(flat ->
+                "column '%s' is a new key, but the collection has flat keys such as '%s'"
+                    .formatted(name, flat))
             .ifPresent(warnings);
       }
     }

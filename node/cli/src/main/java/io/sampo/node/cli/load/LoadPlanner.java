@@ -181,10 +181,9 @@ record LoadPlanner(
     survey.nested().keySet().stream()
         .map(survey::root)
         .filter(root -> survey.profile(root).hasJsonText() && survey.export().isEmpty())
-        .forEach(
-            root ->
-                types.putIfAbsent(
-                    root, new ColumnType(ColumnType.Kind.JSON, NumberStyle.POINT, null, true)));
+        .forEach(root ->
+            types.putIfAbsent(
+                root, new ColumnType(ColumnType.Kind.JSON, NumberStyle.POINT, null, true)));
   }
 
   private @Nullable String idColumn(Set<String> skipped) throws DataException {
@@ -193,12 +192,11 @@ record LoadPlanner(
     }
     return survey
         .find("id")
-        .filter(
-            column ->
-                options.firstId() == null
-                    && !skipped.contains(column)
-                    && !survey.isInPayload(column)
-                    && !wasNumbered(column))
+        .filter(column ->
+            options.firstId() == null
+                && !skipped.contains(column)
+                && !survey.isInPayload(column)
+                && !wasNumbered(column))
         .orElse(null);
   }
 

@@ -43,15 +43,13 @@ record PlanWarnings(LoadPlan plan, LoadOptions options, Consumer<String> warning
               column -> survey.columns().containsKey(column) && !plan.skipped().contains(column))
           .findFirst()
           .map(column -> "--id '" + column + "' takes the ids from that column")
-          .or(
-              () ->
-                  survey
-                      .index()
-                      .filter(index -> index.isRange() && !index.addsColumn())
-                      .map(
-                          index ->
-                              "the table's index starts at %s in steps of %s; --first-id sets the first id"
-                                  .formatted(index.start(), index.step())))
+          .or(() ->
+              survey
+                  .index()
+                  .filter(index -> index.isRange() && !index.addsColumn())
+                  .map(index ->
+                      "the table's index starts at %s in steps of %s; --first-id sets the first id"
+                          .formatted(index.start(), index.step())))
           .ifPresent(advice -> warnings.accept("the rows are numbered from 0, but " + advice));
     }
     if (plan.present().isEmpty()) {
@@ -77,10 +75,9 @@ record PlanWarnings(LoadPlan plan, LoadOptions options, Consumer<String> warning
   private void warnOfUnusedOptions(Set<String> defined, boolean addsModel) {
     boolean addsDense =
         ColumnShape.ofCollection(plan.collection().config()).entrySet().stream()
-            .anyMatch(
-                vector ->
-                    !defined.contains(vector.getKey())
-                        && !vector.getValue().equals(ColumnShape.SPARSE));
+            .anyMatch(vector ->
+                !defined.contains(vector.getKey())
+                    && !vector.getValue().equals(ColumnShape.SPARSE));
     if (options.distance() != null && !addsDense) {
       warnUnused(
           "--distance",

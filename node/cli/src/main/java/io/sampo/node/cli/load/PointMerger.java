@@ -59,10 +59,8 @@ record PointMerger(LoadPlan plan, PointMapper mapper) {
       }
       var payload = sum.payload();
       row.payload()
-          .forEach(
-              (key, value) ->
-                  payload.put(
-                      key, NestedKeys.merge(payload.getOrDefault(key, kept.get(key)), value)));
+          .forEach((key, value) ->
+              payload.put(key, NestedKeys.merge(payload.getOrDefault(key, kept.get(key)), value)));
       sum.texts().putAll(row.texts());
       var vectors = new LinkedHashMap<>(row.vectors());
       for (var text : plan.texts()) {

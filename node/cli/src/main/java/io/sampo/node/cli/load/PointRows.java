@@ -73,24 +73,21 @@ final class PointRows {
     var columns = new LinkedHashMap<String, @Nullable Object>();
     boolean hasPayload = row.values().containsKey(PAYLOAD);
     row.values()
-        .forEach(
-            (name, value) -> {
-              var column = hasPayload && name.equals("vectors") ? "vector" : name;
-              var members =
-                  column.equals(PAYLOAD) || (column.equals("vector") && isNamedVectors(value))
-                      ? asObject(value)
-                      : null;
-              if (members != null) {
-                members.forEach(
-                    (key, member) ->
-                        columns.put(
-                            column.equals("vector") ? vectorColumn(key) : PAYLOAD_PREFIX + key,
-                            member));
-              } else if (!(value == null && KEYS.contains(column))
-                  && !(hasPayload && RESULT_KEYS.contains(column))) {
-                columns.put(column, value);
-              }
-            });
+        .forEach((name, value) -> {
+          var column = hasPayload && name.equals("vectors") ? "vector" : name;
+          var members =
+              column.equals(PAYLOAD) || (column.equals("vector") && isNamedVectors(value))
+                  ? asObject(value)
+                  : null;
+          if (members != null) {
+            members.forEach((key, member) ->
+                columns.put(
+                    column.equals("vector") ? vectorColumn(key) : PAYLOAD_PREFIX + key, member));
+          } else if (!(value == null && KEYS.contains(column))
+              && !(hasPayload && RESULT_KEYS.contains(column))) {
+            columns.put(column, value);
+          }
+        });
     // The values inside a cell of JSON have types.
     var origin =
         hasPayload && row.origin().isUntyped()

@@ -181,11 +181,10 @@ final class PointUpdater {
     }
     deletions.forEach(
         (names, ids) -> add.accept("delete_vectors", Map.of("vector", names, "points", ids)));
-    payloads.forEach(
-        (payload, ids) ->
-            add.accept(
-                plan.merge() ? "set_payload" : "overwrite_payload",
-                Map.of("payload", payload, "points", ids)));
+    payloads.forEach((payload, ids) ->
+        add.accept(
+            plan.merge() ? "set_payload" : "overwrite_payload",
+            Map.of("payload", payload, "points", ids)));
     return operations;
   }
 }

@@ -47,16 +47,15 @@ record Survey(
    */
   String require(String name, String option) throws DataException {
     return find(name)
-        .orElseThrow(
-            () ->
-                new DataException(
-                    "%s has no values in a column '%s'".formatted(file, name),
-                    "%s takes one of: %s."
-                        .formatted(
-                            option,
-                            names().stream()
-                                .limit(MAX_LISTED_COLUMNS)
-                                .collect(Collectors.joining(", ")))));
+        .orElseThrow(() ->
+            new DataException(
+                "%s has no values in a column '%s'".formatted(file, name),
+                "%s takes one of: %s."
+                    .formatted(
+                        option,
+                        names().stream()
+                            .limit(MAX_LISTED_COLUMNS)
+                            .collect(Collectors.joining(", ")))));
   }
 
   Optional<String> find(String name) {

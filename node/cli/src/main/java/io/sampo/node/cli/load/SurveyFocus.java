@@ -38,22 +38,20 @@ record SurveyFocus(
     var texts = new ArrayList<>(options.texts());
     options.texts().forEach(option -> texts.addAll(List.of(option.split(",", -1))));
     texts.replaceAll(String::strip);
-    recorded.ifPresent(
-        search ->
-            search.vectors().keySet().stream()
-                .flatMap(vector -> search.source(vector).keys().stream())
-                .forEach(key -> texts.add(key.path())));
+    recorded.ifPresent(search ->
+        search.vectors().keySet().stream()
+            .flatMap(vector -> search.source(vector).keys().stream())
+            .forEach(key -> texts.add(key.path())));
     var names = new ArrayList<>(vectors);
     names.addAll(texts);
     names.addAll(options.skip());
     Stream.of(options.id(), options.shardKey()).filter(Objects::nonNull).forEach(names::add);
     var indexed = new ArrayList<String>();
     options.indexes().forEach(option -> indexed.add(option.replaceFirst("=[^=]*$", "")));
-    present.ifPresent(
-        collection -> {
-          indexed.addAll(collection.indexes().keySet());
-          vectors.addAll(ColumnShape.ofCollection(collection.config()).keySet());
-        });
+    present.ifPresent(collection -> {
+      indexed.addAll(collection.indexes().keySet());
+      vectors.addAll(ColumnShape.ofCollection(collection.config()).keySet());
+    });
     names.addAll(indexed);
     return new SurveyFocus(
         names.stream().map(PayloadKey::parse).distinct().toList(),

@@ -177,15 +177,13 @@ final class Surveyor {
   private Set<String> undecided(Input.Schema schema) {
     var undecided = new HashSet<>(schema.types().keySet());
     columns.keySet().forEach(name -> undecided.remove(fieldOf(name)));
-    columns.forEach(
-        (name, column) -> {
-          if (isUndecided(name, column.profile())
-              || column.inside().stream()
-                  .anyMatch(
-                      key -> isUndecided(String.join(".", key.key().parts()), key.profile()))) {
-            undecided.add(fieldOf(name));
-          }
-        });
+    columns.forEach((name, column) -> {
+      if (isUndecided(name, column.profile())
+          || column.inside().stream()
+              .anyMatch(key -> isUndecided(String.join(".", key.key().parts()), key.profile()))) {
+        undecided.add(fieldOf(name));
+      }
+    });
     if (points && !focus.keys().stream().allMatch(this::hasPayloadKey)) {
       undecided.add(PointRows.PAYLOAD);
     }
@@ -239,16 +237,15 @@ final class Surveyor {
     }
     var row = points ? PointRows.flatten(original) : original;
     row.values()
-        .forEach(
-            (name, value) -> {
-              var column =
-                  columns.size() < MAX_COLUMNS
-                      ? columns.computeIfAbsent(name, this::newColumn)
-                      : columns.get(name);
-              if (column != null && value != null) {
-                add(name, column, value, row);
-              }
-            });
+        .forEach((name, value) -> {
+          var column =
+              columns.size() < MAX_COLUMNS
+                  ? columns.computeIfAbsent(name, this::newColumn)
+                  : columns.get(name);
+          if (column != null && value != null) {
+            add(name, column, value, row);
+          }
+        });
   }
 
   private void add(String name, Column column, Object value, Row row) {
@@ -273,19 +270,18 @@ final class Surveyor {
     if (object.containsKey("indices")) {
       return;
     }
-    object.forEach(
-        (name, value) -> {
-          var inner = JsonValues.asObject(value);
-          if (inner != null && !inner.containsKey("indices")) {
-            if (parent.parts().size() < MAX_DEPTH) {
-              findVectors(parent.child(name), inner, column);
-            }
-          } else if ((inner != null || isNumberList(value))
-              && (ColumnNames.mentionsVector(name)
-                  || ColumnNames.endsWithVector(parent.parts().getLast()))) {
-            track(parent.child(name), column);
-          }
-        });
+    object.forEach((name, value) -> {
+      var inner = JsonValues.asObject(value);
+      if (inner != null && !inner.containsKey("indices")) {
+        if (parent.parts().size() < MAX_DEPTH) {
+          findVectors(parent.child(name), inner, column);
+        }
+      } else if ((inner != null || isNumberList(value))
+          && (ColumnNames.mentionsVector(name)
+              || ColumnNames.endsWithVector(parent.parts().getLast()))) {
+        track(parent.child(name), column);
+      }
+    });
   }
 
   private static boolean isNumberList(@Nullable Object value) {

@@ -211,22 +211,20 @@ record TextPlanner(
     var texts = new ArrayList<LoadPlan.Text>();
     search
         .vectors()
-        .forEach(
-            (vector, document) -> {
-              var source = search.source(vector);
-              var columns = new LinkedHashMap<PayloadKey, String>();
-              source
-                  .keys()
-                  .forEach(key -> survey.find(key).ifPresent(column -> columns.put(key, column)));
-              boolean isExported = exported.contains(vector);
-              if ((!columns.isEmpty() || mayMergeOver(source))
-                  && defined.contains(vector)
-                  && (hasPoints || !isExported)) {
-                boolean hasHashes = defined.contains(TextSearch.HASH_PREFIX + vector);
-                texts.add(
-                    new LoadPlan.Text(vector, document, source, columns, isExported, hasHashes));
-              }
-            });
+        .forEach((vector, document) -> {
+          var source = search.source(vector);
+          var columns = new LinkedHashMap<PayloadKey, String>();
+          source
+              .keys()
+              .forEach(key -> survey.find(key).ifPresent(column -> columns.put(key, column)));
+          boolean isExported = exported.contains(vector);
+          if ((!columns.isEmpty() || mayMergeOver(source))
+              && defined.contains(vector)
+              && (hasPoints || !isExported)) {
+            boolean hasHashes = defined.contains(TextSearch.HASH_PREFIX + vector);
+            texts.add(new LoadPlan.Text(vector, document, source, columns, isExported, hasHashes));
+          }
+        });
     texts.stream()
         .filter(text -> !text.needsModel() && !text.isExported())
         .forEach(text -> checkBm25(text, config));

@@ -210,22 +210,20 @@ final class TypeInference {
       }
       return;
     }
-    KINDS.forEach(
-        (kind, kinds) -> {
-          if (column.count(kinds) + (kind == Kind.FLOAT ? column.count(ValueKind.DECORATED) : 0)
-              >= half) {
-            var label = kind.name().toLowerCase(Locale.ROOT);
-            warn(
-                name,
-                "is text, because %s is not a %s; --type '%s=%s' rejects such rows"
-                    .formatted(
-                        column.example(
-                            other -> other != ValueKind.MISSING && !kinds.contains(other)),
-                        kind == Kind.FLOAT ? "number" : kind == Kind.JSON ? "JSON value" : label,
-                        name,
-                        label));
-          }
-        });
+    KINDS.forEach((kind, kinds) -> {
+      if (column.count(kinds) + (kind == Kind.FLOAT ? column.count(ValueKind.DECORATED) : 0)
+          >= half) {
+        var label = kind.name().toLowerCase(Locale.ROOT);
+        warn(
+            name,
+            "is text, because %s is not a %s; --type '%s=%s' rejects such rows"
+                .formatted(
+                    column.example(other -> other != ValueKind.MISSING && !kinds.contains(other)),
+                    kind == Kind.FLOAT ? "number" : kind == Kind.JSON ? "JSON value" : label,
+                    name,
+                    label));
+      }
+    });
   }
 
   private void warn(String column, String text) {

@@ -106,11 +106,8 @@ record VectorPlanner(
     }
     survey
         .export()
-        .ifPresent(
-            export ->
-                export
-                    .vectorColumns()
-                    .forEach((column, name) -> names.put(column, Optional.of(name))));
+        .ifPresent(export ->
+            export.vectorColumns().forEach((column, name) -> names.put(column, Optional.of(name))));
     if (survey.points()) {
       defined
           .keySet()
@@ -197,14 +194,12 @@ record VectorPlanner(
             .vectors()
             .shape()
             .or(() -> givenName.map(defined::get))
-            .orElseThrow(
-                () ->
-                    new DataException(
-                        "Column '%s' holds no vectors, but %s"
-                            .formatted(
-                                column,
-                                profile.vectors().problem().orElse(profile.example(_ -> true))),
-                        "A vector is a list of numbers, such as [0.1, 0.2]. --text COLUMN makes vectors from text."));
+            .orElseThrow(() ->
+                new DataException(
+                    "Column '%s' holds no vectors, but %s"
+                        .formatted(
+                            column, profile.vectors().problem().orElse(profile.example(_ -> true))),
+                    "A vector is a list of numbers, such as [0.1, 0.2]. --text COLUMN makes vectors from text."));
     var name = givenName.orElseGet(() -> chooseName(column, shape, mayBeUnnamed));
     boolean mayAdd = isOpen || (isChosen && givenName.isPresent() && !name.isEmpty());
     if ((!mayAdd || defined.containsKey(name)) && !shape.equals(defined.get(name))) {

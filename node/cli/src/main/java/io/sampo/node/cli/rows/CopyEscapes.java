@@ -27,20 +27,18 @@ final class CopyEscapes {
   static String decode(String field) {
     return ESCAPE
         .matcher(field)
-        .replaceAll(
-            escape -> {
-              var other = escape.group(3);
-              if (other != null) {
-                int letter = LETTERS.indexOf(other);
-                return Matcher.quoteReplacement(
-                    letter < 0 ? other : MEANINGS.substring(letter, letter + 1));
-              }
-              int code =
-                  escape.group(1) != null
-                      ? Integer.parseInt(escape.group(1), 8)
-                      : Integer.parseInt(escape.group(2), 16);
-              return Matcher.quoteReplacement(
-                  code < 128 ? Character.toString(code) : escape.group());
-            });
+        .replaceAll(escape -> {
+          var other = escape.group(3);
+          if (other != null) {
+            int letter = LETTERS.indexOf(other);
+            return Matcher.quoteReplacement(
+                letter < 0 ? other : MEANINGS.substring(letter, letter + 1));
+          }
+          int code =
+              escape.group(1) != null
+                  ? Integer.parseInt(escape.group(1), 8)
+                  : Integer.parseInt(escape.group(2), 16);
+          return Matcher.quoteReplacement(code < 128 ? Character.toString(code) : escape.group());
+        });
   }
 }

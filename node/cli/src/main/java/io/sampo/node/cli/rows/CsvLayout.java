@@ -120,10 +120,9 @@ record CsvLayout(char delimiter, Quotes quotes, long firstLine) {
     boolean hasStrayQuote =
         complete.stream()
             .flatMap(row -> row.cells().stream())
-            .anyMatch(
-                cell ->
-                    cell.indexOf('"') >= 0
-                        && !(cell.length() > 1 && cell.startsWith("\"") && cell.endsWith("\"")));
+            .anyMatch(cell ->
+                cell.indexOf('"') >= 0
+                    && !(cell.length() > 1 && cell.startsWith("\"") && cell.endsWith("\"")));
     return quoted.broken() || (isRegular && hasStrayQuote) ? plain : quoted;
   }
 
@@ -135,10 +134,9 @@ record CsvLayout(char delimiter, Quotes quotes, long firstLine) {
     return lines.size() > 1
         && lines.stream()
             .map(line -> line.split(Pattern.quote(separator), -1))
-            .allMatch(
-                fields ->
-                    fields.length == cells.size()
-                        && (delimiter == '\t' || NUMBER.matcher(fields[0]).matches()));
+            .allMatch(fields ->
+                fields.length == cells.size()
+                    && (delimiter == '\t' || NUMBER.matcher(fields[0]).matches()));
   }
 
   private Sample sample(String text, boolean whole) {
@@ -169,11 +167,9 @@ record CsvLayout(char delimiter, Quotes quotes, long firstLine) {
     int width = sample.usualWidth();
     long used =
         IntStream.range(0, width)
-            .filter(
-                i ->
-                    rows.stream()
-                        .anyMatch(
-                            row -> row.cells().size() == width && !row.cells().get(i).isBlank()))
+            .filter(i ->
+                rows.stream()
+                    .anyMatch(row -> row.cells().size() == width && !row.cells().get(i).isBlank()))
             .count();
     for (int i = 1;
         i < Math.min(rows.size(), MAX_TITLE_ROWS) && rows.get(i - 1).filled() < used;
@@ -214,10 +210,9 @@ record CsvLayout(char delimiter, Quotes quotes, long firstLine) {
   static Optional<String> dataCell(List<String> cells) {
     return cells.stream()
         .map(String::strip)
-        .filter(
-            cell ->
-                (NUMBER.matcher(cell).matches() && !YEAR.matcher(cell).matches())
-                    || cell.matches("(?s)\\[\\s*-?\\d.*]"))
+        .filter(cell ->
+            (NUMBER.matcher(cell).matches() && !YEAR.matcher(cell).matches())
+                || cell.matches("(?s)\\[\\s*-?\\d.*]"))
         .findFirst();
   }
 

@@ -336,9 +336,8 @@ public final class Input implements AutoCloseable {
 
     private static Row withPartition(Row row, Map<String, Object> partition) {
       if (!row.values().containsKey(EXPORT_HEADER)) {
-        partition.forEach(
-            (key, value) ->
-                row.values().putIfAbsent(key, row.origin().isUntyped() ? value.toString() : value));
+        partition.forEach((key, value) ->
+            row.values().putIfAbsent(key, row.origin().isUntyped() ? value.toString() : value));
       }
       return row;
     }

@@ -219,13 +219,12 @@ final class JsonDumpReader implements RowReader {
   /** Reads records under their ids, and pandas' orients "index" and "columns". */
   private static @Nullable List<?> ofObjects(Map<String, @Nullable Object> object) {
     var members = new LinkedHashMap<String, Map<String, @Nullable Object>>();
-    object.forEach(
-        (key, value) -> {
-          var member = JsonValues.asObject(value);
-          if (member != null && !member.isEmpty()) {
-            members.put(key, member);
-          }
-        });
+    object.forEach((key, value) -> {
+      var member = JsonValues.asObject(value);
+      if (member != null && !member.isEmpty()) {
+        members.put(key, member);
+      }
+    });
     if (members.isEmpty() || members.size() < object.size()) {
       return null;
     } else if (members.entrySet().stream()

@@ -91,14 +91,13 @@ public final class JsonValues {
       return parse(
           PYTHON_TOKEN
               .matcher(text)
-              .replaceAll(
-                  token ->
-                      switch (token.group()) {
-                        case "True" -> "true";
-                        case "False" -> "false";
-                        case "None" -> "null";
-                        default -> "$0";
-                      }));
+              .replaceAll(token ->
+                  switch (token.group()) {
+                    case "True" -> "true";
+                    case "False" -> "false";
+                    case "None" -> "null";
+                    default -> "$0";
+                  }));
     }
   }
 

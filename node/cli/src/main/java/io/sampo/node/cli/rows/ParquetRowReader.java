@@ -72,10 +72,9 @@ final class ParquetRowReader implements RowReader {
     var all = allFields();
     frameIndex =
         PandasIndex.parse(footer.keyValueMetadata().get("pandas"), rows)
-            .filter(
-                found ->
-                    found.isRange()
-                        != all.stream().anyMatch(field -> field.name().equals(found.name())))
+            .filter(found ->
+                found.isRange()
+                    != all.stream().anyMatch(field -> field.name().equals(found.name())))
             .orElse(null);
     var some = all.stream().filter(field -> wanted.contains(field.name())).toList();
     // A projection would read a name with a dot as a path.
@@ -154,10 +153,9 @@ final class ParquetRowReader implements RowReader {
     for (var group : file.getFileMetaData().rowGroups()) {
       long bytes =
           group.columns().stream()
-              .mapToLong(
-                  chunk ->
-                      chunk.metaData().totalUncompressedSize()
-                          + BYTES_PER_VALUE * chunk.metaData().numValues())
+              .mapToLong(chunk ->
+                  chunk.metaData().totalUncompressedSize()
+                      + BYTES_PER_VALUE * chunk.metaData().numValues())
               .sum();
       rowBytes = Math.max(rowBytes, bytes / Math.max(1, group.numRows()));
     }

@@ -24,19 +24,18 @@ public final class ParquetTables {
     rows.forEach(row -> row.forEach(examples::putIfAbsent));
     var schema = FileSchema.builder("table");
     var optional = RepetitionType.OPTIONAL;
-    examples.forEach(
-        (name, value) -> {
-          switch (value) {
-            case Long _ -> schema.addColumn(name, PhysicalType.INT64, optional);
-            case Double _ -> schema.addColumn(name, PhysicalType.DOUBLE, optional);
-            case Boolean _ -> schema.addColumn(name, PhysicalType.BOOLEAN, optional);
-            case String _ ->
-                schema.addColumn(name, PhysicalType.BYTE_ARRAY, optional, LogicalType.string());
-            default ->
-                schema.list(
-                    name, optional, element -> element.primitive(PhysicalType.DOUBLE, optional));
-          }
-        });
+    examples.forEach((name, value) -> {
+      switch (value) {
+        case Long _ -> schema.addColumn(name, PhysicalType.INT64, optional);
+        case Double _ -> schema.addColumn(name, PhysicalType.DOUBLE, optional);
+        case Boolean _ -> schema.addColumn(name, PhysicalType.BOOLEAN, optional);
+        case String _ ->
+            schema.addColumn(name, PhysicalType.BYTE_ARRAY, optional, LogicalType.string());
+        default ->
+            schema.list(
+                name, optional, element -> element.primitive(PhysicalType.DOUBLE, optional));
+      }
+    });
     try (var file =
         ParquetFileWriter.create(
             OutputFile.of(path), schema.build(), WriterConfig.builder().build())) {

@@ -35,19 +35,18 @@ record IndexingWaiter(ShardTransport peers, Catalog catalog, Scheduler scheduler
       PeerId peer, ReplicaId replica, int perPoint, long wanted, CompletableFuture<Void> done) {
     peers
         .ask(peer, replica, new ReadRequest.GetStats(), "Transfer", REQUEST_TIMEOUT)
-        .whenComplete(
-            (stats, failure) -> {
-              if (!done.isDone()
-                  && failure == null
-                  && mayIndex(replica)
-                  && stats.status() == CollectionInfo.Status.YELLOW
-                  && stats.indexedVectors() < wanted) {
-                long held = Math.min(wanted, (stats.points() + stats.deferred()) * perPoint);
-                scheduler.later(POLL, () -> poll(peer, replica, perPoint, held, done));
-              } else {
-                done.complete(null);
-              }
-            });
+        .whenComplete((stats, failure) -> {
+          if (!done.isDone()
+              && failure == null
+              && mayIndex(replica)
+              && stats.status() == CollectionInfo.Status.YELLOW
+              && stats.indexedVectors() < wanted) {
+            long held = Math.min(wanted, (stats.points() + stats.deferred()) * perPoint);
+            scheduler.later(POLL, () -> poll(peer, replica, perPoint, held, done));
+          } else {
+            done.complete(null);
+          }
+        });
   }
 
   /** A replica stays yellow if its optimizers are switched off after they have run. */

@@ -42,15 +42,13 @@ record NetworkReplicationTransport(
         .state()
         .peers()
         .of(peer)
-        .map(
-            at ->
-                network.askTwoPhase(network.at(at.uri()), PeerRpcService.COPY, body, await, limit))
-        .orElseGet(
-            () -> {
-              CompletionStage<byte[]> lost =
-                  CompletableFuture.failedFuture(
-                      PeerRequestException.notSent("no address found for peer " + peer));
-              return new InterimAndFinalResponse(lost, lost);
-            });
+        .map(at ->
+            network.askTwoPhase(network.at(at.uri()), PeerRpcService.COPY, body, await, limit))
+        .orElseGet(() -> {
+          CompletionStage<byte[]> lost =
+              CompletableFuture.failedFuture(
+                  PeerRequestException.notSent("no address found for peer " + peer));
+          return new InterimAndFinalResponse(lost, lost);
+        });
   }
 }

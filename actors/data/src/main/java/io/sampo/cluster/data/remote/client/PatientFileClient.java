@@ -75,12 +75,11 @@ public record PatientFileClient(
       PeerId peer, Supplier<CompletionStage<T>> request, BooleanSupplier mayWait) {
     return request
         .get()
-        .exceptionallyCompose(
-            failure ->
-                Futures.cause(failure) instanceof SilentPeerException
-                    ? awaitHeartbeat(peer, mayWait, failure)
-                        .thenCompose(_ -> retry(peer, request, mayWait))
-                    : CompletableFuture.failedStage(failure));
+        .exceptionallyCompose(failure ->
+            Futures.cause(failure) instanceof SilentPeerException
+                ? awaitHeartbeat(peer, mayWait, failure)
+                    .thenCompose(_ -> retry(peer, request, mayWait))
+                : CompletableFuture.failedStage(failure));
   }
 
   /** Nothing is sent meanwhile, because a paused peer would find every attempt when it resumes. */
@@ -91,10 +90,9 @@ public record PatientFileClient(
     }
     return scheduler
         .pause(POLL_INTERVAL)
-        .thenCompose(
-            _ ->
-                isAlive.test(peer)
-                    ? CompletableFuture.completedStage(null)
-                    : awaitHeartbeat(peer, mayWait, failure));
+        .thenCompose(_ ->
+            isAlive.test(peer)
+                ? CompletableFuture.completedStage(null)
+                : awaitHeartbeat(peer, mayWait, failure));
   }
 }

@@ -74,11 +74,10 @@ public record PeerFeedClient(PeerShardRequestClient requests, PeerId peer) imple
             VersionVectorCodec.write(query.required()),
             query.selection());
     return ask(id, request, READ_TIMEOUT)
-        .thenCompose(
-            read ->
-                memory
-                    .growAsync(read.points().stream().mapToLong(ResultHeapSizeEstimator::of).sum())
-                    .thenApply(_ -> read));
+        .thenCompose(read ->
+            memory
+                .growAsync(read.points().stream().mapToLong(ResultHeapSizeEstimator::of).sum())
+                .thenApply(_ -> read));
   }
 
   @Override

@@ -98,10 +98,9 @@ public final class PeerReplicationClient implements ReplicaClient {
       var results = way.apply(peer);
       var logged = results.logged();
       var applied = results.applied();
-      logged.whenComplete(
-          (all, failure) ->
-              running.end(
-                  failure == null && all.stream().allMatch(result -> result.refusal().isEmpty())));
+      logged.whenComplete((all, failure) ->
+          running.end(
+              failure == null && all.stream().allMatch(result -> result.refusal().isEmpty())));
       for (int i = 0; i < operations.size(); i++) {
         sent.get(i)
             .add(
@@ -183,16 +182,15 @@ public final class PeerReplicationClient implements ReplicaClient {
   }
 
   private static CompletionStage<Long> result(CompletionStage<List<Result>> results, int at) {
-    return results.thenApply(
-        all -> {
-          var result = all.get(at);
-          if (result.isOutdated()) {
-            throw new StaleLeaderException(result.refusal().orElseThrow());
-          }
-          if (result.refusal().isPresent()) {
-            throw new RejectedException(result.refusal().get());
-          }
-          return result.operation();
-        });
+    return results.thenApply(all -> {
+      var result = all.get(at);
+      if (result.isOutdated()) {
+        throw new StaleLeaderException(result.refusal().orElseThrow());
+      }
+      if (result.refusal().isPresent()) {
+        throw new RejectedException(result.refusal().get());
+      }
+      return result.operation();
+    });
   }
 }

@@ -77,9 +77,8 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
     return catalog
         .state()
         .collection(replica.collection())
-        .map(
-            entry ->
-                new IndexingWaiter(peers, catalog, scheduler).await(peer, entry, replica.shard()))
+        .map(entry ->
+            new IndexingWaiter(peers, catalog, scheduler).await(peer, entry, replica.shard()))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 

@@ -114,12 +114,11 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   @Override
   public ShardReader view(PeerId peer, ReplicaId replica) {
-    return new RemoteShardReader(
-        (request, operation, limit, limits) -> {
-          var running = calls.search(peer, replica);
-          return send(peer, replica, request, operation, limit, limits)
-              .whenComplete((_, failure) -> running.end(failure == null));
-        });
+    return new RemoteShardReader((request, operation, limit, limits) -> {
+      var running = calls.search(peer, replica);
+      return send(peer, replica, request, operation, limit, limits)
+          .whenComplete((_, failure) -> running.end(failure == null));
+    });
   }
 
   @Override
@@ -226,21 +225,18 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     var step = limits.profile().begin("remote").set(ProfileDetail.TO_PEER, peer.value());
     // Reserve memory asynchronously, because this code may run on a network event loop.
     return step.endAfter(exchange(peer, body, at -> transmit.apply(at, askForProfile(body, step))))
-        .thenCompose(
-            response ->
-                memory
-                    .growAsync(MessageHeapEstimator.toDecode(response.length, limits.maxItems()))
-                    .thenApply(_ -> response))
-        .thenApply(
-            reply -> {
-              var read =
-                  ShardCodec.read(
-                      ProfileCodec.readResponse(reply, step::attach), ShardResponse.class);
-              if (read instanceof ShardResponse.Rejected(var why)) {
-                throw new RejectedException(why);
-              }
-              return read;
-            });
+        .thenCompose(response ->
+            memory
+                .growAsync(MessageHeapEstimator.toDecode(response.length, limits.maxItems()))
+                .thenApply(_ -> response))
+        .thenApply(reply -> {
+          var read =
+              ShardCodec.read(ProfileCodec.readResponse(reply, step::attach), ShardResponse.class);
+          if (read instanceof ShardResponse.Rejected(var why)) {
+            throw new RejectedException(why);
+          }
+          return read;
+        });
   }
 
   private static byte[] askForProfile(byte[] body, ProfileStep step) {
@@ -276,21 +272,20 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     }
     return request
         .apply(network.at(at.get().uri()))
-        .handle(
-            (response, failure) -> {
-              if (failure != null) {
-                var why = Futures.cause(failure);
-                var error =
-                    new Rejection.Internal(
-                        why instanceof TimeoutException
-                            ? "peer " + peer + " did not answer in time"
-                            : "peer " + peer + " cannot answer: " + why.getMessage());
-                var lost = why instanceof PeerRequestException e ? e : null;
-                throw lost != null && lost.isSilent()
-                    ? new SilentPeerException(error)
-                    : new NoResponseException(error, lost == null || lost.mayHaveArrived());
-              }
-              return response;
-            });
+        .handle((response, failure) -> {
+          if (failure != null) {
+            var why = Futures.cause(failure);
+            var error =
+                new Rejection.Internal(
+                    why instanceof TimeoutException
+                        ? "peer " + peer + " did not answer in time"
+                        : "peer " + peer + " cannot answer: " + why.getMessage());
+            var lost = why instanceof PeerRequestException e ? e : null;
+            throw lost != null && lost.isSilent()
+                ? new SilentPeerException(error)
+                : new NoResponseException(error, lost == null || lost.mayHaveArrived());
+          }
+          return response;
+        });
   }
 }

@@ -100,24 +100,21 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
   public CompletionStage<Void> gatherAtSource(Transfer transfer) {
     var others = activePeers(transfer.replica()).filter(peer -> !peer.equals(transfer.from()));
     return Futures.all(
-        others.map(
-            from ->
-                peers.pull(transfer.from(), transfer.replica(), from, "Transfer", STEP_TIMEOUT)));
+        others.map(from ->
+            peers.pull(transfer.from(), transfer.replica(), from, "Transfer", STEP_TIMEOUT)));
   }
 
   @Override
   public CompletionStage<Void> copyReceipts(Transfer transfer) {
     var target = target(transfer);
     return ask(transfer.from(), transfer, new ReplicationRequest.GetReceipts(null))
-        .thenCompose(
-            receipts -> {
-              var moved = receipts.stream().map(one -> one.movedTo(target.shard())).toList();
-              var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(moved));
-              var request =
-                  new ReplicationRequest.Write(
-                      write, true, WriteOptions.Ordering.WEAK, null, 1, null);
-              return peers.ask(transfer.to(), target, request, "Transfer", STEP_TIMEOUT);
-            })
+        .thenCompose(receipts -> {
+          var moved = receipts.stream().map(one -> one.movedTo(target.shard())).toList();
+          var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(moved));
+          var request =
+              new ReplicationRequest.Write(write, true, WriteOptions.Ordering.WEAK, null, 1, null);
+          return peers.ask(transfer.to(), target, request, "Transfer", STEP_TIMEOUT);
+        })
         .thenApply(_ -> null);
   }
 
@@ -128,10 +125,9 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
         .state()
         .collection(target.collection())
         .filter(entry -> entry.config().optimizers().hidesUnindexed())
-        .map(
-            entry ->
-                new IndexingWaiter(peers, catalog, scheduler)
-                    .await(transfer.to(), entry, target.shard()))
+        .map(entry ->
+            new IndexingWaiter(peers, catalog, scheduler)
+                .await(transfer.to(), entry, target.shard()))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
@@ -164,10 +160,9 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
   private CompletionStage<Void> awaitActiveReplicas(Transfer transfer, long index) {
     var all =
         activePeers(transfer).stream()
-            .map(
-                peer ->
-                    ask(peer, transfer, new ReplicationRequest.AwaitCatalog(index))
-                        .exceptionallyCompose(_ -> markDead(transfer, peer)))
+            .map(peer ->
+                ask(peer, transfer, new ReplicationRequest.AwaitCatalog(index))
+                    .exceptionallyCompose(_ -> markDead(transfer, peer)))
             .toList();
     return Futures.all(all);
   }
@@ -193,20 +188,17 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
   public CompletionStage<Void> recoverTargetWrites(Transfer transfer) {
     return ask(
             transfer.to(), transfer, new ReplicationRequest.AwaitCatalog(catalog.state().index()))
-        .thenCompose(
-            _ ->
-                Futures.all(
-                    activePeers(transfer).stream()
-                        .map(peer -> recoverTargetWrites(transfer, peer))));
+        .thenCompose(_ ->
+            Futures.all(
+                activePeers(transfer).stream().map(peer -> recoverTargetWrites(transfer, peer))));
   }
 
   private CompletionStage<Void> recoverTargetWrites(Transfer transfer, PeerId peer) {
     return ask(peer, transfer, new ReplicationRequest.Pull(transfer.to().value()))
-        .thenCompose(
-            result ->
-                result == StepResult.DONE
-                    ? CompletableFuture.completedFuture(null)
-                    : joinPoints(transfer, peer));
+        .thenCompose(result ->
+            result == StepResult.DONE
+                ? CompletableFuture.completedFuture(null)
+                : joinPoints(transfer, peer));
   }
 
   /**

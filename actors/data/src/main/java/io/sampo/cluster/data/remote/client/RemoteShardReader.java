@@ -47,12 +47,11 @@ record RemoteShardReader(Sender sender) implements ShardReader {
       response =
           sender
               .ask(metered, deadline.operation(), timeout, limits)
-              .thenApply(
-                  wire -> {
-                    var result = metered.responseType().decode(wire);
-                    result.usage().forEach(usage::add);
-                    return result.answer();
-                  });
+              .thenApply(wire -> {
+                var result = metered.responseType().decode(wire);
+                result.usage().forEach(usage::add);
+                return result.answer();
+              });
     }
     return response.thenApply(wire -> request.respond(call.responseType().decode(wire)));
   }

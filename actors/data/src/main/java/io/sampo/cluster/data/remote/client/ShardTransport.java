@@ -41,24 +41,22 @@ interface ShardTransport {
       String operation,
       Duration timeout) {
     return ask(peer, replica, request, operation, timeout)
-        .thenCompose(
-            step ->
-                step == StepResult.DONE
-                    ? CompletableFuture.completedFuture(null)
-                    : askUntilDone(peer, replica, request, operation, timeout));
+        .thenCompose(step ->
+            step == StepResult.DONE
+                ? CompletableFuture.completedFuture(null)
+                : askUntilDone(peer, replica, request, operation, timeout));
   }
 
   /** Makes a peer's replica fetch what it lacks from the WAL of {@code from}, or fails. */
   default CompletionStage<Void> pull(
       PeerId peer, ReplicaId replica, PeerId from, String operation, Duration timeout) {
     return ask(peer, replica, new ReplicationRequest.Pull(from.value()), operation, timeout)
-        .thenAccept(
-            response -> {
-              if (response == StepResult.WAL_TRUNCATED) {
-                throw new RejectedException(
-                    new Rejection.ShardUnavailable(
-                        "the WAL of peer " + from + " does not reach back far enough"));
-              }
-            });
+        .thenAccept(response -> {
+          if (response == StepResult.WAL_TRUNCATED) {
+            throw new RejectedException(
+                new Rejection.ShardUnavailable(
+                    "the WAL of peer " + from + " does not reach back far enough"));
+          }
+        });
   }
 }

@@ -63,10 +63,9 @@ public final class ReplicationCodec {
   public static long estimateBytes(List<OperationLogged> operations) {
     return HEAD_BYTES
         + operations.stream()
-            .mapToLong(
-                taken ->
-                    OperationSizeEstimator.estimateBytes(taken.update())
-                        + (long) ReceiptCodec.RECEIPT_BYTES * taken.tag().receipts().size())
+            .mapToLong(taken ->
+                OperationSizeEstimator.estimateBytes(taken.update())
+                    + (long) ReceiptCodec.RECEIPT_BYTES * taken.tag().receipts().size())
             .sum();
   }
 

@@ -226,15 +226,14 @@ public final class SearchCodec {
     }
     if (vectors != null) {
       out.putInt(vectors.size());
-      vectors.forEach(
-          (name, value) -> {
-            text(out, name);
-            if (value instanceof VectorValue.Dense(var values)) {
-              floats(out.put(ALL), values);
-            } else {
-              part(out.put(OTHER), value, VectorValue.class);
-            }
-          });
+      vectors.forEach((name, value) -> {
+        text(out, name);
+        if (value instanceof VectorValue.Dense(var values)) {
+          floats(out.put(ALL), values);
+        } else {
+          part(out.put(OTHER), value, VectorValue.class);
+        }
+      });
     }
     if (key != null) {
       part(out, key, ShardKey.class);

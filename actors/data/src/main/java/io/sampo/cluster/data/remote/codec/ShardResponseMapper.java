@@ -146,13 +146,12 @@ public final class ShardResponseMapper<R> {
   private static ShardResponse.Heads encodeHeads(FeedPeer.Heads heads) {
     return new ShardResponse.Heads(
         heads.heads().stream()
-            .map(
-                head ->
-                    new ShardResponse.Heads.Head(
-                        head.shard(),
-                        head.inSync(),
-                        VersionVectorCodec.write(head.versions()),
-                        VersionVectorCodec.write(head.floor())))
+            .map(head ->
+                new ShardResponse.Heads.Head(
+                    head.shard(),
+                    head.inSync(),
+                    VersionVectorCodec.write(head.versions()),
+                    VersionVectorCodec.write(head.floor())))
             .toList(),
         heads.index());
   }
@@ -160,23 +159,21 @@ public final class ShardResponseMapper<R> {
   private static FeedPeer.Heads decodeHeads(ShardResponse.Heads wire) {
     return new FeedPeer.Heads(
         wire.heads().stream()
-            .map(
-                head ->
-                    new FeedPeer.Head(
-                        head.shard(),
-                        head.inSync(),
-                        VersionVectorCodec.read(head.versions()),
-                        VersionVectorCodec.read(head.floor())))
+            .map(head ->
+                new FeedPeer.Head(
+                    head.shard(),
+                    head.inSync(),
+                    VersionVectorCodec.read(head.versions()),
+                    VersionVectorCodec.read(head.floor())))
             .toList(),
         wire.index());
   }
 
   private static Downloaded downloaded(Optional<FileTransferProgress> progress) {
     return progress
-        .map(
-            now ->
-                new Downloaded(
-                    now.bytes(), now.ofBytes(), now.failures(), now.lastFailure().orElse(null)))
+        .map(now ->
+            new Downloaded(
+                now.bytes(), now.ofBytes(), now.failures(), now.lastFailure().orElse(null)))
         .orElseGet(() -> new Downloaded(0, 0, 0, null));
   }
 

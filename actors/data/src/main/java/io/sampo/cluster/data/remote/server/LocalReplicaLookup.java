@@ -22,10 +22,9 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
   ReplicaHandle get(ReplicaId id) {
     return registry
         .find(id)
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection.Precondition("no local replica of shard " + id.shard())));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.Precondition("no local replica of shard " + id.shard())));
   }
 
   /**
@@ -55,13 +54,12 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
    */
   CompletionStage<Void> requireOpened(ReplicaId id) {
     return opened(id)
-        .thenRun(
-            () -> {
-              if (!get(id).isOpen()) {
-                throw new RejectedException(
-                    new Rejection.ShardUnavailable("shard " + id.shard() + " has not opened"));
-              }
-            });
+        .thenRun(() -> {
+          if (!get(id).isOpen()) {
+            throw new RejectedException(
+                new Rejection.ShardUnavailable("shard " + id.shard() + " has not opened"));
+          }
+        });
   }
 
   private CompletionStage<Void> opened(ReplicaId id, long pollsLeft) {

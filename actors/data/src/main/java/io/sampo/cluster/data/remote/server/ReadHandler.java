@@ -142,17 +142,14 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   private CompletionStage<List<ReplicatedPoint>> stamps(
       ReplicaHandle replica, List<PointId> ids, Deadline deadline) {
     return read(replica, ShardReadRequest.ReadPointStates.of(ids), deadline)
-        .thenApply(
-            states -> {
-              var stamps = new HashMap<PointId, PointWriteTimestamps>();
-              states.forEach(state -> stamps.put(state.id(), state.stamps()));
-              return ids.stream()
-                  .map(
-                      id ->
-                          ReplicatedPoint.of(
-                              id, stamps.getOrDefault(id, PointWriteTimestamps.UNKNOWN)))
-                  .toList();
-            });
+        .thenApply(states -> {
+          var stamps = new HashMap<PointId, PointWriteTimestamps>();
+          states.forEach(state -> stamps.put(state.id(), state.stamps()));
+          return ids.stream()
+              .map(id ->
+                  ReplicatedPoint.of(id, stamps.getOrDefault(id, PointWriteTimestamps.UNKNOWN)))
+              .toList();
+        });
   }
 
   /** Runs a client's read, which only an in-sync replica may serve. */

@@ -47,11 +47,10 @@ record ReplicationHandler(
           r.respond(
               catalog
                   .await(r.index(), timeout)
-                  .thenCompose(
-                      _ ->
-                          replication.sets().treated(id, replication.sets().self()).isPresent()
-                              ? replicas.openedSoon(id)
-                              : CompletableFuture.completedFuture(null))
+                  .thenCompose(_ ->
+                      replication.sets().treated(id, replication.sets().self()).isPresent()
+                          ? replicas.openedSoon(id)
+                          : CompletableFuture.completedFuture(null))
                   .thenCompose(_ -> versions(id)));
       case ReplicationRequest.GetReceipts r -> {
         var of = r.of();
@@ -139,19 +138,16 @@ record ReplicationHandler(
     return replica
         .log()
         .missing(VersionVectorCodec.read(request.known()), request.mostBytes())
-        .thenApply(
-            missing ->
-                switch (missing) {
-                  case WalDelta.Truncated() ->
-                      new ShardResponse.WalDelta(null, false, state, index);
-                  case WalDelta.Operations(var operations, var more) -> {
-                    var batch =
-                        new ReplicationCodec.Batch(
-                            id, replication.sets().self(), index, false, operations);
-                    yield new ShardResponse.WalDelta(
-                        ReplicationCodec.write(batch), more, state, index);
-                  }
-                });
+        .thenApply(missing ->
+            switch (missing) {
+              case WalDelta.Truncated() -> new ShardResponse.WalDelta(null, false, state, index);
+              case WalDelta.Operations(var operations, var more) -> {
+                var batch =
+                    new ReplicationCodec.Batch(
+                        id, replication.sets().self(), index, false, operations);
+                yield new ShardResponse.WalDelta(ReplicationCodec.write(batch), more, state, index);
+              }
+            });
   }
 
   private long schemaProgress(ReplicaId id) {

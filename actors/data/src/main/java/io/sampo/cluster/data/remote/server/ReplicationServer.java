@@ -123,11 +123,8 @@ public final class ReplicationServer {
   private List<WriteCompletionFutures> submit(ReplicaWrites replica, ReplicationCodec.Batch batch) {
     boolean inOrder = sets.of(batch.replica()).settings().isLinearizable();
     return batch.operations().stream()
-        .map(
-            taken ->
-                inOrder
-                    ? submitInOrder(replica, batch, taken)
-                    : submit(replica, batch, taken, false))
+        .map(taken ->
+            inOrder ? submitInOrder(replica, batch, taken) : submit(replica, batch, taken, false))
         .toList();
   }
 
@@ -142,13 +139,12 @@ public final class ReplicationServer {
         first
             .logged()
             .handle((_, failure) -> failure != null && isOutOfOrder(failure))
-            .thenCompose(
-                overtook ->
-                    overtook
-                        ? catchUp
-                            .from(batch.leader(), batch.replica())
-                            .handle((_, _) -> submit(replica, batch, taken, true))
-                        : CompletableFuture.completedFuture(first));
+            .thenCompose(overtook ->
+                overtook
+                    ? catchUp
+                        .from(batch.leader(), batch.replica())
+                        .handle((_, _) -> submit(replica, batch, taken, true))
+                    : CompletableFuture.completedFuture(first));
     return new WriteCompletionFutures(
         last.thenCompose(WriteCompletionFutures::logged),
         last.thenCompose(WriteCompletionFutures::applied));
@@ -167,13 +163,12 @@ public final class ReplicationServer {
       ReplicaWrites replica, ReplicationCodec.Batch batch, OperationLogged taken, boolean inOrder) {
     var fenced = new AtomicBoolean();
     var terms =
-        WriteTerms.when(
-            () -> {
-              fenced.set(
-                  !sets.acceptsWrite(
-                      batch.replica(), batch.leader(), batch.index(), taken.tag().epoch()));
-              return !fenced.get();
-            });
+        WriteTerms.when(() -> {
+          fenced.set(
+              !sets.acceptsWrite(
+                  batch.replica(), batch.leader(), batch.index(), taken.tag().epoch()));
+          return !fenced.get();
+        });
     var copy = new ReplicaWriteRequest.Copied(taken.stamp(), taken.update(), inOrder);
     var progress = replica.submit(copy, batch.await(), terms.withTag(taken.tag())).here();
     Function<Throwable, CompletionStage<Long>> explain =

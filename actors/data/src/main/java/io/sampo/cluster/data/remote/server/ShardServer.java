@@ -127,11 +127,10 @@ public final class ShardServer {
     }
     var recorder = new ProfileRecorder("peer", self, level);
     return respond(ProfileCodec.readRequest(message), recorder.root())
-        .thenApply(
-            response ->
-                recorder.root().wantsDetails()
-                    ? ProfileCodec.writeResponse(response, recorder.snapshot())
-                    : response);
+        .thenApply(response ->
+            recorder.root().wantsDetails()
+                ? ProfileCodec.writeResponse(response, recorder.snapshot())
+                : response);
   }
 
   private CompletionStage<byte[]> respond(byte[] body, ProfileStep step) {

@@ -143,11 +143,10 @@ class PatientFileClientTest {
 
     @Override
     public void later(Duration delay, Executor executor, Runnable task) {
-      tasks.add(
-          () -> {
-            nanos += delay.toNanos();
-            task.run();
-          });
+      tasks.add(() -> {
+        nanos += delay.toNanos();
+        task.run();
+      });
     }
 
     @Override

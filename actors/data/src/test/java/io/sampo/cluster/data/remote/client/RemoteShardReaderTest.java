@@ -27,16 +27,15 @@ class RemoteShardReaderTest {
 
   private final List<Duration> limits = new ArrayList<>();
   private final RemoteShardReader view =
-      new RemoteShardReader(
-          (request, operation, limit, _) -> {
-            assertThat(request)
-                .isEqualTo(new ReadRequest.Retrieve(IDS, PayloadSelector.ALL, VectorSelector.NONE));
-            assertThat(operation).isEqualTo("Retrieve");
-            limits.add(limit);
-            return CompletableFuture.completedFuture(
-                new ShardResponse.Records(
-                    List.of(new PointRecord(IDS.getFirst(), null, null, null, null))));
-          });
+      new RemoteShardReader((request, operation, limit, _) -> {
+        assertThat(request)
+            .isEqualTo(new ReadRequest.Retrieve(IDS, PayloadSelector.ALL, VectorSelector.NONE));
+        assertThat(operation).isEqualTo("Retrieve");
+        limits.add(limit);
+        return CompletableFuture.completedFuture(
+            new ShardResponse.Records(
+                List.of(new PointRecord(IDS.getFirst(), null, null, null, null))));
+      });
 
   @Test
   void theOtherPeerIsGivenWhatIsLeftOfTheClientsTime() {

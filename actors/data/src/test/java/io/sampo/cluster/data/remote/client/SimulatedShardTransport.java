@@ -139,10 +139,9 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
                 limit,
                 maxSilence)
             .getFirst()
-            .exceptionally(
-                failure -> {
-                  throw new CompletionException(rejected(peer, Futures.cause(failure)));
-                });
+            .exceptionally(failure -> {
+              throw new CompletionException(rejected(peer, Futures.cause(failure)));
+            });
       }
     };
   }
@@ -160,10 +159,9 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
     return network
         .<ShardResponse>ask(peer, 1, end -> List.of(end.respond(replica, request, limit)), limit)
         .getFirst()
-        .exceptionally(
-            failure -> {
-              throw new CompletionException(rejected(peer, Futures.cause(failure)));
-            });
+        .exceptionally(failure -> {
+          throw new CompletionException(rejected(peer, Futures.cause(failure)));
+        });
   }
 
   private static RuntimeException rejected(PeerId peer, Throwable why) {

@@ -184,12 +184,11 @@ public final class BalancePlanner {
                     it -> simulated.inZone(shard, simulated.site(it.getKey()).zone()))
                 .thenComparingDouble(it -> simulated.load(it.getKey())))
         .filter(replica -> hasOtherInSync(good, replica))
-        .flatMap(
-            replica ->
-                drop(
-                    shard,
-                    replica.getKey(),
-                    "the shard needs %d replicas and has %d".formatted(wanted, staying.size())));
+        .flatMap(replica ->
+            drop(
+                shard,
+                replica.getKey(),
+                "the shard needs %d replicas and has %d".formatted(wanted, staying.size())));
   }
 
   private static boolean hasOtherInSync(
@@ -205,10 +204,9 @@ public final class BalancePlanner {
   private boolean hasNoTemporaryOutage() {
     return simulated.shards().stream()
         .flatMap(shard -> shard.replicas.entrySet().stream())
-        .allMatch(
-            replica ->
-                replica.getValue() == ReplicaHealth.LOST
-                    || simulated.site(replica.getKey()).reachable());
+        .allMatch(replica ->
+            replica.getValue() == ReplicaHealth.LOST
+                || simulated.site(replica.getKey()).reachable());
   }
 
   /**
@@ -233,15 +231,13 @@ public final class BalancePlanner {
         .map(replica -> simulated.site(replica.getKey()))
         .filter(site -> simulated.inZone(shard, site.zone()) - there > 1)
         .max(Comparator.comparingDouble(site -> simulated.load(site.peer())))
-        .map(
-            site ->
-                new Move(
-                    shard.id(),
-                    site.peer(),
-                    target.get(),
-                    "zone `%s` has %d of its replicas, zone `%s` %d"
-                        .formatted(
-                            site.zone(), simulated.inZone(shard, site.zone()), into, there)));
+        .map(site ->
+            new Move(
+                shard.id(),
+                site.peer(),
+                target.get(),
+                "zone `%s` has %d of its replicas, zone `%s` %d"
+                    .formatted(site.zone(), simulated.inZone(shard, site.zone()), into, there)));
   }
 
   private Optional<BalanceStep> nextLoadBalancingMove() {

@@ -213,9 +213,8 @@ final class SimulatedReplicaPlacement {
    */
   Optional<PeerId> source(Shard shard) {
     return shard.replicas.entrySet().stream()
-        .filter(
-            replica ->
-                replica.getValue() == ReplicaHealth.COMPLETE && site(replica.getKey()).reachable())
+        .filter(replica ->
+            replica.getValue() == ReplicaHealth.COMPLETE && site(replica.getKey()).reachable())
         .map(Map.Entry::getKey)
         .min(Comparator.comparingInt(peer -> sources.getOrDefault(peer, 0)));
   }

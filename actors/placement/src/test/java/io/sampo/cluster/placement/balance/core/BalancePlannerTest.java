@@ -60,11 +60,10 @@ class BalancePlannerTest {
   private static long placesFor(ClusterLayout layout, ShardPlacement shard) {
     return layout.sites().stream()
         .filter(site -> !site.draining())
-        .filter(
-            site -> {
-              var held = shard.replicas().get(site.peer());
-              return held == null ? site.acceptsReplicas() : held != ReplicaHealth.LOST;
-            })
+        .filter(site -> {
+          var held = shard.replicas().get(site.peer());
+          return held == null ? site.acceptsReplicas() : held != ReplicaHealth.LOST;
+        })
         .count();
   }
 
@@ -106,12 +105,11 @@ class BalancePlannerTest {
 
   private static IntSummaryStatistics counts(ClusterLayout layout) {
     return layout.sites().stream()
-        .mapToInt(
-            site ->
-                (int)
-                    layout.shards().stream()
-                        .filter(shard -> shard.replicas().containsKey(site.peer()))
-                        .count())
+        .mapToInt(site ->
+            (int)
+                layout.shards().stream()
+                    .filter(shard -> shard.replicas().containsKey(site.peer()))
+                    .count())
         .summaryStatistics();
   }
 
@@ -221,16 +219,15 @@ class BalancePlannerTest {
   void nothingMovesForBalanceWhileAPeerIsAway() {
     var shards =
         IntStream.range(0, 6)
-            .mapToObj(
-                number ->
-                    new ShardPlacement(
-                        new ReplicaId(new UUID(0, 1), new ShardId(number)),
-                        1,
-                        true,
-                        replicas(ONE),
-                        0,
-                        0,
-                        false))
+            .mapToObj(number ->
+                new ShardPlacement(
+                    new ReplicaId(new UUID(0, 1), new ShardId(number)),
+                    1,
+                    true,
+                    replicas(ONE),
+                    0,
+                    0,
+                    false))
             .collect(Collectors.toCollection(ArrayList::new));
     assertThat(plan(new ClusterLayout(sites(3), shards), true)).hasSize(4);
     assertThat(plan(new ClusterLayout(sites(3), shards), false)).isEmpty();
@@ -250,16 +247,15 @@ class BalancePlannerTest {
             new ClusterLayout(
                 sites(5),
                 IntStream.range(0, 20)
-                    .mapToObj(
-                        number ->
-                            new ShardPlacement(
-                                new ReplicaId(new UUID(0, 1), new ShardId(number)),
-                                1,
-                                true,
-                                replicas(number % 2 == 0 ? ONE : TWO),
-                                0,
-                                0,
-                                false))
+                    .mapToObj(number ->
+                        new ShardPlacement(
+                            new ReplicaId(new UUID(0, 1), new ShardId(number)),
+                            1,
+                            true,
+                            replicas(number % 2 == 0 ? ONE : TWO),
+                            0,
+                            0,
+                            false))
                     .toList()),
             true);
     assertThat(plan).hasSize(12);
@@ -284,9 +280,8 @@ class BalancePlannerTest {
   void smallShardsHaveLimitsOfTheirOwn() {
     var plan =
         IntStream.range(0, 20)
-            .<BalanceStep>mapToObj(
-                number ->
-                    new Move(new ReplicaId(new UUID(0, 1), new ShardId(number)), ONE, THREE, ""))
+            .<BalanceStep>mapToObj(number ->
+                new Move(new ReplicaId(new UUID(0, 1), new ShardId(number)), ONE, THREE, ""))
             .toList();
     var throttle =
         new TransferThrottle(List.of(), 2, 4, link -> link.shard().shard().value() % 10 >= 2);

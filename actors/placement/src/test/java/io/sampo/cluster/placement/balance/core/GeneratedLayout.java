@@ -144,18 +144,11 @@ final class GeneratedLayout {
     return new ClusterLayout(
         layout.sites(),
         layout.shards().stream()
-            .map(
-                it ->
-                    it.shard().equals(id)
-                        ? new ShardPlacement(
-                            id,
-                            it.wanted(),
-                            it.exact(),
-                            replicas,
-                            it.bytes(),
-                            it.traffic(),
-                            it.busy())
-                        : it)
+            .map(it ->
+                it.shard().equals(id)
+                    ? new ShardPlacement(
+                        id, it.wanted(), it.exact(), replicas, it.bytes(), it.traffic(), it.busy())
+                    : it)
             .toList());
   }
 
