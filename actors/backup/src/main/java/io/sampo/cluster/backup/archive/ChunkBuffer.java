@@ -12,12 +12,11 @@ import java.nio.ByteBuffer;
 final class ChunkBuffer implements AutoCloseable {
   private static final int MIN_BYTES = 4096;
 
-  @SuppressWarnings("MustBeClosedChecker") // closed with the buffer
   private Arena arena = Arena.ofConfined();
-
   private ByteBuffer buffer = ByteBuffer.allocate(0);
 
   /** Returns the stored form of a chunk, which is valid until the next call. */
+  @SuppressWarnings("MustBeClosedChecker") // the arena is closed with this buffer
   ByteBuffer encode(Chunk chunk) {
     var header = ChunkCodec.header(chunk);
     long size = ChunkCodec.estimateBytes(header, chunk);
