@@ -589,11 +589,8 @@ class GrpcServerTest {
     var expected = CollectionClusterInfoResponse.newBuilder().setPeerId(1L << 52).setShardCount(1);
     expected.addLocalShardsBuilder().setPointsCount(38).setState(ReplicaState.Active);
     expected.addRemoteShardsBuilder().setPeerId(7).setState(ReplicaState.ManualRecovery);
-    assertThat(info.getAllFields()).isEqualTo(expected.getAllFields());
-    assertThat(
-            io.sampo.proto.Collections.CollectionClusterInfoResponse.parseFrom(info.toByteString())
-                .getTime())
-        .isPositive();
+    assertThat(info.toBuilder().clearTime().build()).isEqualTo(expected.build());
+    assertThat(info.getTime()).isPositive();
   }
 
   private static ClusterApi twoReplicas() {

@@ -39,7 +39,7 @@ class DashboardClusterTest {
   static void start() {
     browser = new Browser(folder);
     cluster = LocalCluster.direct(folder, 3);
-    cluster.peer(1).set("service.slow_query_secs", "0.000001");
+    cluster.peers().forEach(peer -> peer.set("service.slow_query_secs", "0.000001"));
     cluster.peers().forEach(Peer::launch);
     cluster.awaitAgreement(Browser.STARTUP_TIMEOUT);
     create("items", 1, 3);
