@@ -76,13 +76,14 @@ final class PrefilteredVectorScan implements SegmentSearchStrategy {
     var rows = new int[BLOCK];
     var scores = new float[BLOCK];
     var left = from(from);
+    boolean isComplete = view.segment().vectors(slot).allHave(view.bound());
     for (int next = from; next < to; next += BLOCK) {
       query.deadline().check();
       int count = take(left, Math.min(BLOCK, to - next), rows);
       scorer.scores(rows, count, scores);
       for (int i = 0; i < count; i++) {
         if (!(scores[i] < hits.floor())
-            && view.segment().rows().hasVector(rows[i], slot)
+            && (isComplete || view.segment().rows().hasVector(rows[i], slot))
             && matching.candidateMatches(rows[i])) {
           hits.offer(scores[i], segment, rows[i]);
         }

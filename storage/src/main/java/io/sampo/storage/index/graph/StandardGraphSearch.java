@@ -83,7 +83,7 @@ final class StandardGraphSearch implements GraphTraversal {
     beam.reset(width);
     beam.resize(scope.maxWidth(width));
     // Without a filter, the best candidates are the results, so one sorted list serves for both.
-    var results = scope.accepted() == null && wanted <= width ? beam : found;
+    var results = scope.accepted() == null ? beam : found;
     results.resize(Math.max(wanted, width));
     expansionFloor = Float.NEGATIVE_INFINITY;
     scoreAndOffer(entered, width, wanted, scope, results);
@@ -107,7 +107,7 @@ final class StandardGraphSearch implements GraphTraversal {
       found.copyBest(beam);
       return SearchOutcome.COMPLETE;
     }
-    var outcome = scope.accepted() == null ? SearchOutcome.COMPLETE : judge(found, width);
+    var outcome = judge(found, width);
     found.resize(wanted);
     return outcome;
   }
