@@ -1,103 +1,39 @@
-"""Runs scenarios on this build and, in the same run, on its rivals. See docs/benchmarks.md."""
+"""Runs scenarios on this build and on its rivals. See docs/contributing/benchmarks.md."""
 
 import argparse
-import json
-import math
 import os
 import signal
 import sys
 import tempfile
 from dataclasses import asdict, replace
 from functools import partial
-from importlib.util import find_spec
 from pathlib import Path
 
 from node import HOME
 
 from . import results
+from .arguments import (
+    baseline,
+    executable,
+    json_object,
+    kind_words,
+    library,
+    parts,
+    positive,
+    positive_count,
+    rival,
+    storage,
+    tenant_count,
+)
 from .catalog import KINDS, select
 from .data import Dataset
 from .filters import FILTERS
 from .libraries import LIBRARIES, library_curve
 from .limits import LIMITS
-from .rest import Json
 from .runner import Column, measure
 from .scenario import PARTS, Options, Scenario
 from .scenarios import SCENARIOS
 from .tables import markdown
-
-
-def executable(text: str) -> Path:
-    if not (os.path.isfile(text) and os.access(text, os.X_OK)):
-        raise argparse.ArgumentTypeError(f"{text} is not an executable file")
-    return Path(text).resolve()
-
-
-def rival(text: str) -> tuple[str, Path]:
-    name, _, path = text.partition("=")
-    if not (name and path):
-        raise argparse.ArgumentTypeError(f"{text} is not NAME=EXECUTABLE")
-    return name, executable(path)
-
-
-def baseline(text: str) -> tuple[str, Path]:
-    return "baseline", executable(text)
-
-
-def library(text: str) -> str:
-    if text not in LIBRARIES:
-        raise argparse.ArgumentTypeError(f"the libraries are {', '.join(LIBRARIES)}")
-    module, package, _ = LIBRARIES[text]
-    if not find_spec(module):
-        raise argparse.ArgumentTypeError(f"{text} needs `pip install {package}`")
-    return text
-
-
-def storage(text: str) -> str:
-    if not os.path.isdir(os.path.join(text, "collections")):
-        raise argparse.ArgumentTypeError(f"{text} is not a server's storage directory")
-    return text
-
-
-def kind_words(text: str) -> tuple[str, ...]:
-    words = tuple(word.strip() for word in text.split(","))
-    for word in words:
-        if not word or not select((word,), [*KINDS, *FILTERS]):
-            raise argparse.ArgumentTypeError(
-                f"no kind of request or filter has '{word}' in its name"
-            )
-    return words
-
-
-def parts(text: str) -> tuple[str, ...]:
-    names = tuple(text.split(","))
-    if not set(names) <= set(PARTS):
-        raise argparse.ArgumentTypeError(f"the parts are {', '.join(PARTS)}")
-    return names
-
-
-def json_object(text: str) -> Json:
-    if not isinstance(value := json.loads(text), dict):
-        raise argparse.ArgumentTypeError(f"{text} is not a JSON object")
-    return value
-
-
-def positive(text: str) -> float:
-    if not 0 < (value := float(text)) < math.inf:
-        raise argparse.ArgumentTypeError(f"{text} is not a positive number")
-    return value
-
-
-def positive_count(text: str) -> int:
-    if (count := int(text)) < 1:
-        raise argparse.ArgumentTypeError(f"{text} is not a positive number")
-    return count
-
-
-def tenant_count(text: str) -> int:
-    if (count := int(text)) < 10:
-        raise argparse.ArgumentTypeError("there must be at least 10 tenants")
-    return count
 
 
 def make_parser() -> argparse.ArgumentParser:

@@ -1,10 +1,14 @@
 """The results of runs, and their JSON file."""
 
 import json
+from collections.abc import Callable
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Any, TypeVar
 
 from .rest import Json
+
+T = TypeVar("T")
 
 
 @dataclass
@@ -43,17 +47,37 @@ class Run:
         return own / other if own is not None and other else None
 
 
+@dataclass
+class Suite:
+    """The runs of the published page by name, and what they were measured with."""
+
+    setup: dict[str, str]
+    runs: dict[str, Run] = field(default_factory=dict)
+
+
 def read(file: Path) -> list[Run]:
+    return load(file, lambda runs: list(map(parse_run, runs)))
+
+
+def read_suite(file: Path) -> Suite:
+    def parse(suite: Json) -> Suite:
+        return Suite(suite["setup"], {name: parse_run(run) for name, run in suite["runs"].items()})
+
+    return load(file, parse)
+
+
+def parse_run(run: Json) -> Run:
+    return Run(**run | {"servers": {name: Outcome(**o) for name, o in run["servers"].items()}})
+
+
+def load(file: Path, parse: Callable[[Any], T]) -> T:
     try:
-        return [
-            Run(**run | {"servers": {name: Outcome(**o) for name, o in run["servers"].items()}})
-            for run in json.loads(file.read_text())
-        ]
+        return parse(json.loads(file.read_text()))
     except (OSError, ValueError, TypeError, KeyError) as error:
         raise ValueError(f"cannot read results from {file}: {error}") from error
 
 
-def write(runs: list[Run], file: Path) -> None:
+def write(results: list[Run] | Suite, file: Path) -> None:
     partial = file.with_name(f"{file.name}.partial")
-    partial.write_text(json.dumps([asdict(run) for run in runs], indent=1))
+    partial.write_text(json.dumps(results, default=asdict, indent=1) + "\n")
     partial.replace(file)
