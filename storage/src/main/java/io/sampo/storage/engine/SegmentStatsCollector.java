@@ -11,6 +11,7 @@ import io.sampo.storage.shard.ShardStats.FieldIndexStats;
 import io.sampo.storage.shard.ShardStats.GraphStats;
 import io.sampo.storage.shard.ShardStats.SegmentStats;
 import io.sampo.storage.shard.ShardStats.VectorStats;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,8 +61,15 @@ public final class SegmentStatsCollector {
   }
 
   /** Returns the slots of the shard's vectors. A segment keeps deleted ones until it is merged. */
-  private static int[] slots(SegmentView view) {
-    return view.schema().fields().stream().mapToInt(view::slot).filter(slot -> slot >= 0).toArray();
+  private static List<Integer> slots(SegmentView view) {
+    var slots = new ArrayList<Integer>();
+    for (var field : view.schema().fields()) {
+      int slot = view.slot(field);
+      if (slot >= 0) {
+        slots.add(slot);
+      }
+    }
+    return slots;
   }
 
   /** Estimates the vector bytes of live points, assuming rows of equal size. */
@@ -152,8 +160,10 @@ public final class SegmentStatsCollector {
 
   /** Returns the number of live points with at least one value in the field's index. */
   static long points(SegmentView view, JsonPath field) {
-    return BaseOrDeltaPayloadIndex.of(view, field).stream()
-        .mapToLong(part -> part.pointsWithValue(field))
-        .sum();
+    long points = 0;
+    for (var part : BaseOrDeltaPayloadIndex.of(view, field)) {
+      points += part.pointsWithValue(field);
+    }
+    return points;
   }
 }

@@ -424,6 +424,12 @@ public final class SegmentedShard implements ShardEngine {
     if (fault == null) {
       fault = failedIndexes().values().stream().findFirst().orElse(null);
     }
+    long vectorBytes = 0;
+    long payloadBytes = 0;
+    for (var segment : view.segments()) {
+      vectorBytes += SegmentStatsCollector.vectorBytes(segment);
+      payloadBytes += SegmentStatsCollector.payloadBytes(segment);
+    }
     return new ShardInfo(
         fault == null ? optimizer.status() : CollectionInfo.Status.RED,
         fault,
@@ -432,8 +438,8 @@ public final class SegmentedShard implements ShardEngine {
         view.segments().size(),
         indexed,
         view.deferred(),
-        view.segments().stream().mapToLong(SegmentStatsCollector::vectorBytes).sum(),
-        view.segments().stream().mapToLong(SegmentStatsCollector::payloadBytes).sum());
+        vectorBytes,
+        payloadBytes);
   }
 
   @Override

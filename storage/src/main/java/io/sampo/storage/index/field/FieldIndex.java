@@ -101,6 +101,11 @@ record FieldIndex(
     return rowsOf(values.indexed().copy());
   }
 
+  /** Counts those of the {@link #indexed} rows that are below the bound. */
+  long countIndexed(int bound) {
+    return elements == null ? values.indexed().count(bound) : indexed().rangeCardinality(0, bound);
+  }
+
   @Nullable TermPostings ranked(String text) {
     return values instanceof TextIndex texts ? texts.ranked(text, elements) : null;
   }

@@ -17,13 +17,44 @@ interface RowBitmap {
   /** Returns the rows in a new bitmap, which the caller owns. */
   RoaringBitmap copy();
 
+  /** Counts the rows below the bound. */
+  default long count(int bound) {
+    return copy().rangeCardinality(0, bound);
+  }
+
   static RowBitmap of(RoaringBitmap rows) {
     return rows::clone;
   }
 
   static RowBitmap open(IndexFileSectionReader in) {
-    var section = in.next();
-    return () -> decode(section);
+    return new Mapped(in.next());
+  }
+
+  /** A bitmap in a file. It remembers its last count, since clients poll collection info. */
+  final class Mapped implements RowBitmap {
+    private record Count(int bound, long rows) {}
+
+    private final MemorySegment section;
+    private volatile Count last = new Count(0, 0);
+
+    private Mapped(MemorySegment section) {
+      this.section = section;
+    }
+
+    @Override
+    public RoaringBitmap copy() {
+      return decode(section);
+    }
+
+    @Override
+    public long count(int bound) {
+      var count = last;
+      if (count.bound() != bound) {
+        count = new Count(bound, RowBitmap.super.count(bound));
+        last = count;
+      }
+      return count.rows();
+    }
   }
 
   /** Writes the union of the partial indexes' bitmaps as one file section. */

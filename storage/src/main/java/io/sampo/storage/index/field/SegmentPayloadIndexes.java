@@ -466,7 +466,6 @@ public final class SegmentPayloadIndexes {
    * index.
    */
   public long rowsWithValue(JsonPath field, int bound) {
-    var rows = query(field, FieldIndex::indexed);
-    return rows == null ? 0 : rows.rangeCardinality(0, bound);
+    return Objects.requireNonNullElse(query(field, index -> index.countIndexed(bound)), 0L);
   }
 }

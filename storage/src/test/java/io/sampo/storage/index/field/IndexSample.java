@@ -112,6 +112,8 @@ public final class IndexSample {
       }
     }
     results.add(indexes.pointsWithValue(field, row -> row % 3 > 0));
+    results.add(indexes.rowsWithValue(field, bound));
+    results.add(indexes.rowsWithValue(field, bound / 2));
     for (var among : Arrays.asList(null, RoaringBitmap.bitmapOfRange(0, bound / 2))) {
       var counts = new HashMap<FacetValue, Long>();
       var facets = indexes.facets(field, among, null);

@@ -8,6 +8,7 @@ import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.routing.SilentPeerException;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -101,6 +102,9 @@ public record CollectionInfoCollector(
   private CompletionStage<ReplicaStatusAndCounts> stats(CollectionEntry entry, ShardId shard) {
     var id = entry.replica(shard);
     var local = replicas.find(id);
+    if (local.isPresent() && entry.replicas(shard).keySet().equals(Set.of(self.value()))) {
+      return stats(local.get());
+    }
     var holders = new ArrayList<PeerId>();
     peers.alive().stream()
         .filter(peer -> !peer.equals(self) && entry.stateAt(peer, shard).isPresent())
@@ -122,11 +126,12 @@ public record CollectionInfoCollector(
     }
     return first(
         candidates.iterator(),
-        peer ->
-            peer.equals(self)
-                ? CompletableFuture.supplyAsync(
-                    () -> ReplicaStatusAndCounts.of(local.orElseThrow().stats()), executor)
-                : others.stats(peer, id));
+        peer -> peer.equals(self) ? stats(local.orElseThrow()) : others.stats(peer, id));
+  }
+
+  private CompletionStage<ReplicaStatusAndCounts> stats(ReplicaHandle replica) {
+    return CompletableFuture.supplyAsync(
+        () -> ReplicaStatusAndCounts.of(replica.stats()), executor);
   }
 
   /**
