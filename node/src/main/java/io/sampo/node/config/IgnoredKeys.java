@@ -14,12 +14,15 @@ import io.sampo.runtime.settings.KeyGroup;
 final class IgnoredKeys {
   static final KeyGroup KEYS = new KeyGroup();
 
+  /** Not reported as ignored, since Sampo sends no telemetry, just as the setting asks. */
+  static final String TELEMETRY_DISABLED = "telemetry_disabled";
+
   static {
     KEYS.optional("logger.span_events", TREE);
     KEYS.optional("logger.color", TEXT);
     KEYS.optional("logger.on_disk.span_events", TREE);
     KEYS.optional("logger.on_disk.buffer_size_bytes", atLeast(1));
-    KEYS.declare("telemetry_disabled", FLAG, false);
+    KEYS.declare(TELEMETRY_DISABLED, FLAG, false);
     KEYS.optional("debugger", TREE);
     KEYS.optional("storage.temp_path", TEXT);
     KEYS.optional("storage.update_concurrency", atLeast(1));

@@ -133,6 +133,7 @@ final class MergedConfig {
     return IgnoredKeys.KEYS.keys().stream()
         .filter(key -> !Objects.equals(values.get(key.path()), key.builtIn()))
         .map(ConfigKey::path)
+        .filter(path -> !path.equals(IgnoredKeys.TELEMETRY_DISABLED))
         .sorted()
         .toList();
   }

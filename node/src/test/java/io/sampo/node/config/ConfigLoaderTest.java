@@ -509,6 +509,12 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void disabledTelemetryIsNotReportedAsIgnored() {
+    assertThat(usable(Map.of("QDRANT__TELEMETRY_DISABLED", "true")).notes())
+        .noneMatch(note -> note.contains("telemetry_disabled"));
+  }
+
+  @Test
   void nullTurnsGrpcOffAndLeavesOthersAtTheirBuiltInValue() {
     write("config/config.yaml", "service: {grpc_port: null, http_port: null}");
 
