@@ -135,8 +135,8 @@ storage:
     memory: null
 
   snapshots_config:
-    # `local` stores archives in `snapshots_path`, `links` stores directories of hard links there,
-    # and `s3`, `gcs` (or `gcp`) and `azure` store archives in a bucket of that cloud.
+    # `local` stores tar files in `snapshots_path`, `links` stores directories of hard links there,
+    # and `s3`, `gcs` (or `gcp`) and `azure` store tar files in a bucket of that cloud.
     snapshots_storage: local
     # Seconds between two writes to the archive of a collection with `sampo_changes`. The loss of
     # all disks costs up to two intervals of writes.
