@@ -47,7 +47,7 @@ def series_table(title: str, series: Iterable[str], figures: list[Figure], run: 
     """A row for each series, with its figures side by side."""
     header = [title]
     for figure in figures:
-        header += [f"{figure.label}: {run.own}", *run.rivals]
+        header += [f"{figure.label}: {run.own}", *run.rivals] if run.rivals else [figure.label]
     rows = [
         [name, *(c for f in figures for c in cells(run, f._replace(name=f"{name}: {f.name}")))]
         for name in series
@@ -87,8 +87,9 @@ LIFE = [
     Figure("The same after 5,000 searches", "after 5,000: CPU ms"),
     Figure("The same after 30,000 searches", "after 30,000: CPU ms"),
     *LOAD,
-    Figure("Disk at rest, MB", "at rest: disk MB"),
+    Figure("Storage directory at rest, MB", "at rest: disk MB"),
     Figure("Memory at rest, other than mapped files, MB", "at rest: anonymous memory MB"),
+    Figure("Mapped files in memory then, MB", "at rest: mapped files MB"),
     Figure("Restart: time until ready, s", "restart: s until ready"),
     Figure("Time for the next 100 searches, s", "restart: s for the first 100 searches"),
 ]
@@ -122,7 +123,7 @@ RESHARD_SERIES = [f"{phase} {shards} shards" for shards in (8, 4) for phase in (
 TENANTS = [
     Figure("CPU to create and fill one of the second 1,000, ms", "one of the second 1,000: CPU ms"),
     Figure("The same for one of the last 1,000", "one of the last 1,000: CPU ms"),
-    Figure("Heap per closed shard, kB", "closed shard: kB of heap"),
+    Figure("Growth of the heap per collection, kB", "closed shard: kB of heap"),
     Figure("Restart of the empty node, s", "empty, restart: s until ready"),
     Figure("Restart of the full node, s", "full, restart: s until ready"),
 ]

@@ -93,7 +93,8 @@ class FootprintTest {
   void unitTestsOfTheHarnessPass() throws Exception {
     var python = System.getenv().getOrDefault("PYTHON", "python3");
 
-    var run = run(List.of(python, "-B", "-m", "unittest", "footprint.test_units"));
+    var run =
+        run(List.of(python, "-B", "-m", "unittest", "footprint.test_units", "footprint.test_page"));
 
     assertThat(run.status()).as(run.output()).isZero();
   }
