@@ -27,38 +27,4 @@ public record NewCollection(
   public NewCollection {
     sparseVectors = Collections.unmodifiableMap(new LinkedHashMap<>(sparseVectors));
   }
-
-  public NewCollection(
-      VectorsConfig vectors,
-      Map<String, SparseVectorParams> sparseVectors,
-      @Nullable Integer shardNumber,
-      @Nullable ShardingMethod shardingMethod,
-      @Nullable Integer replicationFactor,
-      @Nullable Integer writeConsistencyFactor,
-      @Nullable Boolean onDiskPayload,
-      @Nullable Memory payloadMemory,
-      HnswConfig hnsw,
-      OptimizersConfig optimizers,
-      WalConfig wal,
-      @Nullable QuantizationConfig quantization,
-      @Nullable StrictModeConfig strictMode,
-      @Nullable Map<String, @Nullable Object> metadata) {
-    this(
-        vectors,
-        sparseVectors,
-        shardNumber,
-        shardingMethod,
-        replicationFactor,
-        writeConsistencyFactor,
-        onDiskPayload,
-        payloadMemory,
-        hnsw,
-        optimizers,
-        wal,
-        quantization,
-        strictMode,
-        metadata,
-        null,
-        null);
-  }
 }

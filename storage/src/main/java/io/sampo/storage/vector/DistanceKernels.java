@@ -16,18 +16,32 @@ import org.slf4j.LoggerFactory;
  * Euclid, −Σ|a−b| for Manhattan. {@link SimilarityToScoreConverter} converts them for clients.
  */
 public interface DistanceKernels {
+  default long rowBytes(int dimension) {
+    return (long) dimension * Float.BYTES;
+  }
+
   /** Scores {@code count} consecutive rows from {@code offsetBytes} into {@code scores}. */
-  void scan(
+  default void scan(
       Distance distance,
       float[] query,
       MemorySegment rows,
       long offsetBytes,
       int count,
-      float[] scores);
+      float[] scores) {
+    long stride = rowBytes(query.length);
+    for (int row = 0; row < count; row++) {
+      scores[row] = score(distance, query, rows, offsetBytes + row * stride);
+    }
+  }
 
   /** Scores the rows numbered {@code at[0..count)} within {@code rows} into {@code scores}. */
-  void gather(
-      Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores);
+  default void gather(
+      Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
+    long stride = rowBytes(query.length);
+    for (int i = 0; i < count; i++) {
+      scores[i] = score(distance, query, rows, at[i] * stride);
+    }
+  }
 
   /** Scores the row at {@code offsetBytes}. */
   float score(Distance distance, float[] query, MemorySegment rows, long offsetBytes);
@@ -47,8 +61,10 @@ public interface DistanceKernels {
    * Scores the scattered rows {@code at[0..count)}, several at once to hide memory latency. Because
    * of rounding, the scores may differ slightly from those of the other methods.
    */
-  void gatherScattered(
-      Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores);
+  default void gatherScattered(
+      Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
+    gather(distance, query, rows, at, count, scores);
+  }
 
   /** Returns the similarity of two stored rows. */
   float between(

@@ -35,32 +35,8 @@ final class EncodedVectorDistanceKernels implements DistanceKernels {
   }
 
   @Override
-  public void scan(
-      Distance distance,
-      float[] query,
-      MemorySegment rows,
-      long offsetBytes,
-      int count,
-      float[] scores) {
-    long stride = encoding.bytes(query.length);
-    for (int row = 0; row < count; row++) {
-      scores[row] = score(distance, query, rows, offsetBytes + row * stride);
-    }
-  }
-
-  @Override
-  public void gather(
-      Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
-    long stride = encoding.bytes(query.length);
-    for (int i = 0; i < count; i++) {
-      scores[i] = score(distance, query, rows, at[i] * stride);
-    }
-  }
-
-  @Override
-  public void gatherScattered(
-      Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
-    gather(distance, query, rows, at, count, scores);
+  public long rowBytes(int dimension) {
+    return encoding.bytes(dimension);
   }
 
   @Override

@@ -14,35 +14,6 @@ public final class ScalarKernels implements DistanceKernels {
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   @Override
-  public void scan(
-      Distance distance,
-      float[] query,
-      MemorySegment rows,
-      long offsetBytes,
-      int count,
-      float[] scores) {
-    var stride = (long) query.length * Float.BYTES;
-    for (int row = 0; row < count; row++) {
-      scores[row] = score(distance, query, rows, offsetBytes + row * stride);
-    }
-  }
-
-  @Override
-  public void gather(
-      Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
-    var stride = (long) query.length * Float.BYTES;
-    for (int i = 0; i < count; i++) {
-      scores[i] = score(distance, query, rows, at[i] * stride);
-    }
-  }
-
-  @Override
-  public void gatherScattered(
-      Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
-    gather(distance, query, rows, at, count, scores);
-  }
-
-  @Override
   public float between(
       Distance distance, MemorySegment rows, long offsetBytes, long otherBytes, int dimension) {
     var one = ScratchBuffers.own().values(dimension);

@@ -475,6 +475,8 @@ class BackupsTest {
             WalConfig.UNSET,
             null,
             null,
+            null,
+            null,
             null);
     TestNode.get(peer.node().collections().create(collection, settings, TestNode.PATIENCE));
   }

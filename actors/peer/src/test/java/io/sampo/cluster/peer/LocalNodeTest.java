@@ -335,6 +335,8 @@ class LocalNodeTest {
             WalConfig.UNSET,
             null,
             null,
+            null,
+            null,
             null);
     assertThat(await(node().collections().create(name, settings, null))).isTrue();
   }

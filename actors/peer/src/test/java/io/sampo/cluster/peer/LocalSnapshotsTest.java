@@ -796,6 +796,8 @@ class LocalSnapshotsTest {
             WalConfig.UNSET,
             null,
             null,
+            null,
+            null,
             null);
     await(node().collections().create(name, settings, null));
   }

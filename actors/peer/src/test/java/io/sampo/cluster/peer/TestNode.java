@@ -76,6 +76,8 @@ record TestNode(
             WalConfig.UNSET,
             null,
             null,
+            null,
+            null,
             null);
     get(node.collections().create("c", settings, PATIENCE));
   }
@@ -102,7 +104,9 @@ record TestNode(
         WalConfig.UNSET,
         null,
         null,
-        metadata);
+        metadata,
+        null,
+        null);
   }
 
   /** Starts the peers of a cluster, and adds each to the list as soon as it runs. */

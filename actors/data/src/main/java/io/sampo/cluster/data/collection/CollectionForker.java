@@ -139,7 +139,9 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
                 WalConfig.UNSET,
                 null,
                 null,
-                request.metadata()));
+                request.metadata(),
+                null,
+                null));
   }
 
   /** Rejects a fork that could only wait for a peer. */
