@@ -122,6 +122,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
         dependencies.self());
   }
 
+  @SuppressWarnings("NullAway") // javac drops the @Nullable in the type of `metadata`
   private static boolean hasOnlyMetadata(NewCollection request) {
     return request.vectors().byName().isEmpty()
         && request.equals(
