@@ -88,6 +88,7 @@ record TestNode(
         .create(name, forkRequest(null, Map.of("sampo_fork_of", "c")), PATIENCE);
   }
 
+  @SuppressWarnings("NullAway") // javac drops the @Nullable in the type of `metadata`
   static NewCollection forkRequest(
       @Nullable Integer shards, Map<String, @Nullable Object> metadata) {
     return new NewCollection(
