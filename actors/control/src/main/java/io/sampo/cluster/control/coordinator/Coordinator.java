@@ -30,6 +30,7 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.slf4j.event.Level;
 
 /**
  * The single writer of the catalog: an event-sourced actor whose journal is the Raft log. It
@@ -114,7 +115,8 @@ public final class Coordinator
       Optional<Helpers> helpers,
       ProtocolVersionCheck readers,
       long maxCollections) {
-    super(PersistenceId.ofUniqueId(PERSISTENCE_ID), RESTART);
+    // Any change of leader may fail a write to the journal. Its sender retries, so it is no error.
+    super(PersistenceId.ofUniqueId(PERSISTENCE_ID), RESTART.withLogLevel(Level.WARN));
     this.context = context;
     this.timers = timers;
     this.clocks = clocks;

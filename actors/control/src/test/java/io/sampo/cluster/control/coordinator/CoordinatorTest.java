@@ -4,6 +4,10 @@ import static io.sampo.cluster.raft.FakeGroup.failure;
 import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -59,6 +63,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests the coordinator and its journal on a single-member Raft log. */
 class CoordinatorTest {
@@ -318,6 +323,27 @@ class CoordinatorTest {
 
     pending.expectNoMessage(Duration.ofMillis(1));
     assertThat(losing).isFalse();
+  }
+
+  @Test
+  void logsOnlyWarningsWhenAWriteLosesItsLeader() {
+    var coordinator = coordinator(first);
+    ask(coordinator, 1, new SetKey("a", "1"));
+    var failing = new AtomicBoolean(true);
+    group.onPropose(
+        operation -> failing.getAndSet(false) ? failure(Kind.REFUSED) : propose(operation));
+    var logger = (Logger) LoggerFactory.getLogger(Coordinator.class);
+    var logged = new ListAppender<ILoggingEvent>();
+    logged.start();
+    logger.addAppender(logged);
+    try {
+      coordinator.tell(command(2, new SetKey("b", "1"), probe));
+      ask(coordinator, 3, new SetKey("c", "1"));
+    } finally {
+      logger.detachAppender(logged);
+    }
+
+    assertThat(logged.list).extracting(ILoggingEvent::getLevel).containsOnly(Level.WARN);
   }
 
   @Test
