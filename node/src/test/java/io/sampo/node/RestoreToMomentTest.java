@@ -1,13 +1,15 @@
 package io.sampo.node;
 
+import static com.google.common.io.Files.fileTraverser;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Streams;
 import io.sampo.node.cli.CommandRun;
-import java.io.IOException;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -259,14 +261,14 @@ class RestoreToMomentTest {
     assertThat(sampo("status").out()).contains("The archive of 'c' was damaged");
   }
 
-  private Path firstChunkWithOperations(String archive) throws IOException {
-    try (var files = Files.walk(folder.resolve("store"))) {
-      return files
-          .filter(file -> file.toString().matches(".*" + archive + ".*_od?_\\w+\\.chunk"))
-          .sorted()
-          .findFirst()
-          .orElseThrow();
-    }
+  /** {@link Files#walk} would fail if the archiver renamed a file meanwhile. */
+  private Path firstChunkWithOperations(String archive) {
+    return Streams.stream(fileTraverser().breadthFirst(folder.resolve("store").toFile()))
+        .map(File::toPath)
+        .filter(file -> file.toString().matches(".*" + archive + ".*_od?_\\w+\\.chunk"))
+        .sorted()
+        .findFirst()
+        .orElseThrow();
   }
 
   private void upsert(String key, int from, int to, String vector) throws Exception {

@@ -1,5 +1,6 @@
 package io.sampo.contract;
 
+import static com.google.common.io.Files.fileTraverser;
 import static io.qdrant.client.PointIdFactory.id;
 import static io.qdrant.client.ValueFactory.value;
 import static io.qdrant.client.VectorsFactory.namedVectors;
@@ -8,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Streams;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Metadata;
@@ -16,8 +18,8 @@ import io.qdrant.client.grpc.Points.PointStruct;
 import io.qdrant.client.grpc.Points.UpdateMode;
 import io.qdrant.client.grpc.Points.UpsertPoints;
 import io.qdrant.client.grpc.PointsGrpc;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -243,10 +245,13 @@ class SafeUpdatesContractTest {
     assertThat(collection.count()).isOne();
   }
 
-  private static Path snapshotFile(String name) throws IOException {
-    try (var files = Files.walk(server.folder())) {
-      return files.filter(path -> path.endsWith(name)).findFirst().orElseThrow();
-    }
+  /** {@code Files.walk} would fail if the server deleted a file meanwhile. */
+  private static Path snapshotFile(String name) {
+    return Streams.stream(fileTraverser().breadthFirst(server.folder().toFile()))
+        .map(File::toPath)
+        .filter(path -> path.endsWith(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test

@@ -1,10 +1,12 @@
 package io.sampo.cluster.peer;
 
+import static com.google.common.io.Files.fileTraverser;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.points;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
@@ -29,7 +31,7 @@ import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.transfer.model.TransferMethod;
-import java.io.IOException;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +48,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -77,13 +80,18 @@ abstract class ArchiveFixture {
     }
   }
 
-  Path lastChunkWithOperations() throws IOException {
-    try (var files = Files.walk(folder.resolve("peer-1/snapshots/backups/archives"))) {
-      return files
-          .filter(file -> file.toString().matches(".*_od?_\\w+\\.chunk"))
-          .max(Path::compareTo)
-          .orElseThrow();
-    }
+  Path lastChunkWithOperations() {
+    return walkStore("archives")
+        .filter(file -> file.toString().matches(".*_od?_\\w+\\.chunk"))
+        .max(Path::compareTo)
+        .orElseThrow();
+  }
+
+  /** Unlike {@link Files#walk}, this does not fail if the archiver renames a file meanwhile. */
+  private Stream<Path> walkStore(String below) {
+    var root = folder.resolve("peer-1/snapshots/backups").resolve(below);
+    assertThat(root).isDirectory();
+    return Streams.stream(fileTraverser().breadthFirst(root.toFile())).map(File::toPath);
   }
 
   /** Blocks all threads of a pool until the result is completed. */
@@ -261,14 +269,12 @@ abstract class ArchiveFixture {
         .orElseThrow();
   }
 
-  List<String> storedFiles(String below) throws IOException {
-    try (var files = Files.walk(folder.resolve("peer-1/snapshots/backups").resolve(below))) {
-      return files
-          .filter(Files::isRegularFile)
-          .map(file -> file.getFileName().toString())
-          .sorted()
-          .toList();
-    }
+  List<String> storedFiles(String below) {
+    return walkStore(below)
+        .filter(Files::isRegularFile)
+        .map(file -> file.getFileName().toString())
+        .sorted()
+        .toList();
   }
 
   static boolean hasError(TestNode peer, String text) {
