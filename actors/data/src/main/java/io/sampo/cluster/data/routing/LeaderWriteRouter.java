@@ -86,6 +86,9 @@ final class LeaderWriteRouter {
   /** True after an attempt whose error does not rule out that it has run. */
   private volatile boolean mayHaveRun;
 
+  /** True once the first list of candidates is exhausted. */
+  private volatile boolean restarted;
+
   /** The start timeout for a candidate that has missed the usual one. */
   private volatile Optional<Duration> extendedTimeout = Optional.empty();
 
@@ -384,8 +387,12 @@ final class LeaderWriteRouter {
       case REPEAT -> tryLeader(leaders);
       case AWAIT_LOCAL ->
           retryLater(failedElsewhere.orElseThrow(), restartTimeout(), () -> tryLeader(leaders));
-      case RESTART ->
-          retryLater(((RejectedException) error).rejection(), restartTimeout(), this::attempt);
+      case RESTART -> {
+        // Slow attempts may have used up the default wait before the leader changed.
+        var limit = restarted || options.timeout() != null ? restartTimeout() : FORWARD_TIMEOUT;
+        restarted = true;
+        yield retryLater(((RejectedException) error).rejection(), limit, this::attempt);
+      }
       case FAIL_STRONG -> {
         var cause =
             error instanceof RejectedException e

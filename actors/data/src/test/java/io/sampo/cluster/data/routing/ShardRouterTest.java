@@ -55,6 +55,8 @@ class ShardRouterTest {
   private static final ShardWriteRequest NOTHING =
       new ShardWriteRequest.Schema(new UpdateOperation.DeleteVectorName("none"));
 
+  private static final UpdateResult WRITTEN = new UpdateResult(7L, UpdateResult.Status.COMPLETED);
+
   /** A timeout shorter than the default write timeout. */
   private static final Duration SOON = Duration.ofSeconds(4);
 
@@ -84,6 +86,9 @@ class ShardRouterTest {
   private final StubLocalReplica own = new StubLocalReplica(here);
   private final Catalog catalog =
       new Catalog(state(1, ACTIVE, ACTIVE, ACTIVE), SystemScheduler.INSTANCE);
+
+  private Function<PeerId, CompletionStage<UpdateResult>> leader =
+      _ -> CompletableFuture.completedFuture(WRITTEN);
 
   private final List<PeerId> handedTo = new ArrayList<>();
   private final List<PeerId> viewed = new CopyOnWriteArrayList<>();
@@ -154,7 +159,7 @@ class ShardRouterTest {
         Duration limit,
         Duration maxSilence) {
       handedTo.add(peer);
-      return CompletableFuture.completedFuture(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+      return leader.apply(peer);
     }
   }
 
@@ -495,6 +500,27 @@ class ShardRouterTest {
     assertThat(write.state()).isEqualTo(succeeds ? Future.State.SUCCESS : Future.State.FAILED);
   }
 
+  @ParameterizedTest
+  @CsvSource({", true", "4, false"})
+  void slowWriteFindsTheSuccessorOfItsLeaderUnlessItHasTimedOut(
+      @Nullable Long timeoutSeconds, boolean succeeds) {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+    var slow = new CompletableFuture<UpdateResult>();
+    leader = peer -> peer.equals(OTHER) ? slow : CompletableFuture.completedFuture(WRITTEN);
+    var time = new SteppedScheduler();
+    var timeout = timeoutSeconds == null ? null : Duration.ofSeconds(timeoutSeconds);
+
+    var write =
+        router(time).write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.WEAK, timeout));
+    time.pass(7);
+    catalog.publish(state(3, DEAD, DEAD, ACTIVE));
+    slow.completeExceptionally(
+        new RejectedException(new Rejection.ShardUnavailable("deactivated meanwhile")));
+    time.pass(1);
+
+    assertThat(write.state()).isEqualTo(succeeds ? Future.State.SUCCESS : Future.State.FAILED);
+  }
+
   /** Runs its tasks once per second of virtual time, whatever their delays. */
   private static final class SteppedScheduler implements Scheduler {
     private final List<Runnable> tasks = new ArrayList<>();
@@ -536,7 +562,7 @@ class ShardRouterTest {
 
     assertThat(router.write(NOTHING, WriteOptions.WAIT))
         .succeedsWithin(Duration.ofSeconds(20))
-        .isEqualTo(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+        .isEqualTo(WRITTEN);
     assertThat(handedTo).containsExactly(OTHER);
   }
 }
