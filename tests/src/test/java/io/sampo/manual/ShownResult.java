@@ -56,14 +56,16 @@ final class ShownResult {
     }
   }
 
-  /** Compares two JSON values, allowing fields that {@code expected} omits. */
+  /** Compares two JSON values, allowing omitted fields, and further items after an ellipsis. */
   private static void assertContains(JsonNode actual, JsonNode expected, String context) {
     assertThat(actual.getNodeType()).as(context).isEqualTo(expected.getNodeType());
     if (expected.isObject()) {
       expected.forEachEntry((name, value) -> assertContains(actual.path(name), value, context));
     } else if (expected.isArray()) {
-      assertThat(actual.size()).as(context).isEqualTo(expected.size());
-      for (int i = 0; i < expected.size(); i++) {
+      boolean open = expected.path(expected.size() - 1).asText().equals("…");
+      int shown = expected.size() - (open ? 1 : 0);
+      assertThat(actual.size()).as(context).isBetween(shown, open ? Integer.MAX_VALUE : shown);
+      for (int i = 0; i < shown; i++) {
         assertContains(actual.path(i), expected.path(i), context);
       }
     } else if (expected.isNumber()) {
