@@ -38,8 +38,12 @@ class SelfCareClusterTest {
 
       var lost = cluster.peer(2);
       lost.kill();
+      // The lost peer's replicas count as Active until they miss a write.
+      cluster.awaitTrue(
+          "both shards on each remaining peer",
+          LIMIT,
+          () -> staying.stream().allMatch(peer -> replicas(collection, peer) == 2));
       collection.awaitActive();
-      assertThat(collection.holders()).containsExactlyInAnyOrderElementsOf(staying);
       var result = load.end();
       assertThat(result.writeFailures()).isEmpty();
       assertThat(result.failedReads()).as(result.toString()).isZero();
