@@ -334,8 +334,10 @@ final class LeaderWriteRouter {
 
   /** Retries or fails a forwarded write after the remote peer returned an error or timed out. */
   private CompletionStage<UpdateResult> onRemoteError(
-      WriteLeaderCandidateQueue leaders, Handover terms, Duration startTimeout, Throwable error) {
+      WriteLeaderCandidateQueue tried, Handover terms, Duration startTimeout, Throwable error) {
     var failure = Failure.ofRemote(error);
+    // If the last candidate is down, one that was only slow may still take the write.
+    var leaders = failure == Failure.REMOTE_FAILED && !tried.hasNext() ? tried.restore() : tried;
     if (failure == Failure.REMOTE_NOT_SERVING
         && handover.isEmpty()
         && hasExpired(terms)

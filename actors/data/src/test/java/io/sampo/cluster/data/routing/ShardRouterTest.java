@@ -521,6 +521,25 @@ class ShardRouterTest {
     assertThat(write.state()).isEqualTo(succeeds ? Future.State.SUCCESS : Future.State.FAILED);
   }
 
+  @Test
+  void writeReturnsToALeaderThatWasNotReadyWhenTheLastOneFails() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    leader =
+        _ ->
+            switch (handedTo.size()) {
+              case 1, 2, 3 -> failedWrite(new Rejection.ShardUnavailable("not ready"));
+              case 4 -> failedWrite(new Rejection.Internal("connection refused"));
+              default -> CompletableFuture.completedFuture(WRITTEN);
+            };
+
+    assertThat(router.write(NOTHING, WriteOptions.WAIT)).succeedsWithin(PATIENCE);
+    assertThat(handedTo).extracting(PeerId::value).containsExactly(2L, 3L, 2L, 3L, 2L);
+  }
+
+  private static CompletionStage<UpdateResult> failedWrite(Rejection why) {
+    return CompletableFuture.failedFuture(new RejectedException(why));
+  }
+
   /** Runs its tasks once per second of virtual time, whatever their delays. */
   private static final class SteppedScheduler implements Scheduler {
     private final List<Runnable> tasks = new ArrayList<>();
