@@ -75,6 +75,7 @@ class LeaderFaultTest {
 
   @Test
   @Tag("long")
+  @Timeout(900)
   void acknowledgedCommandsSurviveTheCoordinatorsHostAndRejectedOnesDoNotAppear() {
     var cluster = clusters.direct(3);
     cluster.start();
