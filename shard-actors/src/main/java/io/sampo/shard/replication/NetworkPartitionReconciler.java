@@ -32,9 +32,12 @@ public final class NetworkPartitionReconciler {
   private final StaleReplicaReadGuard caughtUp;
   private final Executor executor;
   private final Scheduler scheduler;
-  private final PacedTaskQueue requests;
+  private final PacedTaskQueue<CatchUpRequest> requests;
   private final long startNanos;
   private volatile QuorumState quorum = QuorumState.NOT_YET;
+
+  /** A quorum that returns repeatedly queues each of these only once. */
+  private record CatchUpRequest(ReplicaId id, PeerId to, int attempts) {}
 
   /** Whether this peer can reach a quorum. */
   private enum QuorumState {
@@ -61,7 +64,7 @@ public final class NetworkPartitionReconciler {
     this.scheduler = scheduler;
     this.startNanos = scheduler.nanoTime();
     this.executor = executor;
-    requests = new PacedTaskQueue(scheduler, executor);
+    requests = new PacedTaskQueue<>(scheduler, executor);
   }
 
   /**
@@ -92,20 +95,21 @@ public final class NetworkPartitionReconciler {
     for (var id : replicas.all().keySet()) {
       sets.of(id).states().keySet().stream()
           .filter(peer -> !peer.equals(sets.self()))
-          .forEach(peer -> requestCatchUp(id, peer, MAX_ATTEMPTS));
+          .forEach(peer -> submit(new CatchUpRequest(id, peer, MAX_ATTEMPTS)));
     }
   }
 
-  private void requestCatchUp(ReplicaId id, PeerId to, int attempts) {
-    requests.submit(() -> send(id, to, attempts));
+  private void submit(CatchUpRequest request) {
+    requests.submit(request, () -> send(request));
   }
 
-  private CompletionStage<?> send(ReplicaId id, PeerId to, int attempts) {
+  private CompletionStage<?> send(CatchUpRequest request) {
     return client
-        .requestCatchUp(to, id, REQUEST_TIMEOUT)
+        .requestCatchUp(request.to(), request.id(), REQUEST_TIMEOUT)
         .whenComplete((_, failure) -> {
-          if (failure != null && attempts > 1 && quorum == QuorumState.MAJORITY) {
-            scheduler.later(PAUSE, executor, () -> requestCatchUp(id, to, attempts - 1));
+          if (failure != null && request.attempts() > 1 && quorum == QuorumState.MAJORITY) {
+            var retry = new CatchUpRequest(request.id(), request.to(), request.attempts() - 1);
+            scheduler.later(PAUSE, executor, () -> submit(retry));
           }
         });
   }

@@ -2,8 +2,8 @@ package io.sampo.shard.replication;
 
 import io.sampo.runtime.Scheduler;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -12,18 +12,25 @@ import java.util.function.Supplier;
 /**
  * Starts asynchronous tasks in order, a few at a time. Requests for thousands of replicas at once
  * would delay heartbeats, and a peer that seems to have stalled must check all its replicas again.
- * Callers bound the queue by submitting one task per replica. Thread-safe.
+ * At most one task waits per key. Thread-safe.
  */
-final class PacedTaskQueue {
+final class PacedTaskQueue<K> {
   static final int MAX_RUNNING = 32;
 
   /** After this time, running tasks no longer count: they may be waiting for a silent peer. */
   static final Duration ROUND = Duration.ofMillis(100);
 
+  /**
+   * The limit of unfinished tasks of all rounds. Without it, a peer that completes fewer tasks than
+   * the rounds start would be slowed further by their pending requests, and never recover.
+   */
+  static final int MAX_UNFINISHED = 4 * MAX_RUNNING;
+
   private final Scheduler scheduler;
   private final Executor executor;
-  private final Queue<Supplier<CompletionStage<?>>> waiting = new ArrayDeque<>();
+  private final SequencedMap<K, Supplier<CompletionStage<?>>> waiting = new LinkedHashMap<>();
   private int running;
+  private int unfinished;
   private long round;
   private boolean isRoundTimed;
 
@@ -34,16 +41,18 @@ final class PacedTaskQueue {
 
   /**
    * Starts the task on the calling thread if there is room, and otherwise later on the executor.
+   * Drops it if a task with an equal key has yet to start.
    */
-  void submit(Supplier<CompletionStage<?>> task) {
+  void submit(K key, Supplier<CompletionStage<?>> task) {
     long started;
     synchronized (this) {
-      if (running == MAX_RUNNING) {
-        waiting.add(task);
+      if (!hasRoom()) {
+        waiting.putIfAbsent(key, task);
         timeRound();
         return;
       }
       running++;
+      unfinished++;
       started = round;
     }
     run(task, started);
@@ -59,10 +68,15 @@ final class PacedTaskQueue {
   }
 
   private synchronized void finished(long started) {
+    unfinished--;
     if (started == round) {
       running--;
-      startWaiting();
     }
+    startWaiting();
+  }
+
+  private boolean hasRoom() {
+    return running < MAX_RUNNING && unfinished < MAX_UNFINISHED;
   }
 
   private void timeRound() {
@@ -82,9 +96,10 @@ final class PacedTaskQueue {
 
   private void startWaiting() {
     long started = round;
-    while (running < MAX_RUNNING && !waiting.isEmpty()) {
-      var task = waiting.remove();
+    while (hasRoom() && !waiting.isEmpty()) {
+      var task = waiting.pollFirstEntry().getValue();
       running++;
+      unfinished++;
       executor.execute(() -> run(task, started));
     }
   }

@@ -47,7 +47,7 @@ public final class StaleReplicaReadGuard {
   private final ClusterMembershipView peers;
   private final Scheduler scheduler;
   private final Executor executor;
-  private final PacedTaskQueue attempts;
+  private final PacedTaskQueue<ReplicaId> attempts;
 
   /** The time at which each replica that is catching up was last marked stale. */
   private final Map<ReplicaId, Long> staleSince = new ConcurrentHashMap<>();
@@ -79,7 +79,7 @@ public final class StaleReplicaReadGuard {
     this.deactivation = deactivation;
     this.peers = peers;
     this.executor = executor;
-    attempts = new PacedTaskQueue(scheduler, executor);
+    attempts = new PacedTaskQueue<>(scheduler, executor);
   }
 
   /** Makes every replica that opens catch up with its peers before it serves reads. */
@@ -195,7 +195,7 @@ public final class StaleReplicaReadGuard {
       sets.awaitCopy(id, LATER_PAUSE).whenCompleteAsync((_, _) -> attempt(id), executor);
       return;
     }
-    attempts.submit(() -> askAll(id));
+    attempts.submit(id, () -> askAll(id));
   }
 
   private CompletionStage<?> askAll(ReplicaId id) {

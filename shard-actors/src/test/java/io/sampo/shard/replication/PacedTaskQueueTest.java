@@ -1,6 +1,7 @@
 package io.sampo.shard.replication;
 
 import static io.sampo.shard.replication.PacedTaskQueue.MAX_RUNNING;
+import static io.sampo.shard.replication.PacedTaskQueue.MAX_UNFINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -17,15 +18,18 @@ import org.junit.jupiter.api.Test;
 class PacedTaskQueueTest {
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private final List<CompletableFuture<Void>> started = new ArrayList<>();
-  private final PacedTaskQueue queue = new PacedTaskQueue(new ManualScheduler(), Runnable::run);
+  private final PacedTaskQueue<Object> queue =
+      new PacedTaskQueue<>(new ManualScheduler(), Runnable::run);
 
   private void submit(int count) {
     for (int i = 0; i < count; i++) {
-      queue.submit(() -> {
-        started.add(new CompletableFuture<>());
-        return started.getLast();
-      });
+      queue.submit(new Object(), this::start);
     }
+  }
+
+  private CompletableFuture<Void> start() {
+    started.add(new CompletableFuture<>());
+    return started.getLast();
   }
 
   @Test
@@ -53,12 +57,49 @@ class PacedTaskQueueTest {
   }
 
   @Test
+  void limitsUnfinishedTasksOverManyRounds() {
+    submit(10_000);
+    for (int round = 0; round < 100; round++) {
+      timers.remove().run();
+    }
+    assertThat(started.size()).isEqualTo(MAX_UNFINISHED);
+
+    started.getFirst().complete(null);
+
+    assertThat(started.size()).isEqualTo(MAX_UNFINISHED + 1);
+  }
+
+  @Test
+  void mergesWaitingTasksWithEqualKeys() {
+    submit(MAX_RUNNING);
+    queue.submit("key", this::start);
+    queue.submit("key", this::start);
+
+    timers.remove().run();
+
+    assertThat(started).hasSize(MAX_RUNNING + 1);
+  }
+
+  @Test
+  void repeatsATaskThatHasAlreadyStarted() {
+    queue.submit("key", this::start);
+    submit(MAX_RUNNING - 1);
+    queue.submit("key", this::start);
+
+    timers.remove().run();
+
+    assertThat(started).hasSize(MAX_RUNNING + 1);
+  }
+
+  @Test
   void freesThePlaceOfATaskThatThrows() {
     assertThatIllegalStateException()
         .isThrownBy(() ->
-            queue.submit(() -> {
-              throw new IllegalStateException();
-            }));
+            queue.submit(
+                "key",
+                () -> {
+                  throw new IllegalStateException();
+                }));
 
     submit(MAX_RUNNING);
 
