@@ -75,7 +75,7 @@ public final class LocalReplica implements ReplicaHandle {
     var scheduler = dependencies.scheduler();
     var executor = dependencies.executor();
     resident = new ResidentEngine(new ResidencyGate(summary, () -> host.open(id)), scheduler);
-    status = new LocalReplicaStatus(resident);
+    status = new LocalReplicaStatus(resident, () -> listener.needed(id));
     mailbox = new ReplicaMailbox(status, scheduler);
     log = new LocalReplicaLog(id, status, resident, mailbox, dependencies.history(), executor);
     stats = new LocalReplicaStats(id, resident, queue, dependencies.schemas());

@@ -21,6 +21,7 @@ record LocalReplicaReads(
   public Optional<LocalShardReader> view() {
     listener.used();
     engine.touch();
+    status.markNeeded();
     return status.servesReads() && policy.readable().test(id)
         ? Optional.of(policy.clientView().apply(id, hideExpired(data())))
         : Optional.empty();

@@ -19,6 +19,7 @@ final class LocalReplicaStatus implements ReplicaFreshness {
       new Rejection.ShardUnavailable("the shard is not open, or is being closed");
 
   private final ResidentEngine engine;
+  private final Runnable onNeeded;
   private final CompletableFuture<Void> active = new CompletableFuture<>();
   private final CompletableFuture<Void> arrived = new CompletableFuture<>();
   private final AtomicInteger demotions = new AtomicInteger();
@@ -28,8 +29,9 @@ final class LocalReplicaStatus implements ReplicaFreshness {
   private volatile boolean closed;
   private volatile boolean confirmed;
 
-  LocalReplicaStatus(ResidentEngine engine) {
+  LocalReplicaStatus(ResidentEngine engine, Runnable onNeeded) {
     this.engine = engine;
+    this.onNeeded = onNeeded;
   }
 
   ReplicaState state() {
@@ -140,6 +142,13 @@ final class LocalReplicaStatus implements ReplicaFreshness {
     synchronized (demotions) {
       demotions.incrementAndGet();
       confirmed = false;
+    }
+  }
+
+  @Override
+  public void markNeeded() {
+    if (!confirmed) {
+      onNeeded.run();
     }
   }
 }

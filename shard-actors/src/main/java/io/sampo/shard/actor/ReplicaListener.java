@@ -13,6 +13,9 @@ public interface ReplicaListener {
   /** Reports that the replica could not log a write, and so may be behind the others. */
   void missedWrite(ReplicaId id);
 
+  /** Reports, on the caller's thread, that a request needs the replica while it is stale. */
+  void needed(ReplicaId id);
+
   /** Reports a read or a write, on the caller's thread. */
   void used();
 }

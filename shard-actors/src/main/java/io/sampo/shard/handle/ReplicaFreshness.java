@@ -15,4 +15,7 @@ public interface ReplicaFreshness {
 
   /** Marks the replica as possibly behind, for example after this process was paused. */
   void markStale();
+
+  /** Reports that a request needs the replica. If it is stale, it catches up before the others. */
+  void markNeeded();
 }

@@ -209,4 +209,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why)
 
   @Override
   public void markStale() {}
+
+  @Override
+  public void markNeeded() {}
 }

@@ -44,6 +44,7 @@ public final class ReplicaRegistry {
   private final List<Consumer<ReplicaId>> closeListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ReplicaId>> logListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ReplicaId>> missedWriteListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<ReplicaId>> needListeners = new CopyOnWriteArrayList<>();
 
   /** The shard incarnation of each replica's files, once it is known. */
   private final Map<ReplicaId, Long> incarnations = new ConcurrentHashMap<>();
@@ -97,6 +98,11 @@ public final class ReplicaRegistry {
     @Override
     public void missedWrite(ReplicaId id) {
       tell(missedWriteListeners, id);
+    }
+
+    @Override
+    public void needed(ReplicaId id) {
+      tell(needListeners, id);
     }
 
     @Override
@@ -204,6 +210,11 @@ public final class ReplicaRegistry {
    */
   public void onMissedWrite(Consumer<ReplicaId> listener) {
     missedWriteListeners.add(listener);
+  }
+
+  /** Adds a listener that is called when a request needs a stale replica. */
+  public void onNeeded(Consumer<ReplicaId> listener) {
+    needListeners.add(listener);
   }
 
   /** Adds a listener that is called on a replica's thread after each write to its WAL. */

@@ -58,6 +58,14 @@ final class PacedTaskQueue<K> {
     run(task, started);
   }
 
+  /** Makes the task with this key the next one to start, if it is waiting. */
+  synchronized void prioritize(K key) {
+    var task = waiting.get(key);
+    if (task != null) {
+      waiting.putFirst(key, task);
+    }
+  }
+
   private void run(Supplier<CompletionStage<?>> task, long started) {
     CompletionStage<?> result = CompletableFuture.completedStage(null);
     try {

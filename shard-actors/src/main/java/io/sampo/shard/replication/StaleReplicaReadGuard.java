@@ -91,6 +91,7 @@ public final class StaleReplicaReadGuard {
       confirm(id);
     });
     replicas.onMissedWrite(this::onMissedWrite);
+    replicas.onNeeded(attempts::prioritize);
     replicas.all().keySet().forEach(this::confirm);
     sets.listen(this::onMetadataChange);
     awaitCurrentMetadata();

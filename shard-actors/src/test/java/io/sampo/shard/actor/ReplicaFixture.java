@@ -146,6 +146,9 @@ public final class ReplicaFixture {
     }
 
     @Override
+    public void needed(ReplicaId id) {}
+
+    @Override
     public void used() {}
   }
 

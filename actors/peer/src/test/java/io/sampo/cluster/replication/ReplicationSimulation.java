@@ -135,7 +135,7 @@ final class ReplicationSimulation {
     cluster.pass(2 * SECOND);
   }
 
-  private static CollectionConfig config(int replicas, int writeFactor) {
+  static CollectionConfig config(int replicas, int writeFactor) {
     return new CollectionConfig(
         new CollectionParams(
             VectorsConfig.NONE,

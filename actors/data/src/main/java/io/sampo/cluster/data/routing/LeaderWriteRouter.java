@@ -266,11 +266,10 @@ final class LeaderWriteRouter {
    * marked Dead may not know it yet, and would evaluate conditional updates on stale points.
    */
   private Optional<ReplicaHandle> localLeader() {
-    return dependencies
-        .here()
-        .apply(id)
-        .filter(
-            local -> local.leads() && stateOf(dependencies.sets().self()) == LeaderState.ACTIVE);
+    var replica = dependencies.here().apply(id);
+    replica.ifPresent(local -> local.freshness().markNeeded());
+    return replica.filter(
+        local -> local.leads() && stateOf(dependencies.sets().self()) == LeaderState.ACTIVE);
   }
 
   private CompletionStage<UpdateResult> lead(ReplicaHandle local) {
