@@ -30,6 +30,9 @@ public interface ReplicaMetadataView {
   /** Returns the shard's metadata, or empty if it does not exist. */
   Optional<CommittedShardMetadata> shard(ReplicaId id);
 
+  /** Returns true if another peer has a replica of the shard. Much cheaper than {@link #shard}. */
+  boolean hasOthers(ReplicaId id, PeerId self);
+
   /**
    * Returns a predicate that matches the point ids that this shard does not own. During resharding,
    * an id matches only if the shard owns it in neither the old nor the new hash ring.

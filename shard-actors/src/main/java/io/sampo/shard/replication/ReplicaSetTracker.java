@@ -73,8 +73,7 @@ public final class ReplicaSetTracker {
 
   /** Returns true if other peers have a replica of the shard, whether or not this peer has one. */
   public boolean hasOthers(ReplicaId id) {
-    var states = of(id).states();
-    return states.size() > (states.containsKey(self) ? 1 : 0);
+    return committed.hasOthers(id, self);
   }
 
   /** Returns the index of the last metadata change that this peer has applied. */

@@ -142,23 +142,20 @@ public final class StaleReplicaReadGuard {
 
   /**
    * Marks all replicated shards stale, because this process was paused or lost contact with
-   * consensus and may have missed writes.
+   * consensus and may have missed writes. Runs on the heartbeat thread, so it must do little per
+   * replica: a late heartbeat counts as another pause.
    */
   public void markAllStale() {
+    // Backdate the check to shorten the wait for unreachable peers. The full wait is needed only at
+    // startup, when it is not yet known which peers are alive.
+    long sinceNanos =
+        scheduler.nanoTime() - ReplicaReadinessRule.UNREACHABLE_TIMEOUT.toNanos() * 2 / 3;
     replicas
         .all()
         .forEach((id, replica) -> {
           if (sets.hasOthers(id)) {
             replica.freshness().markStale();
-            // Backdate the check to shorten the wait for unreachable peers. The full wait is
-            // needed only at startup, when it is not yet known which peers are alive.
-            confirm(
-                id,
-                scheduler.nanoTime()
-                    - ReplicaReadinessRule.UNREACHABLE_TIMEOUT
-                        .dividedBy(3)
-                        .multipliedBy(2)
-                        .toNanos());
+            confirm(id, sinceNanos);
           }
         });
   }

@@ -34,6 +34,16 @@ class ReplicaSetTrackerTest {
     assertThat(sets.of(SHARD).isEnabled(OTHER)).isTrue();
   }
 
+  /** The heartbeat thread does this for every replica after a pause. */
+  @Test
+  void findsOtherReplicasWithoutBuildingTheReplicaSet() {
+    int before = committed.shardReads();
+
+    assertThat(sets.hasOthers(SHARD)).isTrue();
+
+    assertThat(committed.shardReads()).isEqualTo(before);
+  }
+
   @Test
   void aRecoveredDeadReplicaReenablesAllOthers() {
     assertThat(sets.disable(SHARD, OTHER)).isTrue();

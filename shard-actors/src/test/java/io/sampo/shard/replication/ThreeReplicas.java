@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -34,6 +35,7 @@ final class ThreeReplicas implements ReplicaMetadataView {
   private record Agreement(long index, CommittedShardMetadata shard) {}
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final AtomicInteger shardReads = new AtomicInteger();
   private volatile Agreement last;
 
   ThreeReplicas(ReplicaState... states) {
@@ -83,7 +85,18 @@ final class ThreeReplicas implements ReplicaMetadataView {
   }
 
   @Override
+  public boolean hasOthers(ReplicaId id, PeerId self) {
+    return id.equals(SHARD);
+  }
+
+  /** Returns how often {@link #shard(ReplicaId)} has been called. */
+  int shardReads() {
+    return shardReads.get();
+  }
+
+  @Override
   public Optional<CommittedShardMetadata> shard(ReplicaId id) {
+    shardReads.incrementAndGet();
     return Optional.of(last.shard()).filter(_ -> id.equals(SHARD));
   }
 

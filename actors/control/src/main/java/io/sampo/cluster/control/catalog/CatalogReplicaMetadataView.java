@@ -58,6 +58,16 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
                 entry.config().settings()));
   }
 
+  @Override
+  public boolean hasOthers(ReplicaId id, PeerId self) {
+    return catalog
+        .state()
+        .collection(id.collection())
+        .map(entry -> entry.replicas(id.shard()))
+        .filter(states -> states.size() > (states.containsKey(self.value()) ? 1 : 0))
+        .isPresent();
+  }
+
   private static ShardLeader leader(ShardEpochs epochs) {
     return new ShardLeader(new PeerId(epochs.leader()), epochs.epoch());
   }
