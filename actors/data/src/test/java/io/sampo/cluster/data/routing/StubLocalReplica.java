@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.routing;
 
 import io.sampo.shard.handle.ReplicaFiles;
+import io.sampo.shard.handle.ReplicaFreshness;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.handle.ReplicaLog;
 import io.sampo.shard.handle.ReplicaReads;
@@ -50,11 +51,13 @@ final class StubLocalReplica {
                   ReplicaReads.class,
                   ReplicaWrites.class,
                   ReplicaFiles.class,
+                  ReplicaFreshness.class,
                   ReplicaLog.class
                 },
                 (self, method, arguments) ->
                     switch (method.getName()) {
-                      case "reads", "writes", "files", "log" -> self;
+                      case "reads", "writes", "files", "log", "freshness" -> self;
+                      case "markNeeded" -> null;
                       case "view" ->
                           Optional.of(data)
                               .filter(_ -> caughtUp && arrival.isDone() && --emptyViews < 0);
