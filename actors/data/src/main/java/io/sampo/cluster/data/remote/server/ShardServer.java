@@ -36,6 +36,7 @@ import io.sampo.transfer.points.FilteredPointSender;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -179,12 +180,17 @@ public final class ShardServer {
   private CompletionStage<ShardResponse> dispatch(
       byte[] body, Reservation memory, ProfileStep step) {
     var envelope = ShardCodec.read(body, RequestEnvelope.class);
+    return describeTimeout(envelope, handle(envelope, body.length, memory, step));
+  }
+
+  private CompletionStage<ShardResponse> handle(
+      RequestEnvelope envelope, int bytes, Reservation memory, ProfileStep step) {
     return switch (envelope.ask()) {
       case ReadRequest<?> request -> {
         // Skip the memory reservation for small requests. They may run on a network thread, which
         // must not block.
-        if (body.length > MAX_INLINE_SEARCH_BYTES) {
-          memory.grow(MessageHeapEstimator.ofRequest(body.length));
+        if (bytes > MAX_INLINE_SEARCH_BYTES) {
+          memory.grow(MessageHeapEstimator.ofRequest(bytes));
         }
         yield readHandler.handle(envelope, request, memory, step);
       }
@@ -193,6 +199,24 @@ public final class ShardServer {
       case FeedRequest<?> request -> feedHandler.handle(envelope.replica(), request, memory);
       case TransferRequest<?> request -> transferHandler.handle(envelope.replica(), request);
     };
+  }
+
+  /** Names the request that timed out, because the exception has no message or useful trace. */
+  static <T> CompletionStage<T> describeTimeout(
+      RequestEnvelope envelope, CompletionStage<T> response) {
+    return response.exceptionallyCompose(failure -> {
+      if (!(Futures.cause(failure) instanceof TimeoutException)) {
+        return CompletableFuture.failedFuture(failure);
+      }
+      var message =
+          "%s request for shard %d of collection %s timed out"
+              .formatted(
+                  envelope.ask().getClass().getSimpleName(),
+                  envelope.shard(),
+                  envelope.collection());
+      LOG.warn("Another peer's {}", message);
+      throw new RejectedException(new Rejection.Internal(message));
+    });
   }
 
   private static ShardResponse rejected(Throwable failure) {
