@@ -10,7 +10,6 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -397,22 +396,20 @@ class LauncherTest {
         .contains("warning about incubator modules is expected");
   }
 
-  /**
-   * Two CPUs must bring five concurrently started nodes to readiness within the limit. The result
-   * depends on the speed of the machine.
-   */
   @Test
   @Tag("long")
-  void fiveLaunchersAtOnceNeedNoMoreThanTwoProcessors() throws IOException {
+  void startsFiveNodesAtOnce() throws IOException {
     var servers = new ArrayList<SampoProcess>();
     try {
       for (var i = 0; i < 5; i++) {
         var own = Files.createDirectory(folder.resolve("node-" + i));
         servers.add(SampoProcess.launched(own, SampoProcess.PRODUCTION));
       }
-      servers.forEach(SampoProcess::awaitReady);
-      var took = servers.stream().map(SampoProcess::cpuTime).reduce(Duration.ZERO, Duration::plus);
-      assertThat(took).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(2 * 20));
+      for (var server : servers) {
+        server.awaitReady();
+        store(server, 1);
+        search(server);
+      }
     } finally {
       servers.forEach(SampoProcess::close);
     }
