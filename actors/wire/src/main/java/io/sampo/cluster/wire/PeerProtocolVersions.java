@@ -17,8 +17,11 @@ public final class PeerProtocolVersions {
   /** Adds versions of vectors, ids of files, and replicas that follow the catalog's schema. */
   public static final int RELEASE_0_4 = 12;
 
+  /** Adds the identity of a connection's ends, and the stages of a peer's removal. */
+  public static final int RELEASE_0_5 = 13;
+
   /** The peer protocol version of this build. */
-  public static final int CURRENT = RELEASE_0_4;
+  public static final int CURRENT = RELEASE_0_5;
 
   private PeerProtocolVersions() {}
 }
