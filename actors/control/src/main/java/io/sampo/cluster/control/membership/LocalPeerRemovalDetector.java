@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that this peer was removed from the cluster. The peer normally sees the removal in its
- * own Raft log. It may have been offline at the time, so it also asks other peers when it has no
- * leader. A removed peer stops consensus instead of starting elections forever.
+ * Detects that this peer was removed from the cluster, so that it stops consensus instead of
+ * starting elections forever. It must not stop while the group may need its vote, and the leader
+ * does not tell a member that its removal is committed. So the peer asks the others, once its log
+ * shows a removal or it has no leader.
  */
 public final class LocalPeerRemovalDetector {
   private static final Logger LOG = LoggerFactory.getLogger(LocalPeerRemovalDetector.class);
@@ -24,12 +25,6 @@ public final class LocalPeerRemovalDetector {
 
   /** After this long without a Raft leader, this peer asks the others whether it was removed. */
   private static final Duration LEADERLESS_TIMEOUT = Duration.ofSeconds(4);
-
-  /**
-   * How long a removed peer keeps Raft running. If the peer is the leader, it needs this time to
-   * commit its own removal.
-   */
-  private static final Duration REMOVAL_GRACE_PERIOD = Duration.ofSeconds(3);
 
   /** Peers asked per check. In a larger cluster they take turns. */
   private static final int MAX_ASKED = 5;
@@ -41,7 +36,6 @@ public final class LocalPeerRemovalDetector {
   private final Runnable onRemoval;
   private final AtomicBoolean removed = new AtomicBoolean();
   private long leaderSeenNanos;
-  private long missingSinceNanos;
   private int lastAsked;
 
   /** Starts watching for removal, and calls {@code onRemoval} once, on any thread. */
@@ -80,11 +74,7 @@ public final class LocalPeerRemovalDetector {
     }
     long now = scheduler.nanoTime();
     if (metadata.state().peers().wasRemoved(view.self())) {
-      missingSinceNanos = missingSinceNanos == 0 ? now : missingSinceNanos;
-      if (!view.members().contains(view.self())
-          || now - missingSinceNanos > REMOVAL_GRACE_PERIOD.toNanos()) {
-        removed("its Raft log");
-      }
+      askOthers(view.self());
     } else if (view.leader().isPresent()) {
       leaderSeenNanos = now;
     } else if (now - leaderSeenNanos > LEADERLESS_TIMEOUT.toNanos()) {
@@ -102,7 +92,7 @@ public final class LocalPeerRemovalDetector {
         status
             .ask(PeerAddress.of(peer.uri()), REQUEST_TIMEOUT)
             .thenAccept(report -> {
-              if (report.showsRemovalOf(self)) {
+              if (report.showsRemovalOf(self) && !report.askerMayVote()) {
                 removed("peer " + peer.memberId());
               }
             })

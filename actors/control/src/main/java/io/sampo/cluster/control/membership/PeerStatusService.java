@@ -214,7 +214,7 @@ public final class PeerStatusService {
             ? reports(replicas, request.loadsOnly())
             : Map.of(),
         peers.wasRemoved(asker)
-            && VoterRemovalWaiter.mayVote(dependencies.group().view(), asker.peer()),
+            && VoterRemovalWaiter.mayVote(dependencies.group().view(), asker::equals),
         replicas.activity());
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.cluster.wire.PeerAddress;
@@ -11,6 +12,7 @@ import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Waits until Raft has committed the end of a removed peer's vote. If the peer were stopped
@@ -23,12 +25,13 @@ public record VoterRemovalWaiter(
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * Returns false if the peer is certainly no voter. The view shows the latest membership entry,
+   * Returns false if the member is certainly no voter. The view shows the latest membership entry,
    * which can still be lost until it is committed.
    */
-  static boolean mayVote(RaftMemberStatus view, PeerId peer) {
+  static boolean mayVote(RaftMemberStatus view, Predicate<MemberId> member) {
     return view.commit() < view.last()
-        || view.voters().stream().anyMatch(voter -> voter.peer().equals(peer));
+        || !view.members().contains(view.self())
+        || view.voters().stream().anyMatch(member);
   }
 
   /** Completes with true when the peer has no vote, or with false after ten seconds. */
@@ -59,7 +62,7 @@ public record VoterRemovalWaiter(
   /** The leader sends a removed peer no more entries, so that peer asks the voters in turn. */
   private CompletionStage<Boolean> isRemoved(PeerId peer, int attempt) {
     var view = group.view();
-    boolean removed = !mayVote(view, peer);
+    boolean removed = !mayVote(view, voter -> voter.peer().equals(peer));
     var others =
         view.voters().stream()
             .filter(voter -> !voter.equals(view.self()))

@@ -15,7 +15,8 @@ import java.util.function.LongSupplier;
 /**
  * Sends Raft messages over the peer network. A message goes to the address from which the member's
  * latest heartbeat came. The peer registry is only a fallback, because on a lagging peer the
- * leader's address may be missing or outdated.
+ * leader's address may be missing or outdated. A member that has left the registry is still served,
+ * because the group may need its vote to commit its removal.
  *
  * <p>The network does not report lost messages, so a message counts as failed if its target's
  * heartbeats have stopped.
@@ -52,7 +53,7 @@ public final class PeerRaftTransport implements RaftTransport {
     var peers = metadata.state().peers();
     var uri = peers.uriOf(to);
     var place = places.get(to);
-    if (place != null && isReachable(to) && !peers.wasRemoved(to)) {
+    if (place != null && isReachable(to)) {
       uri.ifPresent(failures::remove);
       network.tell(place, PeerRpcService.RAFT, message);
       return;
