@@ -343,6 +343,7 @@ final class ClusterMetadataServices implements MetadataServices {
             peers,
             supervisors,
             care.balancer()::act,
+            care::isAvailable,
             readers,
             settings);
     control.start(launcher::start);

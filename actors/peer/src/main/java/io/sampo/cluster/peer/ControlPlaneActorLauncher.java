@@ -12,8 +12,10 @@ import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
 import io.sampo.cluster.data.remote.client.PeerTransferClient;
 import io.sampo.cluster.placement.balance.BalancerActor;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -25,6 +27,7 @@ import org.apache.pekko.cluster.typed.SingletonActor;
  * singletons, and the collection supervisors as sharded entities.
  *
  * @param balance runs one step of the balancer
+ * @param reachable tests whether a peer is up and opens its shards
  */
 record ControlPlaneActorLauncher(
     ClusterStateHolder metadata,
@@ -34,6 +37,7 @@ record ControlPlaneActorLauncher(
     ClusterMembershipView peers,
     CollectionSupervisor.Dependencies supervisors,
     Supplier<CompletionStage<Void>> balance,
+    Predicate<PeerId> reachable,
     ProtocolVersionCheck readers,
     LocalNode.Settings settings) {
 
@@ -50,7 +54,8 @@ record ControlPlaneActorLauncher(
             Coordinator.create(
                 peers::hasPassed,
                 Optional.of(
-                    new Coordinator.Helpers(transfers, settings.metrics().transfers(), region)),
+                    new Coordinator.Helpers(
+                        transfers, settings.metrics().transfers(), region, reachable)),
                 readers,
                 settings.maxCollections()),
             "coordinator"));

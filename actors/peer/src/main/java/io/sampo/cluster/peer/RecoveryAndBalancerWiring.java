@@ -65,7 +65,7 @@ final class RecoveryAndBalancerWiring {
                 self,
                 settings.config(),
                 metadata,
-                peer -> silence(peer).isPresent(),
+                this::isAvailable,
                 this::voters,
                 peers::isRemoved,
                 new CommandBatcher(propose)::submit,
@@ -118,6 +118,11 @@ final class RecoveryAndBalancerWiring {
         .replacement(gone)
         .map(propose)
         .orElseGet(() -> CompletableFuture.completedStage(true));
+  }
+
+  /** Returns true if the peer is up and opens its shards. */
+  boolean isAvailable(PeerId peer) {
+    return silence(peer).isPresent();
   }
 
   boolean opensNothing() {

@@ -173,8 +173,8 @@ public sealed interface CatalogCommand {
   record FinishTransfer(UUID collection, long number) implements Batchable {}
 
   /**
-   * Aborts a transfer. The target replica is removed if the transfer was a shard move, and is
-   * marked Dead otherwise.
+   * Aborts a transfer. The target replica is removed if a shard move has created it, and is marked
+   * Dead otherwise.
    */
   record AbortTransfer(UUID collection, long number, String why) implements CatalogCommand {}
 

@@ -35,9 +35,7 @@ public final class IncarnationRules {
     var events = new ArrayList<CatalogEvent>();
     for (var transfer : entry.transfers()) {
       if (transfer.shard() == shard.value() && transfer.toShard() == null) {
-        events.add(
-            new CatalogEvent.TransferAborted(
-                TransferRules.next(state, events), entry.name(), transfer.number()));
+        TransferRules.addAbort(state, entry, transfer, events);
       }
     }
     var inherited = new TreeMap<Long, Long>();

@@ -58,7 +58,7 @@ final class ReplicaCommandRules {
       if (set.to() == ReplicaState.DEAD) {
         TransferRules.abortAll(state, entry, shard, set.peer(), events);
         if (isReplacement(entry, shard, set.peer())) {
-          // Aborting the shard move has already removed this replica.
+          // Aborting the shard move has already removed this replica, or marked it Dead.
           continue;
         }
       }
@@ -142,7 +142,7 @@ final class ReplicaCommandRules {
     var move =
         new StartTransfer(
             entry.uuid(), shard, drop.peer(), drop.peer(), false, TransferMethod.STREAM_RECORDS);
-    events.add(TransferRules.started(number, entry, move));
+    events.add(TransferRules.started(number, entry, move, false));
     events.add(new TransferAborted(number + 1, entry.name(), number));
     return new CatalogCommandDecision(events, true, Optional.empty());
   }
@@ -190,9 +190,7 @@ final class ReplicaCommandRules {
     var now = entry;
     for (var transfer : entry.transfers()) {
       if (transfer.target() == shard.value() || transfer.shard() == shard.value()) {
-        events.add(
-            new TransferAborted(
-                TransferRules.next(state, events), entry.name(), transfer.number()));
+        TransferRules.addAbort(state, entry, transfer, events);
         now = TransferRules.aborted(now, transfer.number());
       }
     }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param toShard the target shard of {@code replicate_points}; {@code null} if the target is a
  *     replica of the same shard
  * @param filter selects the points for {@code toShard}; encoded as in the peer protocol
+ * @param replaces true if the target of a move had a replica before, which an abort must leave
  */
 public record TransferEntry(
     long number,
@@ -26,11 +28,12 @@ public record TransferEntry(
     boolean sync,
     TransferMethod method,
     @Nullable Integer toShard,
-    @Nullable String filter) {
+    @Nullable String filter,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replaces) {
 
   public TransferEntry(
       long number, int shard, long from, long to, boolean sync, TransferMethod method) {
-    this(number, shard, from, to, sync, method, null, null);
+    this(number, shard, from, to, sync, method, null, null, false);
   }
 
   /** Converts this entry to the input of a transfer actor. */

@@ -43,8 +43,29 @@ final class TransferRules {
       List<CatalogEvent> events) {
     for (var transfer : entry.transfers()) {
       if (transfer.touches(shard.value(), peer.value())) {
-        events.add(new TransferAborted(next(state, events), entry.name(), transfer.number()));
+        addAbort(state, entry, transfer, events);
       }
+    }
+  }
+
+  /**
+   * Adds the events that abort a transfer. {@link TransferAborted} removes the target of a move, so
+   * a replica that existed before the move is put back as Dead.
+   */
+  static void addAbort(
+      CatalogState state,
+      CollectionEntry entry,
+      TransferEntry transfer,
+      List<CatalogEvent> events) {
+    events.add(new TransferAborted(next(state, events), entry.name(), transfer.number()));
+    if (transfer.replaces()) {
+      events.add(
+          new ReplicaStateSet(
+              next(state, events),
+              entry.name(),
+              transfer.shard(),
+              transfer.to(),
+              ReplicaState.DEAD));
     }
   }
 
@@ -92,7 +113,14 @@ final class TransferRules {
         && ReplicaRoutingAndConsistencyRules.isLastSource(set(entry, shard), start.to())) {
       return reject("Peer %s has the last source of shard %s".formatted(start.to(), shard));
     }
-    return CatalogCommandDecision.accept(true, started(state.index() + 1, entry, start));
+    var target = entry.stateAt(start.to(), shard);
+    if (!start.sync() && target.filter(ReplicaState::isActive).isPresent()) {
+      // A copy would add nothing, and leave no replica in sync if the source failed meanwhile.
+      return ReplicaCommandRules.drop(
+          state, new CatalogCommand.DropReplica(entry.uuid(), shard, start.from()));
+    }
+    return CatalogCommandDecision.accept(
+        true, started(state.index() + 1, entry, start, !start.sync() && target.isPresent()));
   }
 
   /** Starts a transfer that copies the points matching a filter into another shard. */
@@ -130,7 +158,8 @@ final class TransferRules {
                 true,
                 TransferMethod.STREAM_RECORDS,
                 copy.toShard().value(),
-                copy.filter())));
+                copy.filter(),
+                false)));
   }
 
   static CatalogCommandDecision gone() {
@@ -167,7 +196,8 @@ final class TransferRules {
             Objects.requireNonNullElse(policy.method(), TransferMethod.WAL_DELTA)));
   }
 
-  static TransferStarted started(long index, CollectionEntry entry, StartTransfer start) {
+  static TransferStarted started(
+      long index, CollectionEntry entry, StartTransfer start, boolean replaces) {
     return new TransferStarted(
         index,
         entry.name(),
@@ -177,7 +207,10 @@ final class TransferRules {
             start.from().value(),
             start.to().value(),
             start.sync(),
-            start.method()));
+            start.method(),
+            null,
+            null,
+            replaces));
   }
 
   static CatalogCommandDecision reject(String why) {
@@ -234,9 +267,11 @@ final class TransferRules {
 
   static CatalogCommandDecision abort(CatalogState state, AbortTransfer abort) {
     return find(state, abort.collection(), abort.number())
-        .map(found ->
-            CatalogCommandDecision.accept(
-                true, new TransferAborted(state.index() + 1, found.entry().name(), abort.number())))
+        .map(found -> {
+          var events = new ArrayList<CatalogEvent>();
+          addAbort(state, found.entry(), found.transfer(), events);
+          return new CatalogCommandDecision(events, true, Optional.empty());
+        })
         .orElseGet(TransferRules::unknown);
   }
 
@@ -255,7 +290,7 @@ final class TransferRules {
           return CatalogCommandDecision.accept(
               true,
               new TransferAborted(state.index() + 1, found.entry().name(), old.number()),
-              started(state.index() + 2, found.entry(), start));
+              started(state.index() + 2, found.entry(), start, old.replaces()));
         })
         .orElseGet(TransferRules::unknown);
   }

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
+import io.sampo.cluster.control.catalog.LastReplicaRule;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
 import io.sampo.cluster.control.catalog.VectorVersionRules;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
 import org.apache.pekko.actor.typed.Behavior;
@@ -57,11 +59,16 @@ public final class Coordinator
     boolean hasPassed(Instant moment, PeerId onClockOf);
   }
 
-  /** The collaborators that run transfers and wake collection supervisors in a cluster. */
+  /**
+   * The collaborators that run transfers and wake collection supervisors in a cluster.
+   *
+   * @param reachable tests whether a peer is up and opens its shards
+   */
   public record Helpers(
       ShardTransferClusterClient transfers,
       TransferMetrics metrics,
-      CollectionSupervisorShardRegion supervisors) {}
+      CollectionSupervisorShardRegion supervisors,
+      Predicate<PeerId> reachable) {}
 
   private enum Tend implements Command {
     /**
@@ -85,6 +92,7 @@ public final class Coordinator
   private final Optional<TransferActorManager<Command>> transfers;
   private final Optional<CollectionSupervisorKeepAlive> supervisors;
   private final Optional<TransferMetrics> metrics;
+  private final Predicate<PeerId> reachable;
   private final ProtocolVersionCheck readers;
   private final long maxCollections;
   private CommandHistory history = new CommandHistory(RecentCommandOutcomes.NONE);
@@ -124,6 +132,7 @@ public final class Coordinator
     this.supervisors =
         helpers.map(found -> new CollectionSupervisorKeepAlive(context, found.supervisors()));
     this.metrics = helpers.map(Helpers::metrics);
+    this.reachable = helpers.map(Helpers::reachable).orElse(_ -> true);
     this.readers = readers;
     this.maxCollections = maxCollections;
   }
@@ -225,13 +234,16 @@ public final class Coordinator
   }
 
   private CatalogChange decide(CatalogState state, CoordinatorRequest request) {
-    var decision = CatalogStateMachine.decide(state, request.command(), maxCollections);
+    var command = request.command();
+    var decision =
+        LastReplicaRule.guard(
+            state, command, CatalogStateMachine.decide(state, command, maxCollections), reachable);
     var change =
         VectorVersionRules.record(
             state,
             ReshardingReplicaStateRules.align(state, decision).change(request.id()),
             readers.allPeersSupport(PeerProtocolVersions.RELEASE_0_4));
-    return MetadataChangeLimits.rejection(state, request.command(), change)
+    return MetadataChangeLimits.rejection(state, command, change)
         .map(rejection ->
             new CatalogChange(request.id(), List.of(), new CommandOutcome(false, rejection)))
         .orElse(change);

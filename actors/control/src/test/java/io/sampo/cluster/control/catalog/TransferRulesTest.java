@@ -59,6 +59,30 @@ class TransferRulesTest {
   }
 
   @Test
+  void aMoveToAnInSyncReplicaOnlyDropsItsSource() {
+    var state = after(TWO, move(1, 2));
+
+    assertThat(replicas(state)).isEqualTo(Map.of(2L, ACTIVE));
+    assertThat(entry(state).transfers()).isEmpty();
+  }
+
+  @Test
+  void anAbortedMoveLeavesAReplicaThatExistedBefore() {
+    var stale = Map.of(1L, ACTIVE, 2L, DEAD);
+    var begun = after(with(List.of(stale), List.of()), move(1, 2));
+    var restarted =
+        after(begun, new ReplaceTransfer(COLLECTION_ID, begun.index(), TransferMethod.SNAPSHOT));
+    var failed =
+        new DeclareDead(COLLECTION_ID, new ShardId(0), new PeerId(2), PARTIAL, new PeerId(1));
+
+    assertThat(replicas(after(begun, failed))).isEqualTo(stale);
+    for (var state : List.of(begun, restarted)) {
+      assertThat(replicas(after(state, new AbortTransfer(COLLECTION_ID, state.index(), "why"))))
+          .isEqualTo(stale);
+    }
+  }
+
+  @Test
   void pointsForAnotherShardChangeThatOneAlone() {
     var copy =
         new CatalogCommand.CopyPoints(
