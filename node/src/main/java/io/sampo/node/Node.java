@@ -383,6 +383,13 @@ final class Node {
         });
   }
 
+  /** Runs the callback, on a thread of its own, if another process has this peer's place. */
+  void onSuperseded(Runnable reaction) {
+    Objects.requireNonNull(local)
+        .whenSuperseded()
+        .thenRunAsync(reaction, Thread.ofPlatform().name("sampo-superseded")::start);
+  }
+
   /** Lets in-flight requests finish, closes the storage, and returns when the node has stopped. */
   void stop() {
     stop(scaleDown);

@@ -38,6 +38,7 @@ final class Shutdown {
       if (!ending) {
         node = started;
         started.onUnexpectedTermination(() -> exit(ExitCode.FAILED));
+        started.onSuperseded(() -> exit(ExitCode.CONSENSUS));
         return;
       }
     }

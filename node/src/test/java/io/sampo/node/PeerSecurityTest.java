@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -59,11 +60,12 @@ class PeerSecurityTest {
   private final List<String> heard = new CopyOnWriteArrayList<>();
 
   /** A test peer that responds to every request. */
-  private record Peer(PeerNetwork network) {
+  private record Peer(long id, PeerNetwork network) {
     String ask(Peer other, String request, Duration limit) throws Exception {
+      network.suggestAddress(other.id, other.network.address());
       return new String(
           network
-              .ask(other.network.address(), PeerRpcService.STATUS, request.getBytes(UTF_8), limit)
+              .ask(other.id, PeerRpcService.STATUS, request.getBytes(UTF_8), limit)
               .toCompletableFuture()
               .get(PATIENCE.toSeconds(), TimeUnit.SECONDS),
           UTF_8);
@@ -88,7 +90,7 @@ class PeerSecurityTest {
 
     var response =
         network.askUnlessSuspected(
-            network.address(), PeerRpcService.STATUS, "x".getBytes(UTF_8), PATIENCE);
+            own().id(), PeerRpcService.STATUS, "x".getBytes(UTF_8), PATIENCE);
 
     assertThat(response.toCompletableFuture().get()).asString(UTF_8).isEqualTo("x");
   }
@@ -127,7 +129,8 @@ class PeerSecurityTest {
           heard.add(name + " " + new String(request, UTF_8));
           return CompletableFuture.completedFuture(request);
         });
-    var peer = new Peer(network);
+    var peer = new Peer(peers.size() + 1, network);
+    network.identify(new UUID(1, 2), peer.id());
     peers.add(peer);
     return peer;
   }

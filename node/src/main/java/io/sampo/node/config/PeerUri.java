@@ -1,7 +1,7 @@
 package io.sampo.node.config;
 
+import io.sampo.cluster.wire.PeerAddress;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /**
  * The address of a peer, {@code http://host:port/}. Unlike a standard URI, the host may contain
@@ -11,12 +11,7 @@ import java.util.regex.Pattern;
  */
 public record PeerUri(Scheme scheme, String host, int port) {
   /** The default port of the data plane. */
-  public static final int DEFAULT_PORT = 6335;
-
-  private static final Pattern SHAPE =
-      Pattern.compile(
-          "(?<scheme>https?)://(?<host>[a-z0-9_.-]+|\\[[0-9a-f:.]+])(:(?<port>[0-9]{1,5}))?/?",
-          Pattern.CASE_INSENSITIVE);
+  public static final int DEFAULT_PORT = PeerAddress.DEFAULT_PORT;
 
   /** Whether peers use TLS. */
   public enum Scheme {
@@ -41,18 +36,9 @@ public record PeerUri(Scheme scheme, String host, int port) {
    *     the caller to append to the value
    */
   public static PeerUri parse(String text) {
-    var parts = SHAPE.matcher(text.strip());
-    if (!parts.matches()) {
-      throw new IllegalArgumentException("must be like http://host:" + DEFAULT_PORT);
-    }
-    var port = parts.group("port") == null ? DEFAULT_PORT : Integer.parseInt(parts.group("port"));
-    if (port < 1 || port > 0xFFFF) {
-      throw new IllegalArgumentException("must have a port from 1 to 65535");
-    }
-    return new PeerUri(
-        Scheme.valueOf(parts.group("scheme").toUpperCase(Locale.ROOT)),
-        parts.group("host").toLowerCase(Locale.ROOT),
-        port);
+    var uri = text.strip().toLowerCase(Locale.ROOT);
+    var address = PeerAddress.of(uri);
+    return new PeerUri(Scheme.of(uri.startsWith("https:")), address.host(), address.port());
   }
 
   /** Returns the normalized URI with a trailing slash, as the cluster API lists it. */

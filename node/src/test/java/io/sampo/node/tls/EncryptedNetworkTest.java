@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the peer network over TLS on loopback. */
 class EncryptedNetworkTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final long OTHER = 2;
   private static final String HOST = "127.0.0.1";
 
   /** Body sizes below and above those of a TLS record, a frame and a socket buffer. */
@@ -35,19 +37,23 @@ class EncryptedNetworkTest {
 
   @TempDir Path folder = Path.of(".");
 
-  private static PeerNetwork peer(Optional<PeerTlsEngineFactory> tls) {
-    return PeerNetwork.start(
-        new NetworkSettings(
-            new PeerAddress(HOST, 0), HOST, 0, PATIENCE, tls, PeerAuthenticationPolicy.NONE),
-        PATIENCE,
-        System::nanoTime);
+  private static PeerNetwork peer(long id, Optional<PeerTlsEngineFactory> tls) {
+    var network =
+        PeerNetwork.start(
+            new NetworkSettings(
+                new PeerAddress(HOST, 0), HOST, 0, PATIENCE, tls, PeerAuthenticationPolicy.NONE),
+            PATIENCE,
+            System::nanoTime);
+    network.identify(new UUID(1, 2), id);
+    return network;
   }
 
   @Test
   void bodiesOfAllSizesArriveAsTheyAreAlsoAllAtOnce() throws Exception {
     var tls = tls();
-    try (var one = peer(tls);
-        var other = peer(tls)) {
+    try (var one = peer(1, tls);
+        var other = peer(OTHER, tls)) {
+      one.suggestAddress(OTHER, other.address());
       other.onRequest(PeerRpcService.PROPOSE, CompletableFuture::completedFuture);
       var random = new Random(1);
       var bodies = new ArrayList<byte[]>();
@@ -58,8 +64,7 @@ class EncryptedNetworkTest {
           random.nextBytes(body);
           bodies.add(body);
           responses.add(
-              one.ask(other.address(), PeerRpcService.PROPOSE, body, PATIENCE)
-                  .toCompletableFuture());
+              one.ask(OTHER, PeerRpcService.PROPOSE, body, PATIENCE).toCompletableFuture());
         }
       }
       for (int i = 0; i < bodies.size(); i++) {
@@ -83,8 +88,9 @@ class EncryptedNetworkTest {
         ImmutableFileOperations.map(Files.write(folder.resolve("file"), content), content.length);
     var tls = encrypted ? tls() : Optional.<PeerTlsEngineFactory>empty();
     int[] lengths = {1 << 20, 0, 1, 1 << 20, 17_000, 1 << 20, 1 << 20, 300_000};
-    try (var one = peer(tls);
-        var other = peer(tls)) {
+    try (var one = peer(1, tls);
+        var other = peer(OTHER, tls)) {
+      one.suggestAddress(OTHER, other.address());
       // This service allows chunk-sized frames, and slow responses without heartbeats.
       other.onFileRequest(
           PeerRpcService.RAFT,
@@ -97,11 +103,7 @@ class EncryptedNetworkTest {
         places.add(ByteBuffer.allocateDirect(content.length));
         responses.add(
             one.askInto(
-                places.getLast(),
-                other.address(),
-                PeerRpcService.RAFT,
-                new byte[] {(byte) i},
-                PATIENCE));
+                places.getLast(), OTHER, PeerRpcService.RAFT, new byte[] {(byte) i}, PATIENCE));
       }
       for (int i = 0; i < lengths.length; i++) {
         assertThat(responses.get(i).toCompletableFuture().get())

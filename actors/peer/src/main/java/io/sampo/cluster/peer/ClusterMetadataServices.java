@@ -28,6 +28,7 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.PeerRemovedMarkerFile;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.control.metadata.RaftProposalForwarder;
+import io.sampo.cluster.control.metadata.RegisteredAddresses;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.client.PatientFileClient;
 import io.sampo.cluster.data.remote.client.PeerFeedClient;
@@ -45,13 +46,13 @@ import io.sampo.cluster.placement.operator.DistributedClusterApi;
 import io.sampo.cluster.placement.operator.TransferProgressTracker;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
 import io.sampo.cluster.placement.resharding.ReshardingJob;
-import io.sampo.cluster.raft.ConsensusException;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -73,12 +74,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's metadata services in distributed mode: networked Raft, heartbeats, membership, and the
  * Pekko cluster that hosts the coordinator.
  */
 final class ClusterMetadataServices implements MetadataServices {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterMetadataServices.class);
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CATCH_UP_WAIT = Duration.ofSeconds(4);
 
@@ -112,6 +116,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private final PeerStatusService status;
   private final RecoveryAndBalancerWiring care;
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+  private final CompletionStage<Void> superseded;
   private volatile boolean removed;
   private volatile boolean cold;
 
@@ -141,6 +146,8 @@ final class ClusterMetadataServices implements MetadataServices {
     this.removal = removal;
     this.removed = removal.isSet();
     this.readers = new ClusterProtocolVersionCheck(self, metadata, network, settings.storagePath());
+    network.follow(new RegisteredAddresses(metadata));
+    requireHelloIfAllSendIt();
     this.registered = new RegisteredPeers(self, metadata, network);
     this.heartbeats = new HeartbeatExchange(liveness, registered);
     this.throttle =
@@ -155,7 +162,7 @@ final class ClusterMetadataServices implements MetadataServices {
             self,
             peers::known,
             peers::isAlive,
-            peer -> metadata.state().peers().of(peer).map(PeerRegistry.Peer::uri));
+            peer -> metadata.state().peers().of(peer).map(PeerRegistry.Peer::member));
     this.controlCalls = PeerClient.over(network, directory, Runnable::run);
     this.remote = new PeerShardRequestClient(network, metadata, calls);
     network.onMessage(PeerRpcService.RAFT, group::receive);
@@ -177,10 +184,7 @@ final class ClusterMetadataServices implements MetadataServices {
         new MetadataCommandClient(
             group,
             RelayingCoordinatorClient.start(
-                controlCalls,
-                this::coordinate,
-                control::isIn,
-                () -> control.relayPeer().flatMap(registered::address)),
+                controlCalls, this::coordinate, control::isIn, control::relayPeer),
             readers,
             metadata.catalog(),
             self,
@@ -210,12 +214,7 @@ final class ClusterMetadataServices implements MetadataServices {
             executors.management());
     this.heartbeatSender =
         HeartbeatSender.start(
-            network,
-            heartbeats,
-            transport::recordHeartbeat,
-            this::beat,
-            settings.clock(),
-            settings.nanoTime());
+            network, heartbeats, this::beat, settings.clock(), settings.nanoTime());
     // Send a heartbeat early: creating a collection waits until all peers report that they know it.
     // Relayed heartbeats keep their pace, so that a burst of changes does not multiply them.
     metadata
@@ -242,6 +241,7 @@ final class ClusterMetadataServices implements MetadataServices {
                 care::replace,
                 readers::store),
             executors.joins());
+    this.superseded = network.whenSuperseded().thenAccept(this::stepAside);
   }
 
   /** Registers this peer in the log, retrying until it is committed. */
@@ -393,7 +393,8 @@ final class ClusterMetadataServices implements MetadataServices {
                 status,
                 self,
                 replicas,
-                peers::isAlive,
+                // A peer that refuses this process sends it no heartbeats, but is not down.
+                peer -> peers.isAlive(peer) || network.isContested(),
                 joined,
                 settings.scheduler()));
     return new DistributedClusterApi(
@@ -428,6 +429,25 @@ final class ClusterMetadataServices implements MetadataServices {
     CompletableFuture.runAsync(control::close);
   }
 
+  /** Stops serving as a removed peer does. It leaves no marker, so a later start can succeed. */
+  private void stepAside(String reason) {
+    removed = true;
+    LOG.error(
+        "This process stops, because {}. Two processes run on copies of one storage folder. Keep"
+            + " the one that the cluster uses; to add this one as a new peer, empty its storage",
+        reason);
+    group.stop();
+  }
+
+  @Override
+  public CompletionStage<?> whenSuperseded() {
+    return superseded;
+  }
+
+  private void requireHelloIfAllSendIt() {
+    network.requireHello(readers.allPeersSupport(PeerProtocolVersions.RELEASE_0_5));
+  }
+
   private boolean isRelayed() {
     return HeartbeatExchange.isRelayed(registered.count());
   }
@@ -441,11 +461,13 @@ final class ClusterMetadataServices implements MetadataServices {
     liveness.tick(now);
     boolean isRelayed = isRelayed();
     network.onHeartbeat(isRelayed);
+    requireHelloIfAllSendIt();
     var view = group.view();
     var own = heartbeat(view);
     heartbeats.beat(own, view, isRelayed ? control.singletonHost() : Optional.empty(), now);
     // A restarted peer that finds no leader serves the metadata that it has stored.
     if (!caughtUp.isDone()
+        && !network.isContested()
         && (peers.isUpToDate() || !(joined || own.led() || liveness.hasJustResumed(now)))) {
       caughtUp.completeAsync(() -> null, executors.gathers());
     }
@@ -481,13 +503,7 @@ final class ClusterMetadataServices implements MetadataServices {
 
   private CompletionStage<RaftGroup.Applied> propose(
       MemberId leader, byte[] operation, Duration limit) {
-    return registered
-        .address(leader)
-        .map(at -> RaftProposalForwarder.ask(controlCalls, at, operation, limit))
-        .orElseGet(() ->
-            CompletableFuture.failedFuture(
-                new ConsensusException(
-                    ConsensusException.Kind.NOT_NOW, "no address of " + leader)));
+    return RaftProposalForwarder.ask(controlCalls, leader, operation, limit);
   }
 
   @Override

@@ -80,7 +80,7 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
 
   private int protocolOf(PeerRegistry.Peer peer) {
     return network
-        .announcedProtocol(network.at(peer.uri()))
+        .announcedProtocol(peer.member())
         .orElseGet(() ->
             stored.getOrDefault(Long.toString(peer.member()), PeerProtocolVersions.MIN_SUPPORTED));
   }

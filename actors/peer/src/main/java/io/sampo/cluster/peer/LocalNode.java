@@ -500,6 +500,14 @@ public final class LocalNode {
     return plane.awaitMetadata();
   }
 
+  /**
+   * Completes if another process has this peer's place in the cluster. This node then rejects
+   * requests for points, and should be stopped. Dependent actions must not block.
+   */
+  public CompletionStage<?> whenSuperseded() {
+    return plane.whenSuperseded();
+  }
+
   CatalogState catalog() {
     return catalog.state();
   }

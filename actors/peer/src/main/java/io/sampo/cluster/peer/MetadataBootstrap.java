@@ -170,6 +170,7 @@ final class MetadataBootstrap {
     formerData.warn();
     RaftStartMode start = admitted.or(this::held).orElseGet(this::first);
     stored();
+    network.identify(start.cluster(), start.self().value());
     var transport =
         new PeerRaftTransport(network, metadata, liveness, settings.clock(), settings.nanoTime());
     var group =

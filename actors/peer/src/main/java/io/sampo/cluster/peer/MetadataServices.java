@@ -113,6 +113,11 @@ interface MetadataServices {
     return CompletableFuture.completedFuture(null);
   }
 
+  /** See {@link LocalNode#whenSuperseded}. */
+  default CompletionStage<?> whenSuperseded() {
+    return new CompletableFuture<>();
+  }
+
   /** Tells the other peers whether this peer is still warming up. */
   default void announceWarmingUp(boolean cold) {}
 

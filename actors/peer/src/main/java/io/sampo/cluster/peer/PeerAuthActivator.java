@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
-import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.model.PeerId;
@@ -63,7 +62,7 @@ final class PeerAuthActivator {
       auth.members(
           peers.known().values().stream()
               .filter(peer -> !peer.memberId().peer().equals(self))
-              .map(peer -> PeerAddress.of(peer.uri()))
+              .map(PeerRegistry.Peer::member)
               .collect(Collectors.toSet()));
     }
   }

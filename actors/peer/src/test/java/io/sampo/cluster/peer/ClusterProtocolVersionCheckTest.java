@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterProtocolVersionCheckTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private final TestPeer here = TestPeer.start();
-  private final TestPeer there = TestPeer.start();
+  private final TestPeer there = TestPeer.start().as(2);
+  private final TestPeer here = TestPeer.start().as(1).knowing(there);
   private final ClusterStateHolder metadata =
       new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
@@ -91,7 +91,7 @@ class ClusterProtocolVersionCheckTest {
   private void connect() throws Exception {
     there.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     here.network()
-        .ask(there.network().address(), PeerRpcService.JOIN, new byte[0], PATIENCE)
+        .ask(there.member(), PeerRpcService.JOIN, new byte[0], PATIENCE)
         .toCompletableFuture()
         .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }

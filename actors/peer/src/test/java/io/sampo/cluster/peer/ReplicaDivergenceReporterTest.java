@@ -4,16 +4,9 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.upkeep.Issue;
-import io.sampo.cluster.control.metadata.ClusterState;
-import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.PeerRegistry;
-import io.sampo.cluster.data.remote.client.PeerReplicationClient;
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
-import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.cluster.wire.TestPeer;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -26,12 +19,9 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,11 +38,10 @@ class ReplicaDivergenceReporterTest {
   void divergentReplicasAreDetectedAndRepaired() throws IOException {
     try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
         var second =
-            TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0);
-        var stranger = TestPeer.startWithStoppedClock()) {
+            TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
       first.create(1, 2, null);
-      var toFirst = line(stranger, second, first);
-      var toSecond = line(stranger, first, second);
+      var toFirst = line(second);
+      var toSecond = line(first);
       // Both writes use the same stamp, so the version vectors match. If a replica receives the
       // other's operation first, they do not diverge and the loop retries.
       for (int tick = 1; digest(first).equals(digest(second)); tick++) {
@@ -77,20 +66,8 @@ class ReplicaDivergenceReporterTest {
     return get(node.node().cluster().digests("c"));
   }
 
-  /**
-   * Creates a replica client that sends to peer {@code to} over the network of {@code stranger}.
-   */
-  private static PeerReplicationClient line(TestPeer stranger, TestNode from, TestNode to) {
-    var peer =
-        new PeerRegistry.Peer(MemberId.of(to.id(), 0).value(), to.uri(), "1", new UUID(0, 0));
-    var known = new TreeMap<>(Map.of(to.id().value(), peer));
-    return new PeerReplicationClient(
-        stranger.network(),
-        new ClusterStateHolder(
-            ClusterState.of(new PeerRegistry(known, new TreeMap<>())), SystemScheduler.INSTANCE),
-        from.id(),
-        Runnable::run,
-        new RemoteCallMetricsRecorder(InstantSource.system(), System::nanoTime));
+  private static ReplicaClient line(TestNode from) {
+    return from.node().metadataPlane().client(from.id(), Runnable::run);
   }
 
   /**
@@ -98,7 +75,7 @@ class ReplicaDivergenceReporterTest {
    * replication.
    */
   private static List<CompletionStage<?>> tell(
-      PeerReplicationClient line, TestNode node, String value, long tick, long hlt) {
+      ReplicaClient line, TestNode node, String value, long tick, long hlt) {
     var replica = node.node().catalog().resolve("c").orElseThrow().replica(new ShardId(0));
     var point =
         new ReplicatedPoint(

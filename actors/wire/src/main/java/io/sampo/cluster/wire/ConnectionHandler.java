@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -19,12 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Netty handler for one end of a peer connection. It runs the handshake, reassembles incoming
- * messages and sends through a {@link ConnectionSendQueue}. It closes a connection that receives
- * nothing, because the network may have dropped it silently. Any thread may call {@link #send} and
- * {@link #close}; all else runs on the event loop.
+ * The Netty handler for one end of a peer connection. It runs the {@link Handshake} and the {@link
+ * IdentityCheck}, reassembles incoming messages and sends through a {@link ConnectionSendQueue}. It
+ * closes a connection that receives nothing, because the network may have dropped it silently. Any
+ * thread may call {@link #send} and {@link #close}; all else runs on the event loop.
  */
-final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
+final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
+    implements KnownMember.Connection {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
   /** The version of the frame layout. Peers with different layouts cannot connect. */
@@ -42,71 +42,69 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
   interface Listener {
-    /** Reports that a frame has arrived from a trusted peer. */
-    void recordActivity(PeerAddress peer);
-
-    /** Reports the {@link PeerProtocolVersions} version that a peer has announced. */
-    void onProtocol(PeerAddress peer, int protocol);
-
     /**
      * Delivers a complete incoming message. {@code last} is its final frame, which supplies the
      * header, and {@code body} is the reassembled content.
      */
-    void received(Frame last, ByteBuffer body, PeerAddress sender, ConnectionHandler from);
+    void received(
+        Frame last, ByteBuffer body, PeerAddress sender, boolean isMember, ConnectionHandler from);
   }
+
+  /**
+   * The dependencies that all connections share.
+   *
+   * @param maxBytes the limit of the send queue, and also of incomplete incoming messages
+   */
+  record Dependencies(
+      Listener listener, PeerAuthenticationPolicy auth, IdentityCheck identity, long maxBytes) {}
+
+  /**
+   * Whom an outgoing connection is meant to reach.
+   *
+   * @param member {@link Hello#NOBODY} for whoever has the address
+   * @param minProtocol the connection is refused if the other end has an earlier version
+   */
+  record Target(long member, PeerAddress address, int minProtocol) {}
 
   private final Listener listener;
   private final Channel channel;
-  private final Optional<PeerAddress> self;
+  private final @Nullable Target target;
   private final MessageAssembler assembly;
   private final ConnectionSendQueue outbox;
   private final PeerAuthenticationPolicy auth;
+  private final IdentityCheck identity;
   private final Handshake handshake;
   private @Nullable PeerAddress peer;
   private int silences;
   private int untrustedFrames;
+  private boolean introduced;
+
+  /** What the other end counts as; {@code null} until the identity check has passed. */
+  private @Nullable Standing standing;
+
+  private volatile @Nullable String refusal;
 
   /** The other peer's protocol version, from its first handshake frame. */
   private long protocol;
 
-  private ConnectionHandler(
-      Listener listener,
-      PeerAuthenticationPolicy auth,
-      Channel channel,
-      Optional<PeerAddress> self,
-      @Nullable PeerAddress peer,
-      long maxBytes) {
+  /**
+   * Creates the handler of a connection.
+   *
+   * @param target {@code null} for an incoming connection
+   */
+  ConnectionHandler(Dependencies dependencies, Channel channel, @Nullable Target target) {
     super(Frame.class);
-    this.listener = listener;
-    this.auth = auth;
+    this.listener = dependencies.listener();
+    this.auth = dependencies.auth();
+    this.identity = dependencies.identity();
     this.channel = channel;
-    this.self = self;
-    this.peer = peer;
-    this.handshake = new Handshake(auth, self.isPresent());
-    this.assembly = new MessageAssembler(maxBytes);
+    this.target = target;
+    this.peer = target == null ? null : target.address();
+    this.handshake = new Handshake(auth, target != null);
+    this.assembly = new MessageAssembler(dependencies.maxBytes());
     this.outbox =
         new ConnectionSendQueue(
-            channel, CallerThreadWriteSocketChannel.unencrypted(channel), maxBytes);
-  }
-
-  /**
-   * Creates the handler of an outgoing connection, which starts the handshake.
-   *
-   * @param maxBytes the limit of the send queue, and also of incomplete incoming messages
-   */
-  static ConnectionHandler outgoing(
-      Listener listener,
-      PeerAuthenticationPolicy auth,
-      Channel channel,
-      PeerAddress self,
-      PeerAddress peer,
-      long maxBytes) {
-    return new ConnectionHandler(listener, auth, channel, Optional.of(self), peer, maxBytes);
-  }
-
-  static ConnectionHandler incoming(
-      Listener listener, PeerAuthenticationPolicy auth, Channel channel, long maxBytes) {
-    return new ConnectionHandler(listener, auth, channel, Optional.empty(), null, maxBytes);
+            channel, CallerThreadWriteSocketChannel.unencrypted(channel), dependencies.maxBytes());
   }
 
   /**
@@ -123,7 +121,18 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     return outbox.wasOpened();
   }
 
-  void close() {
+  /** Returns why the identity check has closed this outgoing connection, if it has. */
+  @Nullable String refusal() {
+    return refusal;
+  }
+
+  @Override
+  public void ping() {
+    send(List.of(Frame.probe()));
+  }
+
+  @Override
+  public void close() {
     channel.close();
   }
 
@@ -138,13 +147,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    if (self.isPresent()) {
-      write(greeting(self.get()))
-          .addListener(greeted -> {
-            if (greeted.isSuccess() && handshake.maySend()) {
-              outbox.open();
-            }
-          });
+    if (target != null) {
+      write(greeting(identity.own().address()));
     } else {
       outbox.open();
       var timeout =
@@ -163,8 +167,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     }
   }
 
-  private ChannelFuture write(Frame frame) {
-    return channel
+  private void write(Frame frame) {
+    channel
         .writeAndFlush(Unpooled.wrappedBuffer(frame.toBuffers()))
         .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
   }
@@ -182,6 +186,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     outbox.shut();
+    if (standing != null) {
+      standing.onClosed();
+    }
     context.fireChannelInactive();
   }
 
@@ -197,19 +204,24 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
       rejectOutdated(sender);
       return;
     }
-    if (handshake.trustsOther()) {
-      listener.recordActivity(sender);
-    } else if (handshake.isRejected() || ++untrustedFrames > MAX_HANDSHAKE_FRAMES) {
+    if (!handshake.trustsOther()
+        && (handshake.isRejected() || ++untrustedFrames > MAX_HANDSHAKE_FRAMES)) {
       closeSoon();
       return;
     }
+    boolean isMember = recordFrame();
     switch (frame.kind()) {
       case GREETING -> proceed(sender, Optional.of(handshake.challenge()));
       case ECHO -> proceed(sender, handshake.onEcho(frame.body(), sender));
       case PROOF -> proceed(sender, handshake.onProof(frame.body(), sender));
       case PROBE -> send(List.of(Frame.echo()));
-      case MESSAGE, QUESTION, ANSWER, FAILURE -> onMessage(frame, sender);
+      case HELLO, MESSAGE, QUESTION, ANSWER, FAILURE -> onTrustedFrame(frame, sender, isMember);
     }
+  }
+
+  /** Counts a frame as its sender's activity, and returns true if that is a member. */
+  private boolean recordFrame() {
+    return standing != null && handshake.trustsOther() && standing.onFrame();
   }
 
   private void rejectOutdated(PeerAddress sender) {
@@ -221,27 +233,84 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   }
 
   /**
-   * Sends the response to a handshake frame, if there is one. Then starts sending queued messages
-   * if the handshake has progressed far enough.
+   * Sends the response to a handshake frame, if there is one. Then starts the identity check if
+   * authentication has progressed far enough.
    */
   private void proceed(PeerAddress sender, Optional<Frame> response) {
-    if (handshake.trustsOther()) {
-      listener.onProtocol(sender, Math.toIntExact(protocol));
-    }
-    response.ifPresent(self.isPresent() ? this::write : frame -> send(List.of(frame)));
+    response.ifPresent(target != null ? this::write : frame -> send(List.of(frame)));
     if (handshake.isRejected()) {
       closeSoon();
-    } else if (handshake.maySend()) {
-      outbox.open();
+    } else if (target != null && !introduced && handshake.isPassed()) {
+      introduced = true;
+      introduce(target);
+    } else if (target == null && standing == null && !expectsHello()) {
+      standing = identity.withoutHello(sender, Math.toIntExact(protocol));
+      recordFrame();
     }
   }
 
-  private void onMessage(Frame frame, PeerAddress sender) {
-    if (handshake.trustsOther()) {
-      assembly.add(frame).ifPresent(body -> listener.received(frame, body, sender, this));
+  private boolean expectsHello() {
+    return protocol >= PeerProtocolVersions.RELEASE_0_5;
+  }
+
+  private void introduce(Target to) {
+    if (protocol < to.minProtocol()) {
+      finish(to, new IdentityCheck.Refused(PeerRequestException.EARLIER_RELEASE));
+    } else if (expectsHello()) {
+      write(Frame.hello(identity.introduce(to.member()), to.member()));
     } else {
+      finish(to, identity.onNoReply(to.member(), to.address(), Math.toIntExact(protocol), this));
+    }
+  }
+
+  private void onTrustedFrame(Frame frame, PeerAddress sender, boolean isMember) {
+    if (!handshake.trustsOther()) {
       handshake.onUntrustedMessage(sender);
       closeSoon();
+    } else if (frame.kind() == Frame.Kind.HELLO) {
+      onHello(frame);
+    } else if (standing == null) {
+      throw new IllegalArgumentException("a message before the identity check");
+    } else {
+      assembly.add(frame).ifPresent(body -> listener.received(frame, body, sender, isMember, this));
+    }
+  }
+
+  private void onHello(Frame frame) {
+    // A closed channel can still deliver frames, but would never release its member's run.
+    if (standing != null || refusal != null || !channel.isActive()) {
+      throw new IllegalArgumentException("an unexpected Hello");
+    }
+    var other = Hello.read(frame.body());
+    int version = Math.toIntExact(protocol);
+    if (target != null) {
+      var verdict = Verdict.of(frame.service());
+      finish(
+          target,
+          identity.onReply(target.member(), target.address(), other, verdict, version, this));
+      return;
+    }
+    var reply = identity.onHello(other, frame.number(), version, this);
+    standing = reply.standing();
+    send(List.of(Frame.hello(reply.hello(), reply.verdict())));
+    if (reply.verdict() != Verdict.ACCEPTED) {
+      closeSoon();
+    }
+  }
+
+  private void finish(Target to, IdentityCheck.Outcome outcome) {
+    switch (outcome) {
+      case IdentityCheck.Opened(var granted) -> {
+        standing = granted;
+        if (to.member() != Hello.NOBODY) {
+          handshake.report(to.member());
+        }
+        outbox.open();
+      }
+      case IdentityCheck.Refused(var reason) -> {
+        refusal = reason;
+        close();
+      }
     }
   }
 
@@ -267,7 +336,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
         LOG.debug("Closing the connection with {}: no response to keep-alive requests", peer);
         close();
       } else {
-        send(List.of(Frame.probe()));
+        ping();
       }
     }
     super.userEventTriggered(context, event);

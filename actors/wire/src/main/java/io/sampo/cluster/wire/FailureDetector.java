@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -18,7 +21,7 @@ import java.util.function.Supplier;
  * Fails pending requests to a dead peer long before they time out. A peer counts as dead if its
  * heartbeats stop or its port refuses connections. Where heartbeats are relayed, pings take their
  * place while a request is pending. Pauses of this process and delays of its event loops are not
- * blamed on other peers. Thread-safe.
+ * blamed on other peers. Peers are named by their member ids. Thread-safe.
  */
 final class FailureDetector {
   /**
@@ -62,9 +65,10 @@ final class FailureDetector {
 
   private final LongSupplier nanoTime;
   private final Executor probeExecutor;
-  private final Consumer<PeerAddress> ping;
+  private final LongConsumer ping;
+  private final LongFunction<Optional<PeerAddress>> addresses;
   private final Supplier<CompletionStage<Void>> awaitReads;
-  private final Map<PeerAddress, PeerContact> peers = new ConcurrentHashMap<>();
+  private final Map<Long, PeerContact> peers = new ConcurrentHashMap<>();
   private volatile long lastStallNanos;
   private volatile boolean stalled;
   private volatile boolean usesPings;
@@ -90,17 +94,20 @@ final class FailureDetector {
    * Creates a detector.
    *
    * @param probeExecutor runs the port probes, which block briefly
+   * @param addresses returns the address at which a member is expected
    * @param awaitReads completes once the frames that have reached this process are recorded
    */
   FailureDetector(
       LongSupplier nanoTime,
       Executor probeExecutor,
-      Consumer<PeerAddress> ping,
+      LongConsumer ping,
+      LongFunction<Optional<PeerAddress>> addresses,
       Supplier<CompletionStage<Void>> awaitReads) {
     this.awaitReads = awaitReads;
     this.nanoTime = nanoTime;
     this.probeExecutor = probeExecutor;
     this.ping = ping;
+    this.addresses = addresses;
   }
 
   void usePings(boolean enabled) {
@@ -108,8 +115,7 @@ final class FailureDetector {
   }
 
   /** Records that a frame has arrived from a peer. */
-  void recordActivity(PeerAddress peer) {
-    long now = nanoTime.getAsLong();
+  void recordActivity(long peer, long now) {
     var known = peers.get(peer);
     if (known == null) {
       peers.put(peer, new PeerContact(now));
@@ -123,7 +129,7 @@ final class FailureDetector {
    * Returns true if a request has recently failed because the peer was silent, and it still is.
    * Each call also looks for a sign of life or a closed port, either of which ends the suspicion.
    */
-  boolean checkSuspected(PeerAddress peer) {
+  boolean checkSuspected(long peer) {
     var known = peers.get(peer);
     if (known == null || !known.suspected) {
       return false;
@@ -142,12 +148,12 @@ final class FailureDetector {
    * Fails a pending request with {@link PeerRequestException} if its peer refuses connections or
    * has been silent for {@code maxSilence}.
    */
-  void watch(PeerAddress peer, CompletableFuture<?> request, Duration maxSilence) {
+  void watch(long peer, CompletableFuture<?> request, Duration maxSilence) {
     later(new Watch(peer, request, nanoTime.getAsLong(), maxSilence), FIRST_CHECK_DELAY);
   }
 
   private record Watch(
-      PeerAddress peer, CompletableFuture<?> request, long askedNanos, Duration maxSilence) {}
+      long peer, CompletableFuture<?> request, long askedNanos, Duration maxSilence) {}
 
   private void later(Watch watch, Duration pause) {
     long dueNanos = nanoTime.getAsLong() + pause.toNanos();
@@ -177,7 +183,8 @@ final class FailureDetector {
       return;
     }
     if (known.rejected && known.rejectedNanos - silentSinceNanos > 0) {
-      request.completeExceptionally(new PeerRequestException("connection refused by " + peer));
+      request.completeExceptionally(
+          new PeerRequestException("connection refused by " + Hello.name(peer)));
       return;
     }
     if (silence >= PROBE_AFTER.toNanos()) {
@@ -199,13 +206,13 @@ final class FailureDetector {
     watch.request().completeExceptionally(PeerRequestException.silent(watch.peer(), true));
   }
 
-  private void pingIfDue(PeerAddress peer, PeerContact known, long now) {
+  private void pingIfDue(long peer, PeerContact known, long now) {
     if (usesPings && known.pings.takeDue(known.nanos, now)) {
       ping.accept(peer);
     }
   }
 
-  private void probeIfDue(PeerAddress peer, PeerContact known, long now, Duration interval) {
+  private void probeIfDue(long peer, PeerContact known, long now, Duration interval) {
     if (!known.trying && now - known.probedNanos >= interval.toNanos()) {
       known.trying = true;
       known.probedNanos = now;
@@ -213,10 +220,10 @@ final class FailureDetector {
     }
   }
 
-  private void tryPort(PeerAddress peer, PeerContact known) {
+  private void tryPort(long peer, PeerContact known) {
     try (var socket = new Socket()) {
-      socket.connect(
-          new InetSocketAddress(peer.host(), peer.port()), (int) PROBE_TIMEOUT.toMillis());
+      var at = addresses.apply(peer).orElseThrow(UnknownHostException::new);
+      socket.connect(new InetSocketAddress(at.host(), at.port()), (int) PROBE_TIMEOUT.toMillis());
       known.rejected = false;
     } catch (ConnectException _) {
       known.rejectedNanos = nanoTime.getAsLong();

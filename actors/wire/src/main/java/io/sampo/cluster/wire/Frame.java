@@ -42,7 +42,9 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     /** The response to a keep-alive request or to the first frame of a connection. */
     ECHO('e'),
     /** An HMAC that proves knowledge of the API key in response to a handshake challenge. */
-    PROOF('k');
+    PROOF('k'),
+    /** The sender's {@link Hello}. Releases before 0.5.0 close the connection at this frame. */
+    HELLO('h');
 
     private final byte letter;
 
@@ -106,6 +108,16 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
 
   static Frame proof(byte[] body) {
     return new Frame(Kind.PROOF, (byte) 0, 0, 0, 1, body);
+  }
+
+  /** Returns the initiator's Hello, which names the member that it wants. */
+  static Frame hello(Hello own, long wanted) {
+    return new Frame(Kind.HELLO, (byte) 0, wanted, 0, 1, own.toBytes());
+  }
+
+  /** Returns the acceptor's Hello, which has its verdict in the place of the service. */
+  static Frame hello(Hello own, Verdict verdict) {
+    return new Frame(Kind.HELLO, verdict.code(), 0, 0, 1, own.toBytes());
   }
 
   /** Returns a frame with this header and another body. */

@@ -16,7 +16,7 @@ import java.util.Optional;
 /// | proof | acceptor | its proof over both nonces; empty if the initiator's was wrong |
 ///
 /// A peer without a key ignores the body of an echo frame and sends only empty ones, so it gets no
-/// proof.
+/// proof. {@link IdentityCheck} has the frames that follow.
 final class Handshake {
   private static final byte[] NOTHING = new byte[0];
   private static final String HINT =
@@ -50,14 +50,9 @@ final class Handshake {
     return stage == Stage.AUTHENTICATED || !auth.isEnforced();
   }
 
-  /**
-   * Returns true if this side may send messages. If it opened the connection and has an API key, it
-   * must wait for the handshake first.
-   */
-  boolean maySend() {
-    return auth.keys().isEmpty()
-        || stage == Stage.AUTHENTICATED
-        || (stage == Stage.UNAUTHENTICATED && !isRejected());
+  /** Returns true once the end that has opened the connection may go on to its Hello. */
+  boolean isPassed() {
+    return stage == Stage.AUTHENTICATED || (stage == Stage.UNAUTHENTICATED && !isRejected());
   }
 
   /**
@@ -92,7 +87,7 @@ final class Handshake {
       nonces = concat(Arrays.copyOfRange(body, 1, body.length), ownNonce);
       return Optional.of(Frame.proof(concat(ownNonce, auth.keys().prove(Purpose.CONNECT, nonces))));
     }
-    end(false, other);
+    stage = Stage.UNAUTHENTICATED;
     if (otherEnforces) {
       auth.warn("Peer %s demands an API key, and this peer has none. %s".formatted(other, HINT));
     } else if (auth.isEnabled()) {
@@ -110,7 +105,7 @@ final class Handshake {
       throw new IllegalArgumentException("a proof without a challenge");
     }
     boolean valid = initiates ? auth.keys().verify(Purpose.ACCEPT, nonces, body) : accepts(body);
-    end(valid, other);
+    stage = valid ? Stage.AUTHENTICATED : Stage.UNAUTHENTICATED;
     if (!valid) {
       warn(other, "has a different API key");
     }
@@ -134,11 +129,12 @@ final class Handshake {
     return auth.keys().verify(Purpose.CONNECT, nonces, proof);
   }
 
-  private void end(boolean valid, PeerAddress other) {
-    stage = valid ? Stage.AUTHENTICATED : Stage.UNAUTHENTICATED;
-    if (initiates && !auth.keys().isEmpty()) {
+  /** Reports the result on an outgoing connection that has reached this member. */
+  void report(long member) {
+    if (!auth.keys().isEmpty()) {
       var authenticated = otherEnforces ? Outcome.ENFORCING : Outcome.AUTHENTICATED;
-      auth.connected(other, valid ? authenticated : Outcome.UNAUTHENTICATED);
+      auth.connected(
+          member, stage == Stage.AUTHENTICATED ? authenticated : Outcome.UNAUTHENTICATED);
     }
   }
 

@@ -56,6 +56,12 @@ final class LocalPeerClient implements PeerClient {
     return standalone();
   }
 
+  @Override
+  public <Q, R> CompletionStage<R> askMember(
+      long member, PeerCall<Q, R> call, Q request, Duration limit) {
+    return standalone();
+  }
+
   private static <R> CompletionStage<R> standalone() {
     return CompletableFuture.failedFuture(
         PeerRequestException.notSent(new Rejection.Standalone().text()));

@@ -76,7 +76,7 @@ final class NetworkPeerClient implements PeerClient {
   @Override
   public boolean canAsk(PeerId peer) {
     return peer.equals(self())
-        || (peers.isAlive().test(peer) && peers.uriOf().apply(peer).isPresent());
+        || (peers.isAlive().test(peer) && peers.memberOf().apply(peer).isPresent());
   }
 
   @Override
@@ -86,20 +86,28 @@ final class NetworkPeerClient implements PeerClient {
       return local.ask(peer, call, request, timeout);
     }
     return peers
-        .uriOf()
+        .memberOf()
         .apply(peer)
-        .map(uri -> ask(network.at(uri), call, request, timeout))
+        .map(member -> askMember(member, call, request, timeout))
         .orElseGet(() -> notSent("it was removed"));
   }
 
   @Override
   public <Q, R> CompletionStage<R> ask(
       PeerAddress peer, PeerCall<Q, R> call, Q request, Duration timeout) {
-    if (network.announcedProtocol(peer).filter(own -> own < call.sinceProtocol()).isPresent()) {
-      return notSent("it runs an earlier release");
+    return network
+        .ask(peer, call.service(), call.request().write(request), timeout, call.sinceProtocol())
+        .thenApplyAsync(call.response()::read, executor);
+  }
+
+  @Override
+  public <Q, R> CompletionStage<R> askMember(
+      long member, PeerCall<Q, R> call, Q request, Duration limit) {
+    if (network.announcedProtocol(member).filter(own -> own < call.sinceProtocol()).isPresent()) {
+      return notSent(PeerRequestException.EARLIER_RELEASE);
     }
     return network
-        .ask(peer, call.service(), call.request().write(request), timeout)
+        .ask(member, call.service(), call.request().write(request), limit)
         .thenApplyAsync(call.response()::read, executor);
   }
 

@@ -4,11 +4,11 @@ import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +27,7 @@ final class OutboundPeerConnection {
   private static final Duration MIN_CONNECTION_LIFETIME = Duration.ofSeconds(1);
 
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+  private static final String QUEUE_FULL = "the send queue is full";
 
   /**
    * The dependencies that all outgoing peer connections share.
@@ -35,13 +36,20 @@ final class OutboundPeerConnection {
    * @param connects runs connection attempts, which may block on DNS
    */
   record Dependencies(
-      PeerSocketManager sockets,
-      long maxBytes,
-      Function<Channel, ConnectionHandler> begin,
-      Executor connects,
-      LongSupplier nanoTime) {}
+      PeerSocketManager sockets, long maxBytes, Executor connects, LongSupplier nanoTime) {}
 
-  private final PeerAddress to;
+  /** Finds the peer that the connections are for. */
+  interface Route {
+    /** Returns the address for the next attempt, if any is known. */
+    Optional<PeerAddress> address();
+
+    ConnectionHandler begin(Channel channel, PeerAddress address);
+
+    /** Reports an attempt that has ended before it could carry a message. */
+    default void onFailure(PeerAddress address, @Nullable String refusal) {}
+  }
+
+  private final Route route;
   private final Dependencies dependencies;
   private final BiConsumer<Long, PeerRequestException> lost;
   private @Nullable Connection current;
@@ -49,6 +57,7 @@ final class OutboundPeerConnection {
   private long rejectedNanos;
   private boolean rejected;
   private boolean closed;
+  private volatile String lastError = "its address is unknown";
 
   /**
    * Creates the object; the connection is opened on first use.
@@ -57,8 +66,8 @@ final class OutboundPeerConnection {
    *     the connection
    */
   OutboundPeerConnection(
-      PeerAddress to, Dependencies dependencies, BiConsumer<Long, PeerRequestException> lost) {
-    this.to = to;
+      Route route, Dependencies dependencies, BiConsumer<Long, PeerRequestException> lost) {
+    this.route = route;
     this.dependencies = dependencies;
     this.lost = lost;
   }
@@ -67,11 +76,13 @@ final class OutboundPeerConnection {
   private static final class Connection {
     private final Set<Long> awaited = ConcurrentHashMap.newKeySet();
     private final List<Frame> early = new ArrayList<>();
+    private final PeerAddress to;
     private final long startNanos;
     private long earlyBytes;
     private @Nullable ConnectionHandler handler;
 
-    Connection(long startNanos) {
+    Connection(PeerAddress to, long startNanos) {
+      this.to = to;
       this.startNanos = startNanos;
     }
 
@@ -84,27 +95,54 @@ final class OutboundPeerConnection {
 
   /** Sends frames in order; {@code responses} are the correlation ids of expected responses. */
   void send(List<Frame> frames, List<Long> responses) {
-    if (!accept(frames, responses)) {
-      responses.forEach(
-          number -> lost.accept(number, PeerRequestException.notSent(to + " cannot be reached")));
+    var error = accept(frames, responses);
+    if (error != null) {
+      responses.forEach(number -> lost.accept(number, PeerRequestException.notSent(error)));
     }
   }
 
-  private boolean accept(List<Frame> frames, List<Long> responses) {
+  /** Queues frames, or returns why it cannot. */
+  private @Nullable String accept(List<Frame> frames, List<Long> responses) {
     ConnectionHandler handler;
     synchronized (this) {
       var connection = current == null ? connect() : current;
       if (connection == null) {
-        return false;
+        return lastError;
       }
       usedNanos = dependencies.nanoTime().getAsLong();
       connection.awaited.addAll(responses);
       handler = connection.handler;
       if (handler == null) {
-        return connection.keep(frames, dependencies.maxBytes());
+        return connection.keep(frames, dependencies.maxBytes()) ? null : QUEUE_FULL;
       }
     }
-    return handler.send(frames); // outside the lock, because this may write to the socket
+    // Outside the lock, because this may write to the socket.
+    return handler.send(frames) ? null : QUEUE_FULL;
+  }
+
+  /** Gives up an attempt to connect to any other address, and ends the backoff. */
+  void redirect(PeerAddress to) {
+    Connection stale;
+    synchronized (this) {
+      rejected = false;
+      stale = current;
+      if (stale == null
+          || stale.to.equals(to)
+          || (stale.handler != null && stale.handler.wasOpened())) {
+        return;
+      }
+      current = null;
+    }
+    abandon(stale);
+  }
+
+  /** Ends a connection that is no longer the current one, and so cannot get a handler any more. */
+  private void abandon(Connection connection) {
+    if (connection.handler == null) {
+      ended(connection, "the attempt to connect was given up");
+    } else {
+      connection.handler.close();
+    }
   }
 
   /** Closes a connection that is unused and awaits no response. The next message reconnects. */
@@ -136,7 +174,11 @@ final class OutboundPeerConnection {
     if (closed || (rejected && now - rejectedNanos < RECONNECT_BACKOFF.toNanos())) {
       return null;
     }
-    var connection = new Connection(now);
+    var to = route.address().orElse(null);
+    if (to == null) {
+      return null;
+    }
+    var connection = new Connection(to, now);
     current = connection;
     dependencies
         .connects()
@@ -149,7 +191,11 @@ final class OutboundPeerConnection {
   }
 
   private synchronized ConnectionHandler started(Connection connection, Channel channel) {
-    var handler = dependencies.begin().apply(channel);
+    var handler = route.begin(channel, connection.to);
+    if (current != connection) {
+      channel.eventLoop().execute(handler::close); // it was abandoned during the name's lookup
+      return handler;
+    }
     connection.handler = handler;
     if (!connection.early.isEmpty()) {
       handler.send(List.copyOf(connection.early));
@@ -160,15 +206,22 @@ final class OutboundPeerConnection {
 
   private void ended(Connection connection, String why) {
     boolean opened;
+    String message;
     synchronized (this) {
-      opened = connection.handler != null && connection.handler.wasOpened();
+      var handler = connection.handler;
+      var refusal = handler == null ? null : handler.refusal();
+      opened = handler != null && handler.wasOpened();
+      message = refusal != null ? refusal : connection.to + ": " + why;
       if (current == connection) {
         current = null;
+        lastError = message;
+        rejectedNanos = dependencies.nanoTime().getAsLong();
+        rejected = rejectedNanos - connection.startNanos < MIN_CONNECTION_LIFETIME.toNanos();
       }
-      rejectedNanos = dependencies.nanoTime().getAsLong();
-      rejected = rejectedNanos - connection.startNanos < MIN_CONNECTION_LIFETIME.toNanos();
+      if (!opened) {
+        route.onFailure(connection.to, refusal);
+      }
     }
-    var message = to + ": " + why;
     for (long number : connection.awaited) {
       lost.accept(
           number,
@@ -176,7 +229,17 @@ final class OutboundPeerConnection {
     }
   }
 
-  synchronized void close() {
-    closed = true;
+  /** Closes the connection for good. */
+  void close() {
+    Connection last;
+    synchronized (this) {
+      closed = true;
+      lastError = "this peer is stopping";
+      last = current;
+      current = null;
+    }
+    if (last != null) {
+      abandon(last);
+    }
   }
 }

@@ -1,8 +1,6 @@
 package io.sampo.cluster.wire;
 
-import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,14 +20,6 @@ import org.slf4j.LoggerFactory;
 public final class PeerAuthenticationPolicy {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAuthenticationPolicy.class);
 
-  /**
-   * Minimum interval between identical warnings. It is needed because a rejected peer reconnects
-   * ten times a second.
-   */
-  private static final Duration WARNING_PERIOD = Duration.ofSeconds(30);
-
-  private static final int MAX_WARNINGS_PER_PERIOD = 32;
-
   /** The instance for a peer without keys, which accepts every connection. */
   public static final PeerAuthenticationPolicy NONE =
       new PeerAuthenticationPolicy(PeerApiKeys.NONE, false, System::nanoTime);
@@ -44,14 +34,12 @@ public final class PeerAuthenticationPolicy {
 
   private final PeerApiKeys keys;
   private final boolean enabled;
-  private final LongSupplier nanoTime;
+  private final WarningLimiter warnings;
   private final CompletableFuture<Void> enforced = new CompletableFuture<>();
-  private final Map<PeerAddress, Outcome> outcomes = new HashMap<>();
-  private final Set<String> warnings = new HashSet<>();
-  private long warningsSinceNanos;
+  private final Map<Long, Outcome> outcomes = new HashMap<>();
 
-  /** The addresses of the other members; {@code null} until the membership lists this peer. */
-  private @Nullable Set<PeerAddress> others;
+  /** The ids of the other members; {@code null} until the membership lists this peer. */
+  private @Nullable Set<Long> others;
 
   /**
    * Creates the policy, which at first accepts unauthenticated peers.
@@ -62,8 +50,7 @@ public final class PeerAuthenticationPolicy {
   public PeerAuthenticationPolicy(PeerApiKeys keys, boolean enabled, LongSupplier nanoTime) {
     this.keys = keys;
     this.enabled = enabled && !keys.isEmpty();
-    this.nanoTime = nanoTime;
-    this.warningsSinceNanos = nanoTime.getAsLong();
+    this.warnings = new WarningLimiter(LOG, nanoTime);
   }
 
   public PeerApiKeys keys() {
@@ -101,25 +88,25 @@ public final class PeerAuthenticationPolicy {
       return false;
     }
     var all =
-        others.stream().map(at -> outcomes.getOrDefault(at, Outcome.UNAUTHENTICATED)).toList();
+        others.stream().map(id -> outcomes.getOrDefault(id, Outcome.UNAUTHENTICATED)).toList();
     return all.contains(Outcome.ENFORCING) || !all.contains(Outcome.UNAUTHENTICATED);
   }
 
   /**
-   * Updates the addresses of the other cluster members. This peer starts requiring the API key once
-   * all of them have authenticated.
+   * Updates the ids of the other cluster members. This peer starts requiring the API key once all
+   * of them have authenticated.
    */
-  public synchronized void members(Set<PeerAddress> addresses) {
-    others = Set.copyOf(addresses);
+  public synchronized void members(Set<Long> ids) {
+    others = Set.copyOf(ids);
     review();
   }
 
   /**
-   * Records the handshake result of an outgoing connection. Incoming connections are not recorded,
-   * because their sender can claim any address.
+   * Records the handshake result of an outgoing connection that has reached its member. Incoming
+   * connections are not recorded, because their sender can claim to be anybody.
    */
-  synchronized void connected(PeerAddress to, Outcome outcome) {
-    outcomes.put(to, outcome);
+  synchronized void connected(long member, Outcome outcome) {
+    outcomes.put(member, outcome);
     review();
   }
 
@@ -130,14 +117,7 @@ public final class PeerAuthenticationPolicy {
   }
 
   /** Logs a failed handshake, at a bounded rate. */
-  public synchronized void warn(String message) {
-    long now = nanoTime.getAsLong();
-    if (now - warningsSinceNanos > WARNING_PERIOD.toNanos()) {
-      warnings.clear();
-      warningsSinceNanos = now;
-    }
-    if (warnings.size() < MAX_WARNINGS_PER_PERIOD && warnings.add(message)) {
-      LOG.warn("{}", message);
-    }
+  public void warn(String message) {
+    warnings.warn(message);
   }
 }

@@ -37,13 +37,19 @@ public interface PeerClient {
   /** Registers this peer's handler of a call. It must not block. */
   <Q, R> void serve(PeerCall<Q, R> call, Function<Q, CompletionStage<R>> handler);
 
-  /** Returns true for this peer, and for another one that is alive and has an address. */
+  /** Returns true for this peer, and for another one that is alive and registered. */
   boolean canAsk(PeerId peer);
 
   /** Calls a peer. Fails without sending if its protocol version is known to lack the call. */
   <Q, R> CompletionStage<R> ask(PeerId peer, PeerCall<Q, R> call, Q request, Duration timeout);
 
-  /** Calls whichever peer has an address, which the metadata need not know yet. */
+  /** Calls a Raft member at its current address, which the metadata need not know yet. */
+  <Q, R> CompletionStage<R> askMember(long member, PeerCall<Q, R> call, Q request, Duration limit);
+
+  /**
+   * Calls whoever has an address, which may be a peer of another cluster. Only the services that
+   * are open to strangers answer: joins, surveys and the status.
+   */
   <Q, R> CompletionStage<R> ask(PeerAddress peer, PeerCall<Q, R> call, Q request, Duration timeout);
 
   /** Calls these peers at once, even those that seem down. The stage never fails. */

@@ -2,6 +2,8 @@ package io.sampo.cluster.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.channel.Channel;
+import io.sampo.cluster.wire.ConnectionHandler.Target;
 import io.sampo.cluster.wire.ServiceRegistry.Responses;
 import io.sampo.runtime.Futures;
 import java.nio.ByteBuffer;
@@ -9,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * The RPC layer between peers: sends one-way messages and requests, and routes incoming ones to
  * services. Thread-safe and non-blocking. A message may be lost, and a request may time out. Large
  * messages are split into frames so that they do not delay others for long.
+ *
+ * <p>Callers name a member by its Raft member id, and {@link IdentityCheck} ensures that nobody
+ * else gets the message. Only the services that are open to strangers can be asked by address.
  */
 public final class PeerNetwork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
@@ -39,39 +46,51 @@ public final class PeerNetwork implements AutoCloseable {
 
   private final Duration silenceLimit;
   private final LongSupplier nanoTime;
-  private final Inbound inbound = new Inbound();
-  private final PeerAuthenticationPolicy auth;
+  private final IdentityCheck identity;
+  private final ConnectionHandler.Dependencies handlers;
   private final PeerSocketManager sockets;
   private final PeerAddress self;
   private final ServiceRegistry services = new ServiceRegistry();
   private final FailureDetector failureDetector;
   private final Map<Destination, OutboundPeerConnection> links = new ConcurrentHashMap<>();
-  private final Map<String, PeerAddress> addresses = new ConcurrentHashMap<>();
-  private final Map<PeerAddress, Integer> protocols = new ConcurrentHashMap<>();
   private final Map<Long, CompletableFuture<ByteBuffer>> waiting = new ConcurrentHashMap<>();
   private final Map<Long, ByteBuffer> places = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
-  private record Destination(PeerAddress address, PeerRpcService.Lane lane) {}
+  private record Destination(long member, PeerRpcService.Lane lane) {}
 
   private PeerNetwork(NetworkSettings settings, Duration silenceLimit, LongSupplier nanoTime) {
     this.silenceLimit = silenceLimit;
+    this.nanoTime = nanoTime;
     this.failureDetector =
-        new FailureDetector(nanoTime, Thread::startVirtualThread, this::ping, this::awaitReads);
-    this.auth = settings.auth();
+        new FailureDetector(
+            nanoTime, Thread::startVirtualThread, this::ping, this::addressOf, this::awaitReads);
     this.sockets =
         new PeerSocketManager(
-            settings,
-            channel -> ConnectionHandler.incoming(inbound, auth, channel, MAX_PENDING_BYTES),
-            number -> Optional.ofNullable(places.remove(number)));
+            settings, this::accept, number -> Optional.ofNullable(places.remove(number)));
     var self = settings.self();
     this.self = self.port() == 0 ? new PeerAddress(self.host(), sockets.port()) : self;
-    this.nanoTime = nanoTime;
-    protocols.put(this.self, PeerProtocolVersions.CURRENT);
+    this.identity =
+        new IdentityCheck(
+            Hello.stranger(newRun(), this.self), silenceLimit, nanoTime, new Findings());
+    this.handlers =
+        new ConnectionHandler.Dependencies(
+            new Inbound(), settings.auth(), identity, MAX_PENDING_BYTES);
+    sockets.startAccepting();
+  }
+
+  /** A run's id is a nonce, because copies of a process share everything that could seed it. */
+  private static UUID newRun() {
+    var random = ByteBuffer.wrap(PeerApiKeys.nonce());
+    return new UUID(random.getLong(), random.getLong());
+  }
+
+  private ConnectionHandler accept(Channel channel) {
+    return new ConnectionHandler(handlers, channel, null);
   }
 
   /**
-   * Binds the peer port and starts receiving. Services are registered afterwards.
+   * Binds the peer port and starts receiving, as a stranger. Services are registered afterwards.
    *
    * @param silenceLimit the silence after which the cluster considers a peer down
    * @param nanoTime a monotonic clock
@@ -87,23 +106,84 @@ public final class PeerNetwork implements AutoCloseable {
     return self;
   }
 
-  /** Returns the cached result of {@link PeerAddress#of} for a peer's URI. */
-  public PeerAddress at(String uri) {
-    var known = addresses.get(uri);
-    return known != null ? known : addresses.computeIfAbsent(uri, PeerAddress::of);
+  /** Returns the random id of this process. */
+  public UUID run() {
+    return identity.own().run();
   }
 
   /**
-   * Returns a peer's {@link PeerProtocolVersions} version. If the peer has not connected yet,
-   * returns the oldest supported version.
+   * Makes this peer a member of a cluster. Until then it neither reaches members nor is reached.
+   *
+   * @throws IllegalStateException at the second call
    */
-  public int protocolOf(PeerAddress peer) {
-    return announcedProtocol(peer).orElse(PeerProtocolVersions.MIN_SUPPORTED);
+  public void identify(UUID cluster, long member) {
+    identity.identify(cluster, member);
   }
 
-  /** Returns the version that a peer announced when it last connected to this process. */
-  public Optional<Integer> announcedProtocol(PeerAddress peer) {
-    return Optional.ofNullable(protocols.get(peer));
+  /** Returns true if this peer has been identified as that member. */
+  public boolean isSelf(long member) {
+    return member == identity.self();
+  }
+
+  /** Sets the source of registered addresses. Those from Hellos and hints are tried first. */
+  public void follow(MemberDirectory directory) {
+    identity.follow(directory);
+  }
+
+  /** Sets whether a peer of a release without Hello is only a stranger. At first it is not. */
+  public void requireHello(boolean required) {
+    identity.requireHello(required);
+  }
+
+  /** Hints that a member now listens at an address. It is ignored while the member is alive. */
+  public void suggestAddress(long member, PeerAddress address) {
+    identity.suggest(member, address);
+  }
+
+  /**
+   * Returns the run that this peer has accepted for a member, if it has an open connection and was
+   * heard within the silence limit. Releases before 0.5.0 have no run.
+   */
+  public Optional<UUID> liveRunOf(long member) {
+    return identity.liveRunOf(member);
+  }
+
+  /** Returns the address at which a member was verified, or at which it is tried next. */
+  public Optional<PeerAddress> addressOf(long member) {
+    return identity.member(member).address();
+  }
+
+  /** Returns who answers in a member's place, if the last attempt to reach it has shown that. */
+  public Optional<PeerMismatch> mismatchOf(long member) {
+    return identity.member(member).mismatch();
+  }
+
+  /** Returns true while a member refuses this process, because another may still be this peer. */
+  public boolean isContested() {
+    return identity.isContested();
+  }
+
+  /**
+   * Completes with the reason when a member says that another process has this one's identity. This
+   * peer is a stranger from then on, and must stop serving. Dependent actions must not block.
+   */
+  public CompletionStage<String> whenSuperseded() {
+    return identity.whenSuperseded();
+  }
+
+  /**
+   * Returns a member's {@link PeerProtocolVersions} version. If the member has not connected yet,
+   * returns the oldest supported version.
+   */
+  public int protocolOf(long member) {
+    return announcedProtocol(member).orElse(PeerProtocolVersions.MIN_SUPPORTED);
+  }
+
+  /** Returns the version that a member announced when it last connected to this process. */
+  public Optional<Integer> announcedProtocol(long member) {
+    return isSelf(member)
+        ? Optional.of(PeerProtocolVersions.CURRENT)
+        : identity.member(member).protocol();
   }
 
   /**
@@ -157,7 +237,7 @@ public final class PeerNetwork implements AutoCloseable {
     }
   }
 
-  private void ping(PeerAddress to) {
+  private void ping(long to) {
     link(to, PeerRpcService.Lane.SMALL).send(List.of(Frame.probe()), List.of());
   }
 
@@ -166,8 +246,8 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /** Sends a one-way message, which may be lost. */
-  public void tell(PeerAddress to, PeerRpcService service, byte[] body) {
-    if (to.equals(self)) {
+  public void tell(long to, PeerRpcService service, byte[] body) {
+    if (isSelf(to)) {
       Thread.startVirtualThread(() -> services.respond(Optional.of(service), self, body));
       return;
     }
@@ -188,21 +268,45 @@ public final class PeerNetwork implements AutoCloseable {
    * early if the peer refuses connections or exceeds the cluster's silence limit. A shorter stall
    * is no failure, because the caller may mark a replica Dead for it.
    */
-  public CompletionStage<byte[]> ask(
-      PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
+  public CompletionStage<byte[]> ask(long to, PeerRpcService service, byte[] body, Duration limit) {
     return ask(to, service, body, limit, silenceLimit);
   }
 
   /** Sends a request that stays pending until its peer has been silent for {@code maxSilence}. */
   public CompletionStage<byte[]> ask(
-      PeerAddress to, PeerRpcService service, byte[] body, Duration limit, Duration maxSilence) {
-    return to.equals(self)
+      long to, PeerRpcService service, byte[] body, Duration limit, Duration maxSilence) {
+    return isSelf(to)
         ? own(service, body, limit).first()
         : askRemotely(to, service, body, limit, maxSilence);
   }
 
+  /**
+   * Sends a request to whoever has an address, as a stranger. Each request has a connection of its
+   * own, so that a retry resolves the name again.
+   *
+   * @param minProtocol the request is not sent to a peer with an earlier protocol version
+   */
+  public CompletionStage<byte[]> ask(
+      PeerAddress at, PeerRpcService service, byte[] body, Duration limit, int minProtocol) {
+    if (at.equals(self)) {
+      return own(service, body, limit).first();
+    }
+    long number = nextNumber();
+    var response = new CompletableFuture<ByteBuffer>();
+    waiting.put(number, response);
+    CoarseTimeoutScheduler.limit(response, limit);
+    var link = newLink(new StrangerRoute(at, minProtocol));
+    link.send(question(service, number, body), List.of(number));
+    return response
+        .whenComplete((_, _) -> {
+          waiting.remove(number);
+          link.close();
+        })
+        .thenApply(Frame::array);
+  }
+
   private CompletionStage<byte[]> askRemotely(
-      PeerAddress to, PeerRpcService service, byte[] body, Duration limit, Duration maxSilence) {
+      long to, PeerRpcService service, byte[] body, Duration limit, Duration maxSilence) {
     long number = nextNumber();
     var response = expect(number, to, service, limit, maxSilence).thenApply(Frame::array);
     send(to, service, body, number, List.of(number));
@@ -215,7 +319,7 @@ public final class PeerNetwork implements AutoCloseable {
    * from every attempt when it resumes. It uses a connection even if the peer is this one.
    */
   public CompletionStage<byte[]> askUnlessSuspected(
-      PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
+      long to, PeerRpcService service, byte[] body, Duration limit) {
     return failureDetector.checkSuspected(to)
         ? CompletableFuture.failedFuture(PeerRequestException.silent(to, false))
         : askRemotely(to, service, body, limit, FailureDetector.SILENCE);
@@ -226,7 +330,7 @@ public final class PeerNetwork implements AutoCloseable {
    * fits. The buffer may still be written to after a failure.
    */
   public CompletionStage<ByteBuffer> askInto(
-      ByteBuffer place, PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
+      ByteBuffer place, long to, PeerRpcService service, byte[] body, Duration limit) {
     long number = nextNumber();
     places.put(number, place);
     var response = expect(number, to, service, limit, silenceLimit);
@@ -240,8 +344,8 @@ public final class PeerNetwork implements AutoCloseable {
    * @param both whether to wait for the second response; if false, that stage never completes
    */
   public InterimAndFinalResponse askTwoPhase(
-      PeerAddress to, PeerRpcService service, byte[] body, boolean both, Duration limit) {
-    if (to.equals(self)) {
+      long to, PeerRpcService service, byte[] body, boolean both, Duration limit) {
+    if (isSelf(to)) {
       return own(service, body, limit);
     }
     long number = numbers.addAndGet(2) - 1;
@@ -284,21 +388,22 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   private void send(
-      PeerAddress to, PeerRpcService service, byte[] body, long number, List<Long> responses) {
-    link(to, service.lane())
-        .send(
-            Frame.parts(
-                Frame.Kind.QUESTION, service.code(), service.lane(), number, ByteBuffer.wrap(body)),
-            responses);
+      long to, PeerRpcService service, byte[] body, long number, List<Long> responses) {
+    link(to, service.lane()).send(question(service, number, body), responses);
+  }
+
+  private static List<Frame> question(PeerRpcService service, long number, byte[] body) {
+    return Frame.parts(
+        Frame.Kind.QUESTION, service.code(), service.lane(), number, ByteBuffer.wrap(body));
   }
 
   private CompletableFuture<byte[]> wait(
-      long number, PeerAddress to, PeerRpcService service, Duration limit) {
+      long number, long to, PeerRpcService service, Duration limit) {
     return expect(number, to, service, limit, silenceLimit).thenApply(Frame::array);
   }
 
   private CompletableFuture<ByteBuffer> expect(
-      long number, PeerAddress to, PeerRpcService service, Duration limit, Duration maxSilence) {
+      long number, long to, PeerRpcService service, Duration limit, Duration maxSilence) {
     var response = new CompletableFuture<ByteBuffer>();
     waiting.put(number, response);
     if (service.isWatched()) {
@@ -326,50 +431,91 @@ public final class PeerNetwork implements AutoCloseable {
     return numbers.incrementAndGet();
   }
 
-  private OutboundPeerConnection link(PeerAddress to, PeerRpcService.Lane lane) {
-    return links.computeIfAbsent(
-        new Destination(to, lane),
-        _ ->
-            new OutboundPeerConnection(
-                to,
-                new OutboundPeerConnection.Dependencies(
-                    sockets,
-                    MAX_PENDING_BYTES,
-                    channel ->
-                        ConnectionHandler.outgoing(
-                            inbound, auth, channel, self, to, MAX_PENDING_BYTES),
-                    Thread::startVirtualThread,
-                    nanoTime),
-                this::lost));
+  private OutboundPeerConnection link(long to, PeerRpcService.Lane lane) {
+    return links.computeIfAbsent(new Destination(to, lane), _ -> newLink(new MemberRoute(to)));
+  }
+
+  private OutboundPeerConnection newLink(OutboundPeerConnection.Route route) {
+    return new OutboundPeerConnection(
+        route,
+        new OutboundPeerConnection.Dependencies(
+            sockets, MAX_PENDING_BYTES, Thread::startVirtualThread, nanoTime),
+        this::lost);
+  }
+
+  private final class MemberRoute implements OutboundPeerConnection.Route {
+    private final long member;
+
+    MemberRoute(long member) {
+      this.member = member;
+    }
+
+    @Override
+    public Optional<PeerAddress> address() {
+      return addressOf(member);
+    }
+
+    @Override
+    public ConnectionHandler begin(Channel channel, PeerAddress address) {
+      var target = new Target(member, address, PeerProtocolVersions.MIN_SUPPORTED);
+      return new ConnectionHandler(handlers, channel, target);
+    }
+
+    @Override
+    public void onFailure(PeerAddress address, @Nullable String refusal) {
+      identity.member(member).onFailure(address, refusal, nanoTime.getAsLong());
+    }
+  }
+
+  private final class StrangerRoute implements OutboundPeerConnection.Route {
+    private final Target target;
+
+    StrangerRoute(PeerAddress address, int minProtocol) {
+      this.target = new Target(Hello.NOBODY, address, minProtocol);
+    }
+
+    @Override
+    public Optional<PeerAddress> address() {
+      return Optional.of(target.address());
+    }
+
+    @Override
+    public ConnectionHandler begin(Channel channel, PeerAddress address) {
+      return new ConnectionHandler(handlers, channel, target);
+    }
+  }
+
+  /** Passes what the identity check learns to the failure detector and the connections. */
+  private final class Findings implements IdentityCheck.Listener {
+    @Override
+    public void onActivity(long member, long nowNanos) {
+      failureDetector.recordActivity(member, nowNanos);
+    }
+
+    @Override
+    public void onFound(long member, PeerAddress address) {
+      for (var lane : PeerRpcService.Lane.values()) {
+        var link = links.get(new Destination(member, lane));
+        if (link != null) {
+          link.redirect(address);
+        }
+      }
+    }
   }
 
   /** Dispatches incoming messages to services and responses to callers, on the event loops. */
   private final class Inbound implements ConnectionHandler.Listener {
     @Override
-    public void recordActivity(PeerAddress peer) {
-      failureDetector.recordActivity(peer);
-    }
-
-    @Override
-    public void onProtocol(PeerAddress peer, int protocol) {
-      var before = protocols.put(peer, protocol);
-      if (before == null || before != protocol) {
-        LOG.info(
-            "Peer {} uses protocol version {}; this peer uses {}",
-            peer,
-            protocol,
-            PeerProtocolVersions.CURRENT);
-      }
-    }
-
-    @Override
-    public void received(Frame frame, ByteBuffer body, PeerAddress sender, ConnectionHandler from) {
+    public void received(
+        Frame frame,
+        ByteBuffer body,
+        PeerAddress sender,
+        boolean isMember,
+        ConnectionHandler from) {
       switch (frame.kind()) {
-        case MESSAGE ->
-            services.respond(PeerRpcService.of(frame.service()), sender, Frame.array(body));
+        case MESSAGE -> respond(frame, body, sender, isMember);
         case QUESTION ->
-            services
-                .respond(PeerRpcService.of(frame.service()), sender, Frame.array(body))
+            respond(frame, body, sender, isMember)
                 .ifPresent(steps -> {
                   replyTo(from, frame, frame.number(), steps.first());
                   steps.last().ifPresent(last -> replyTo(from, frame, frame.number() + 1, last));
@@ -377,8 +523,22 @@ public final class PeerNetwork implements AutoCloseable {
         case ANSWER -> responded(frame, body);
         case FAILURE ->
             lost(frame.number(), new PeerRequestException(new String(Frame.array(body), UTF_8)));
-        case GREETING, PROBE, ECHO, PROOF -> {}
+        case GREETING, PROBE, ECHO, PROOF, HELLO -> {}
       }
+    }
+
+    private Optional<Responses> respond(
+        Frame frame, ByteBuffer body, PeerAddress sender, boolean isMember) {
+      var service = PeerRpcService.of(frame.service());
+      if (isMember || service.filter(PeerRpcService::isOpenToStrangers).isPresent()) {
+        return services.respond(service, sender, Frame.array(body));
+      }
+      identity.warn(
+          ("Ignored messages from %s, which has not shown that it is a member. It may run a"
+                  + " release before 0.5.0, or belong to another cluster")
+              .formatted(sender));
+      var refusal = new IllegalStateException("the caller is not a member of this peer's cluster");
+      return Optional.of(Responses.once(CompletableFuture.failedFuture(refusal)));
     }
 
     /**

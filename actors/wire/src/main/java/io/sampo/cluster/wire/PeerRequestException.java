@@ -4,6 +4,9 @@ package io.sampo.cluster.wire;
 public final class PeerRequestException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  /** The reason why a call is not sent to a peer whose protocol version lacks it. */
+  public static final String EARLIER_RELEASE = "it runs an earlier release";
+
   private final boolean silent;
   private final boolean mayHaveArrived;
 
@@ -22,8 +25,9 @@ public final class PeerRequestException extends RuntimeException {
     return new PeerRequestException(why, false, false);
   }
 
-  static PeerRequestException silent(PeerAddress peer, boolean mayHaveArrived) {
-    return new PeerRequestException(peer + " sends no heartbeats", true, mayHaveArrived);
+  static PeerRequestException silent(long member, boolean mayHaveArrived) {
+    return new PeerRequestException(
+        Hello.name(member) + " sends no heartbeats", true, mayHaveArrived);
   }
 
   /** Returns true if the peer is only suspected: it may be paused or short of CPU, not down. */

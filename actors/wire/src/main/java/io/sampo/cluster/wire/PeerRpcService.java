@@ -36,7 +36,12 @@ public enum PeerRpcService {
   /** A request for a peer's part in a backup, restore, fork or archive. */
   BACKUP(16, Lane.BULK),
   /** A request for the state of a standby's followers. */
-  STANDBY(20, Lane.BULK);
+  STANDBY(20, Lane.BULK),
+  /**
+   * A starting peer's question who another one is and what it knows. Its call needs {@link
+   * PeerCall#since}, because releases before 0.5.0 never answer it.
+   */
+  SURVEY(21, Lane.SMALL);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -89,7 +94,8 @@ public enum PeerRpcService {
           OVERVIEW,
           REQUEST_HISTORY,
           BACKUP,
-          STANDBY ->
+          STANDBY,
+          SURVEY ->
           false;
     };
   }
@@ -100,6 +106,11 @@ public enum PeerRpcService {
    */
   boolean isTwoPhase() {
     return this == COPY;
+  }
+
+  /** Returns true if callers that are not members of this peer's cluster are served too. */
+  boolean isOpenToStrangers() {
+    return this == JOIN || this == SURVEY || this == STATUS;
   }
 
   byte code() {

@@ -70,7 +70,7 @@ final class PeerSocketManager implements AutoCloseable {
   private final Channel server;
 
   /**
-   * Binds the listening socket.
+   * Binds the listening socket. Connections wait until {@link #startAccepting}.
    *
    * @param taken creates the handler of an incoming connection
    * @param places returns the caller's buffer for a response by correlation id, if it has one
@@ -87,6 +87,7 @@ final class PeerSocketManager implements AutoCloseable {
             .group(threads)
             .channelFactory(CallerThreadWriteSocketChannel.Server::new)
             .option(ChannelOption.SO_REUSEADDR, true)
+            .option(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITABLE)
             .childOption(ChannelOption.RECVBUF_ALLOCATOR, readBuffers())
@@ -101,6 +102,10 @@ final class PeerSocketManager implements AutoCloseable {
           listening.cause());
     }
     server = listening.channel();
+  }
+
+  void startAccepting() {
+    server.config().setAutoRead(true);
   }
 
   int port() {

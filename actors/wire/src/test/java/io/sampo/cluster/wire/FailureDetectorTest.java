@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
@@ -13,21 +14,29 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class FailureDetectorTest {
+  private static final long PEER = 2;
+
   private final AtomicLong nanos = new AtomicLong();
   private final FailureDetector detector =
       new FailureDetector(
-          nanos::get, Runnable::run, _ -> {}, () -> CompletableFuture.completedStage(null));
+          nanos::get,
+          Runnable::run,
+          _ -> {},
+          _ -> Optional.of(address()),
+          () -> CompletableFuture.completedStage(null));
   @AutoClose private ServerSocket port;
-  private PeerAddress peer;
+
+  private PeerAddress address() {
+    return new PeerAddress("127.0.0.1", port.getLocalPort());
+  }
 
   @BeforeEach
   void suspectAPeer() throws IOException {
     port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-    peer = new PeerAddress("127.0.0.1", port.getLocalPort());
-    detector.recordActivity(peer);
+    detector.recordActivity(PEER, nanos.get());
     nanos.addAndGet(FailureDetector.SILENCE.toNanos());
     var request = new CompletableFuture<Void>();
-    detector.watch(peer, request, FailureDetector.SILENCE);
+    detector.watch(PEER, request, FailureDetector.SILENCE);
 
     assertThat(request)
         .failsWithin(Duration.ofMinutes(1))
@@ -39,7 +48,7 @@ class FailureDetectorTest {
 
   @Test
   void endsTheSuspicionWhenAFrameArrives() {
-    detector.recordActivity(peer);
+    detector.recordActivity(PEER, nanos.get());
 
     assertThat(isSuspectedAfter(0)).isFalse();
   }
@@ -58,6 +67,6 @@ class FailureDetectorTest {
 
   private boolean isSuspectedAfter(long millis) {
     nanos.addAndGet(Duration.ofMillis(millis).toNanos());
-    return detector.checkSuspected(peer);
+    return detector.checkSuspected(PEER);
   }
 }

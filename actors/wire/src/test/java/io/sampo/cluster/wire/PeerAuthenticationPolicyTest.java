@@ -26,15 +26,17 @@ class PeerAuthenticationPolicyTest {
 
   private final List<Peer> peers = new ArrayList<>();
 
-  private record Peer(PeerNetwork network, PeerAuthenticationPolicy auth, AtomicInteger served) {
+  private record Peer(
+      long id, PeerNetwork network, PeerAuthenticationPolicy auth, AtomicInteger served) {
     Peer enforcing() {
       auth.enforce();
       return this;
     }
 
     byte[] ask(Peer other, int bytes) {
+      network.suggestAddress(other.id, other.network.address());
       return network
-          .ask(other.network.address(), PeerRpcService.STATUS, new byte[bytes], PATIENCE)
+          .ask(other.id, PeerRpcService.STATUS, new byte[bytes], PATIENCE)
           .toCompletableFuture()
           .join();
     }
@@ -55,7 +57,10 @@ class PeerAuthenticationPolicyTest {
         new NetworkSettings(new PeerAddress(HOST, 0), HOST, 0, PATIENCE, Optional.empty(), auth);
     var peer =
         new Peer(
-            PeerNetwork.start(settings, PATIENCE, System::nanoTime), auth, new AtomicInteger());
+            peers.size() + 1,
+            PeerNetwork.start(settings, PATIENCE, System::nanoTime),
+            auth,
+            new AtomicInteger());
     peer.network()
         .onRequest(
             PeerRpcService.STATUS,
@@ -63,6 +68,7 @@ class PeerAuthenticationPolicyTest {
               peer.served().incrementAndGet();
               return CompletableFuture.completedFuture(body);
             });
+    peer.network().identify(TestPeer.CLUSTER, peer.id());
     peers.add(peer);
     return peer;
   }
@@ -85,8 +91,7 @@ class PeerAuthenticationPolicyTest {
 
     assertTalk(peer("old").enforcing(), both);
     assertTalk(both, rotated);
-    assertThat(both.network().protocolOf(rotated.network().address()))
-        .isEqualTo(PeerProtocolVersions.CURRENT);
+    assertThat(both.network().protocolOf(rotated.id())).isEqualTo(PeerProtocolVersions.CURRENT);
   }
 
   @Test
@@ -96,7 +101,7 @@ class PeerAuthenticationPolicyTest {
     for (var other : List.of(peer("wrong"), peer())) {
       assertRejected(other, member);
       assertRejected(member, other);
-      assertThat(member.network().protocolOf(other.network().address()))
+      assertThat(member.network().protocolOf(other.id()))
           .isEqualTo(PeerProtocolVersions.MIN_SUPPORTED);
     }
   }
@@ -107,12 +112,12 @@ class PeerAuthenticationPolicyTest {
     var upgraded = peer("key");
     var earlier = peer();
     var different = peer("other");
-    self.auth().members(addresses(upgraded, earlier, different));
+    self.auth().members(ids(upgraded, earlier, different));
 
     List.of(upgraded, earlier, different).forEach(other -> assertTalk(self, other));
     assertThat(self.auth().isEnforced()).isFalse();
 
-    self.auth().members(addresses(upgraded));
+    self.auth().members(ids(upgraded));
     assertThat(self.auth().isEnforced()).isTrue();
     assertRejected(earlier, self);
     assertRejected(different, self);
@@ -123,7 +128,7 @@ class PeerAuthenticationPolicyTest {
   void aJoinerEnforcesAsSoonAsOneMemberDoesEvenIfAnotherIsDown() {
     var joiner = peer("key");
     var member = peer("key").enforcing();
-    joiner.auth().members(Set.of(member.network().address(), new PeerAddress(HOST, 1)));
+    joiner.auth().members(Set.of(member.id(), 99L));
 
     joiner.ask(member, 1);
 
@@ -136,7 +141,7 @@ class PeerAuthenticationPolicyTest {
         start(
             new PeerAuthenticationPolicy(new PeerApiKeys(List.of("key")), false, System::nanoTime));
     var member = peer("key").enforcing();
-    lenient.auth().members(addresses(member));
+    lenient.auth().members(ids(member));
 
     assertTalk(lenient, member);
     assertTalk(lenient, peer());
@@ -194,7 +199,7 @@ class PeerAuthenticationPolicyTest {
     return all.array();
   }
 
-  private static Set<PeerAddress> addresses(Peer... members) {
-    return Set.copyOf(List.of(members).stream().map(peer -> peer.network().address()).toList());
+  private static Set<Long> ids(Peer... members) {
+    return Set.copyOf(List.of(members).stream().map(Peer::id).toList());
   }
 }

@@ -27,8 +27,8 @@ class PeerClientTest {
   private static final PeerCall<Text, String> UPPER = named("upper");
   private static final PeerCall<Text, String> LOWER = named("lower");
 
-  private final TestPeer here = TestPeer.start();
-  private final TestPeer there = TestPeer.start();
+  private final TestPeer there = TestPeer.start().as(OTHER.value());
+  private final TestPeer here = TestPeer.start().as(SELF.value()).knowing(there);
   private final PeerClient client = client(here, SELF);
   private final PeerClient other = client(there, OTHER);
 
@@ -37,7 +37,7 @@ class PeerClientTest {
         PeerRpcService.BACKUP, name, JsonMappers.peers(), Text.class, String.class);
   }
 
-  /** The peer that counts as down has the address of the other one, so it would respond. */
+  /** The peer that counts as down has the member id of the other one, so it would respond. */
   private PeerClient client(TestPeer peer, PeerId self) {
     return PeerClient.over(
         peer.network(),
@@ -45,7 +45,7 @@ class PeerClientTest {
             self,
             () -> List.of(SELF, OTHER, DOWN),
             id -> !id.equals(DOWN),
-            id -> Optional.of((id.equals(SELF) ? here : there).uri())),
+            id -> Optional.of((id.equals(SELF) ? here : there).member())),
         Runnable::run);
   }
 
@@ -69,7 +69,8 @@ class PeerClientTest {
     serve(other, LOWER, "l");
 
     assertThat(get(client.ask(OTHER, UPPER, new Text("x"), PATIENCE))).isEqualTo("Ux");
-    assertThat(get(client.ask(there.address(), LOWER, new Text("x"), PATIENCE))).isEqualTo("lx");
+    assertThat(get(client.askMember(there.member(), LOWER, new Text("x"), PATIENCE)))
+        .isEqualTo("lx");
     assertThatThrownBy(() -> get(client.ask(OTHER, named("new"), new Text("x"), PATIENCE)))
         .hasMessageContaining("BACKUP is not served yet");
   }

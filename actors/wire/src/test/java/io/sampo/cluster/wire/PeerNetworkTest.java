@@ -51,8 +51,14 @@ class PeerNetworkTest {
   /** Number of empty messages, enough to overflow the socket buffers. */
   private static final int EMPTY = 700_000;
 
-  private TestPeer one = TestPeer.startWithStoppedClock();
-  private TestPeer other = TestPeer.start();
+  private static final long ONE = 1;
+  private static final long OTHER = 2;
+
+  /** A member of release 0.4.0, which a plain socket plays. */
+  private static final long OLD = 3;
+
+  private TestPeer other = TestPeer.start().as(OTHER);
+  private TestPeer one = TestPeer.startWithStoppedClock().as(ONE).knowing(other);
 
   @AfterEach
   void stop() {
@@ -62,11 +68,11 @@ class PeerNetworkTest {
 
   private void useRealClock() {
     one.close();
-    one = TestPeer.start();
+    one = TestPeer.start().as(ONE).knowing(other);
   }
 
   private CompletionStage<byte[]> ask(PeerRpcService service, byte[] body, Duration limit) {
-    return one.network().ask(other.address(), service, body, limit);
+    return one.network().ask(OTHER, service, body, limit);
   }
 
   private static byte[] get(CompletionStage<byte[]> stage)
@@ -91,7 +97,7 @@ class PeerNetworkTest {
     BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(1);
     other.network().onMessage(PeerRpcService.HEARTBEAT, received::add);
 
-    one.network().tell(other.address(), PeerRpcService.HEARTBEAT, "hello".getBytes(UTF_8));
+    one.network().tell(OTHER, PeerRpcService.HEARTBEAT, "hello".getBytes(UTF_8));
 
     assertThat(received.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).asString().isEqualTo("hello");
   }
@@ -131,7 +137,7 @@ class PeerNetworkTest {
     var large = new byte[3 << 20];
     random.nextBytes(large);
 
-    one.network().tell(other.address(), PeerRpcService.RAFT, large);
+    one.network().tell(OTHER, PeerRpcService.RAFT, large);
 
     assertThat(received.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(large);
   }
@@ -166,7 +172,7 @@ class PeerNetworkTest {
             });
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
 
-    one.network().tell(other.address(), PeerRpcService.HEARTBEAT, new byte[0]);
+    one.network().tell(OTHER, PeerRpcService.HEARTBEAT, new byte[0]);
 
     assertThat(get(ask(PeerRpcService.JOIN, new byte[3], PATIENCE))).hasSize(3);
   }
@@ -181,9 +187,7 @@ class PeerNetworkTest {
   @Test
   void aRequestAboutAReplicaWaitsUntilThePeerHasStarted() throws Exception {
     var about = ask(PeerRpcService.SHARD, new byte[1], PATIENCE);
-    var steps =
-        one.network()
-            .askTwoPhase(other.address(), PeerRpcService.COPY, new byte[2], true, PATIENCE);
+    var steps = one.network().askTwoPhase(OTHER, PeerRpcService.COPY, new byte[2], true, PATIENCE);
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     assertThat(get(ask(PeerRpcService.JOIN, new byte[0], PATIENCE))).isEmpty();
 
@@ -216,9 +220,10 @@ class PeerNetworkTest {
     assertThat(get(ask(PeerRpcService.JOIN, new byte[1], PATIENCE))).hasSize(1);
     var at = other.address();
     other.close();
-    assertFails(one.network().ask(at, PeerRpcService.JOIN, new byte[0], PATIENCE), at.toString());
+    assertFails(
+        one.network().ask(OTHER, PeerRpcService.JOIN, new byte[0], PATIENCE), at.toString());
 
-    other = TestPeer.start(at.port());
+    other = TestPeer.start(at.port()).as(OTHER);
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
 
     long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -272,8 +277,8 @@ class PeerNetworkTest {
     useRealClock();
     var slow = new CompletableFuture<byte[]>();
     one.network().onRequest(PeerRpcService.SHARD, _ -> slow);
-    var response = one.network().ask(one.address(), PeerRpcService.SHARD, new byte[0], PATIENCE);
-    assertTimesOut(one.network().ask(one.address(), PeerRpcService.SHARD, new byte[0], SILENCE));
+    var response = one.network().ask(ONE, PeerRpcService.SHARD, new byte[0], PATIENCE);
+    assertTimesOut(one.network().ask(ONE, PeerRpcService.SHARD, new byte[0], SILENCE));
 
     slow.complete(new byte[5]);
 
@@ -283,8 +288,7 @@ class PeerNetworkTest {
   @Test
   void aPeerReachesItself() throws Exception {
     one.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
-    assertThat(get(one.network().ask(one.address(), PeerRpcService.JOIN, new byte[4], PATIENCE)))
-        .hasSize(4);
+    assertThat(get(one.network().ask(ONE, PeerRpcService.JOIN, new byte[4], PATIENCE))).hasSize(4);
   }
 
   @Test
@@ -300,8 +304,7 @@ class PeerNetworkTest {
             });
     var steps =
         one.network()
-            .askTwoPhase(
-                other.address(), PeerRpcService.COPY, new byte[1], true, PATIENCE.plus(PATIENCE));
+            .askTwoPhase(OTHER, PeerRpcService.COPY, new byte[1], true, PATIENCE.plus(PATIENCE));
     assertThat(get(steps.first())).asString().isEqualTo("first");
     get(asked);
 
@@ -343,15 +346,16 @@ class PeerNetworkTest {
   @Test
   void whatAPeerDoesNotReadYetKeepsNobodyWaiting() throws Exception {
     try (var slow = new ServerSocket(0)) {
-      var at = new PeerAddress("127.0.0.1", slow.getLocalPort());
+      one.network().suggestAddress(OLD, new PeerAddress("127.0.0.1", slow.getLocalPort()));
       for (int i = 0; i < UNREAD; i++) {
-        one.network().tell(at, PeerRpcService.SHARD, new byte[UNREAD_BYTES]);
+        one.network().tell(OLD, PeerRpcService.SHARD, new byte[UNREAD_BYTES]);
       }
       try (var socket = slow.accept()) {
         socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
-        one.network().tell(at, PeerRpcService.SHARD, new byte[1]);
+        one.network().tell(OLD, PeerRpcService.SHARD, new byte[1]);
         var in = new DataInputStream(socket.getInputStream());
-        in.skipNBytes(in.readInt()); // skip the handshake
+        in.skipNBytes(in.readInt()); // skip the greeting
+        echo(socket);
         for (int i = 0; i < UNREAD; i++) {
           int length = in.readInt();
           assertThat(length).isEqualTo(Frame.HEAD_BYTES + UNREAD_BYTES);
@@ -366,15 +370,16 @@ class PeerNetworkTest {
   @Test
   void messagesWithoutABodyArriveAsWellThroughASocketThatWasFull() throws Exception {
     try (var slow = new ServerSocket(0)) {
-      var at = new PeerAddress("127.0.0.1", slow.getLocalPort());
-      one.network().tell(at, PeerRpcService.SHARD, new byte[0]);
+      one.network().suggestAddress(OLD, new PeerAddress("127.0.0.1", slow.getLocalPort()));
+      one.network().tell(OLD, PeerRpcService.SHARD, new byte[0]);
       try (var socket = slow.accept()) {
         socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
         var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-        in.skipNBytes(in.readInt()); // skip the handshake
+        in.skipNBytes(in.readInt()); // skip the greeting
+        echo(socket);
         for (int i = 1; i < EMPTY; i++) {
           keepAlive(socket, i);
-          one.network().tell(at, PeerRpcService.SHARD, new byte[0]);
+          one.network().tell(OLD, PeerRpcService.SHARD, new byte[0]);
         }
         for (int i = 0; i < EMPTY; i++) {
           keepAlive(socket, i);
@@ -389,10 +394,16 @@ class PeerNetworkTest {
   /** Sends an echo now and then, because a peer closes a connection that stays silent. */
   private static void keepAlive(Socket socket, int messages) throws IOException {
     if (messages % 10_000 == 0) {
-      var channel = Channels.newChannel(socket.getOutputStream());
-      for (var buffer : Frame.echo().toBuffers()) {
-        channel.write(buffer);
-      }
+      echo(socket);
+    }
+  }
+
+  private static void echo(Socket socket) throws IOException {
+    var echo =
+        new Frame(Frame.Kind.ECHO, (byte) 0, PeerProtocolVersions.RELEASE_0_4, 0, 1, new byte[0]);
+    var channel = Channels.newChannel(socket.getOutputStream());
+    for (var buffer : echo.toBuffers()) {
+      channel.write(buffer);
     }
   }
 
@@ -401,7 +412,7 @@ class PeerNetworkTest {
     var senders = new ArrayBlockingQueue<PeerAddress>(1);
     other.network().onMessage(PeerRpcService.HEARTBEAT, (from, _) -> senders.add(from));
 
-    one.network().tell(other.address(), PeerRpcService.HEARTBEAT, new byte[1]);
+    one.network().tell(OTHER, PeerRpcService.HEARTBEAT, new byte[1]);
 
     assertThat(senders.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(one.address());
   }
@@ -409,15 +420,14 @@ class PeerNetworkTest {
   @Test
   void peersLearnWhatTheOtherUnderstandsWhicheverOfThemConnects() throws Exception {
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
-    assertThat(one.network().protocolOf(other.address()))
-        .isEqualTo(PeerProtocolVersions.MIN_SUPPORTED);
+    assertThat(one.network().protocolOf(OTHER)).isEqualTo(PeerProtocolVersions.MIN_SUPPORTED);
 
     // The handshake response arrives before the response to this request.
     get(ask(PeerRpcService.JOIN, new byte[0], PATIENCE));
 
-    assertThat(one.network().protocolOf(other.address())).isEqualTo(PeerProtocolVersions.CURRENT);
-    assertThat(other.network().protocolOf(one.address())).isEqualTo(PeerProtocolVersions.CURRENT);
-    assertThat(one.network().protocolOf(one.address())).isEqualTo(PeerProtocolVersions.CURRENT);
+    assertThat(one.network().protocolOf(OTHER)).isEqualTo(PeerProtocolVersions.CURRENT);
+    assertThat(other.network().protocolOf(ONE)).isEqualTo(PeerProtocolVersions.CURRENT);
+    assertThat(one.network().protocolOf(ONE)).isEqualTo(PeerProtocolVersions.CURRENT);
   }
 
   /** Sends a greeting with that protocol version and a request, byte for byte as releases do. */
@@ -472,8 +482,8 @@ class PeerNetworkTest {
   @Test
   void theResponseOfAnOlderPeerIsRejected() throws Exception {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      var old = new PeerAddress("127.0.0.1", server.getLocalPort());
-      var response = one.network().ask(old, PeerRpcService.JOIN, new byte[0], PATIENCE);
+      one.network().suggestAddress(OLD, new PeerAddress("127.0.0.1", server.getLocalPort()));
+      var response = one.network().ask(OLD, PeerRpcService.JOIN, new byte[0], PATIENCE);
       try (var socket = server.accept()) {
         var frame = "00000013" + "61" + "04" + "0000000000000001" + "00000000" + "00000001" + "05";
         socket.getOutputStream().write(HexFormat.of().parseHex(frame));

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Timeout;
 /** Tests which stalls fail a replication request, whose failure costs a replica its state. */
 @Timeout(120)
 class PeerStallTest {
+  private static final long LEADER = 1;
+  private static final long REPLICA = 2;
   private static final String HOST = "127.0.0.1";
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration SILENCE_LIMIT = Duration.ofMillis(1500);
@@ -44,6 +46,9 @@ class PeerStallTest {
                 address, HOST, 0, PATIENCE, Optional.empty(), PeerAuthenticationPolicy.NONE),
             SILENCE_LIMIT,
             nanos::get);
+    leader.identify(TestPeer.CLUSTER, LEADER);
+    replica.identify(TestPeer.CLUSTER, REPLICA);
+    replica.suggestAddress(LEADER, leader.address());
     leader.onMessage(
         PeerRpcService.HEARTBEAT,
         _ -> {
@@ -69,8 +74,7 @@ class PeerStallTest {
     nanos.set(SILENCE_LIMIT.minusMillis(1).toNanos());
 
     var write = replicate();
-    assertSilent(
-        leader.askUnlessSuspected(replica.address(), PeerRpcService.SHARD, new byte[0], PATIENCE));
+    assertSilent(leader.askUnlessSuspected(REPLICA, PeerRpcService.SHARD, new byte[0], PATIENCE));
     letTheDetectorRun();
     assertThat(write).isNotDone();
 
@@ -93,12 +97,12 @@ class PeerStallTest {
   }
 
   private void sendHeartbeat() {
-    replica.tell(leader.address(), PeerRpcService.HEARTBEAT, new byte[0]);
+    replica.tell(LEADER, PeerRpcService.HEARTBEAT, new byte[0]);
   }
 
   private CompletableFuture<byte[]> replicate() {
     return leader
-        .askTwoPhase(replica.address(), PeerRpcService.COPY, new byte[0], false, PATIENCE)
+        .askTwoPhase(REPLICA, PeerRpcService.COPY, new byte[0], false, PATIENCE)
         .first()
         .toCompletableFuture();
   }

@@ -6,12 +6,15 @@ import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** A peer network endpoint for tests, on a free loopback port. */
+/** A peer network endpoint for tests, on a free loopback port. It starts as a stranger. */
 public final class TestPeer implements AutoCloseable {
   static final Duration SILENCE_LIMIT = Duration.ofMillis(1500);
+
+  public static final UUID CLUSTER = new UUID(1, 2);
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String HOST = "127.0.0.1";
@@ -25,6 +28,7 @@ public final class TestPeer implements AutoCloseable {
               "off"));
 
   private final PeerNetwork network;
+  private long member;
 
   private TestPeer(PeerNetwork network) {
     this.network = network;
@@ -82,11 +86,28 @@ public final class TestPeer implements AutoCloseable {
         .withFallback(LOCAL);
   }
 
+  /** Makes this peer a member of {@link #CLUSTER}. */
+  public TestPeer as(long id) {
+    network.identify(CLUSTER, id);
+    member = id;
+    return this;
+  }
+
+  /** Tells this peer where another member listens. */
+  public TestPeer knowing(TestPeer other) {
+    network.suggestAddress(other.member, other.address());
+    return this;
+  }
+
+  public long member() {
+    return member;
+  }
+
   public PeerNetwork network() {
     return network;
   }
 
-  /** Returns a new client that calls others by their address. */
+  /** Returns a new client that calls others by their address or member id. */
   public PeerClient client() {
     return PeerClient.over(network, PeerDirectory.empty(new PeerId(1)), Runnable::run);
   }

@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.coordinator;
 
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
-import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerCodec;
@@ -31,14 +31,14 @@ public final class RelayingCoordinatorClient implements CoordinatorClient {
   private final PeerClient peers;
   private final CoordinatorClient inside;
   private final BooleanSupplier isIn;
-  private final Supplier<Optional<PeerAddress>> through;
+  private final Supplier<Optional<MemberId>> through;
   private volatile boolean prefersRelay;
 
   private RelayingCoordinatorClient(
       PeerClient peers,
       CoordinatorClient inside,
       BooleanSupplier isIn,
-      Supplier<Optional<PeerAddress>> through) {
+      Supplier<Optional<MemberId>> through) {
     this.peers = peers;
     this.inside = inside;
     this.isIn = isIn;
@@ -50,13 +50,13 @@ public final class RelayingCoordinatorClient implements CoordinatorClient {
    *
    * @param inside the direct route within the Pekko cluster that hosts the coordinator
    * @param isIn true while this peer is a member of that cluster
-   * @param through supplies the address of another member, if one is known
+   * @param through supplies another member, if one is known
    */
   public static RelayingCoordinatorClient start(
       PeerClient peers,
       CoordinatorClient inside,
       BooleanSupplier isIn,
-      Supplier<Optional<PeerAddress>> through) {
+      Supplier<Optional<MemberId>> through) {
     peers.serve(RELAY, request -> inside.ask(request, RELAY_TIMEOUT));
     return new RelayingCoordinatorClient(peers, inside, isIn, through);
   }
@@ -64,9 +64,9 @@ public final class RelayingCoordinatorClient implements CoordinatorClient {
   @Override
   public CompletionStage<Response> ask(CoordinatorRequest request, Duration limit) {
     boolean round = prefersRelay;
-    var peer = round || !isIn.getAsBoolean() ? through.get() : Optional.<PeerAddress>empty();
+    var peer = round || !isIn.getAsBoolean() ? through.get() : Optional.<MemberId>empty();
     return (peer.isPresent()
-            ? peers.ask(peer.get(), RELAY, request, limit)
+            ? peers.askMember(peer.get().value(), RELAY, request, limit)
             : inside.ask(request, limit))
         .whenComplete((_, failure) -> {
           if (failure != null) {

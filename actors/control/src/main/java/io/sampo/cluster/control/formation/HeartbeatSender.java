@@ -1,14 +1,11 @@
 package io.sampo.cluster.control.formation;
 
-import io.sampo.cluster.raft.MemberId;
-import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,22 +29,21 @@ public final class HeartbeatSender implements AutoCloseable {
   /**
    * Starts sending and receiving heartbeats.
    *
-   * @param places receives each sender's member id and address
    * @param beat sends one round of heartbeats
    */
   public static HeartbeatSender start(
       PeerNetwork network,
       HeartbeatExchange exchange,
-      BiConsumer<MemberId, PeerAddress> places,
       Runnable beat,
       InstantSource clock,
       LongSupplier nanoTime) {
+    // Only a heartbeat reveals where a member listens whose release sends no Hello.
     network.onMessage(
         PeerRpcService.HEARTBEAT,
         (from, body) ->
             exchange
                 .receive(body, nanoTime.getAsLong(), clock.millis())
-                .ifPresent(sender -> places.accept(sender, from)));
+                .ifPresent(sender -> network.suggestAddress(sender.value(), from)));
     return new HeartbeatSender(beat);
   }
 

@@ -4,7 +4,6 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
-import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -90,7 +89,7 @@ public final class LocalPeerRemovalDetector {
       var peer = peers.get(lastAsked);
       if (!peer.memberId().equals(self)) {
         status
-            .ask(PeerAddress.of(peer.uri()), REQUEST_TIMEOUT)
+            .ask(peer.memberId(), REQUEST_TIMEOUT)
             .thenAccept(report -> {
               if (report.showsRemovalOf(self) && !report.askerMayVote()) {
                 removed("peer " + peer.memberId());

@@ -12,7 +12,6 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.cluster.raft.RaftMemberStatus.Role;
-import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
@@ -74,8 +73,10 @@ public final class PeerStatusService {
   }
 
   /** Fetches the status of one peer, without details. */
-  CompletionStage<StatusReport> ask(PeerAddress peer, Duration limit) {
-    return dependencies.client().ask(peer, MembershipMessages.STATUS, request(0, false), limit);
+  CompletionStage<StatusReport> ask(MemberId member, Duration limit) {
+    return dependencies
+        .client()
+        .askMember(member.value(), MembershipMessages.STATUS, request(0, false), limit);
   }
 
   private StatusRequest request(int detailsLevel, boolean loadsOnly) {

@@ -5,7 +5,6 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
-import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
@@ -122,7 +121,7 @@ public final class ReadinessCheck {
     var id = peer.memberId().peer();
     return dependencies
         .status()
-        .ask(PeerAddress.of(peer.uri()), REQUEST_TIMEOUT)
+        .ask(peer.memberId(), REQUEST_TIMEOUT)
         .thenApply(report ->
             dependencies.group().view().applied() >= report.commit()
                 && (!report.knowsAsker() || dependencies.alive().test(id)))

@@ -4,7 +4,6 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
-import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -67,13 +66,13 @@ public record VoterRemovalWaiter(
         view.voters().stream()
             .filter(voter -> !voter.equals(view.self()))
             .sorted()
-            .flatMap(voter -> metadata.state().peers().uriOf(voter).stream())
+            .filter(voter -> metadata.state().peers().uriOf(voter).isPresent())
             .toList();
     if (removed || !peer.equals(view.self().peer()) || others.isEmpty()) {
       return CompletableFuture.completedStage(removed);
     }
     return status
-        .ask(PeerAddress.of(others.get(attempt % others.size())), STATUS_TIMEOUT)
+        .ask(others.get(attempt % others.size()), STATUS_TIMEOUT)
         .thenApply(report -> report.showsRemovalOf(view.self()) && !report.askerMayVote())
         .exceptionally(_ -> false);
   }

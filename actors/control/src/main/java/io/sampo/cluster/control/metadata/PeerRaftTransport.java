@@ -4,19 +4,19 @@ import io.sampo.cluster.api.cluster.RaftSendFailureStats;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftTransport;
-import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerMismatch;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Sends Raft messages over the peer network. A message goes to the address from which the member's
- * latest heartbeat came. The peer registry is only a fallback, because on a lagging peer the
- * leader's address may be missing or outdated. A member that has left the registry is still served,
- * because the group may need its vote to commit its removal.
+ * Sends Raft messages over the peer network. It also sends to members that the registry does not
+ * list: a lagging peer may not know its leader yet, and the group may need a removed member's vote.
  *
  * <p>The network does not report lost messages, so a message counts as failed if its target's
  * heartbeats have stopped.
@@ -27,8 +27,7 @@ public final class PeerRaftTransport implements RaftTransport {
   private final PeerLivenessTracker liveness;
   private final InstantSource clock;
   private final LongSupplier nanoTime;
-  private final Map<MemberId, PeerAddress> places = new ConcurrentHashMap<>();
-  private final Map<String, RaftSendFailureStats> failures = new ConcurrentHashMap<>();
+  private final Map<MemberId, RaftSendFailureStats> failures = new ConcurrentHashMap<>();
 
   public PeerRaftTransport(
       PeerNetwork network,
@@ -43,35 +42,19 @@ public final class PeerRaftTransport implements RaftTransport {
     this.nanoTime = nanoTime;
   }
 
-  /** Records the address from which a member's heartbeat came. */
-  public void recordHeartbeat(MemberId member, PeerAddress at) {
-    places.put(member, at);
-  }
-
   @Override
   public void send(MemberId to, byte[] message) {
-    var peers = metadata.state().peers();
-    var uri = peers.uriOf(to);
-    var place = places.get(to);
-    if (place != null && isReachable(to)) {
-      uri.ifPresent(failures::remove);
-      network.tell(place, PeerRpcService.RAFT, message);
-      return;
-    }
-    if (uri.isEmpty()) {
-      return;
-    }
     var age = liveness.age(to, nanoTime.getAsLong());
     if (age.isPresent() && !isReachable(to)) {
       var why = "no heartbeat for " + age.get().toMillis() + " ms";
       failures.merge(
-          uri.get(),
+          to,
           new RaftSendFailureStats(1, why, clock.instant()),
           (before, now) -> new RaftSendFailureStats(before.count() + 1, why, now.latest()));
     } else {
-      failures.remove(uri.get());
+      failures.remove(to);
     }
-    network.tell(network.at(uri.get()), PeerRpcService.RAFT, message);
+    network.tell(to.value(), PeerRpcService.RAFT, message);
   }
 
   @Override
@@ -79,8 +62,26 @@ public final class PeerRaftTransport implements RaftTransport {
     return liveness.isAlive(member, nanoTime.getAsLong());
   }
 
-  /** Returns the send failures of currently unreachable peers, by URI. */
+  /**
+   * Returns the send failures of currently unreachable peers, by registered URI. If somebody else
+   * answers in a peer's place, the failure says who.
+   */
   public Map<String, RaftSendFailureStats> failures() {
-    return Map.copyOf(failures);
+    var peers = metadata.state().peers();
+    failures.keySet().removeIf(member -> peers.uriOf(member).isEmpty() || isReachable(member));
+    var byUri = new HashMap<String, RaftSendFailureStats>();
+    for (var peer : peers.known().values()) {
+      network
+          .mismatchOf(peer.member())
+          .map(this::toStats)
+          .or(() -> Optional.ofNullable(failures.get(peer.memberId())))
+          .ifPresent(failure -> byUri.put(peer.uri(), failure));
+    }
+    return byUri;
+  }
+
+  private RaftSendFailureStats toStats(PeerMismatch mismatch) {
+    var latest = clock.instant().minusNanos(nanoTime.getAsLong() - mismatch.nanos());
+    return new RaftSendFailureStats(mismatch.count(), mismatch.reason(), latest);
   }
 }

@@ -2,11 +2,12 @@ package io.sampo.cluster.control.metadata;
 
 import io.sampo.cluster.raft.ConsensusException;
 import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
-import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerCodec;
+import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PeerId;
@@ -38,13 +39,17 @@ public final class RaftProposalForwarder {
 
   /** Sends an operation to the leader. Fails with a {@link ConsensusException}. */
   public static CompletionStage<RaftGroup.Applied> ask(
-      PeerClient peers, PeerAddress leader, byte[] operation, Duration limit) {
+      PeerClient peers, MemberId leader, byte[] operation, Duration limit) {
     return peers
-        .ask(leader, PROPOSE, operation, limit)
+        .askMember(leader.value(), PROPOSE, operation, limit)
         .exceptionally(failure -> {
-          throw Futures.cause(failure) instanceof ConsensusException rejected
-              ? new ConsensusException(rejected.kind(), "refused by " + leader)
-              : new ConsensusException(Kind.UNKNOWN, "no answer of " + leader);
+          throw switch (Futures.cause(failure)) {
+            case ConsensusException rejected ->
+                new ConsensusException(rejected.kind(), "refused by peer " + leader);
+            case PeerRequestException lost when !lost.mayHaveArrived() ->
+                new ConsensusException(Kind.NOT_NOW, "cannot reach peer " + leader);
+            default -> new ConsensusException(Kind.UNKNOWN, "no answer of peer " + leader);
+          };
         });
   }
 

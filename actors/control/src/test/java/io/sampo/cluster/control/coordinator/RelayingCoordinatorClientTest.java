@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.model.PeerId;
@@ -38,8 +39,8 @@ class RelayingCoordinatorClientTest {
 
   private static final Response DONE = new Response(new CommandOutcome(true, null), 5);
 
-  private final TestPeer outside = TestPeer.start();
-  private final TestPeer member = TestPeer.start();
+  private final TestPeer member = TestPeer.start().as(1);
+  private final TestPeer outside = TestPeer.start().as(2).knowing(member);
   private final List<CoordinatorRequest> heard = new CopyOnWriteArrayList<>();
 
   @AfterEach
@@ -62,7 +63,10 @@ class RelayingCoordinatorClientTest {
 
   private RelayingCoordinatorClient relay(boolean isIn, CompletionStage<Response> own) {
     return RelayingCoordinatorClient.start(
-        outside.client(), (_, _) -> own, () -> isIn, () -> Optional.of(member.address()));
+        outside.client(),
+        (_, _) -> own,
+        () -> isIn,
+        () -> Optional.of(new MemberId(member.member())));
   }
 
   private static Response ask(RelayingCoordinatorClient relay) {

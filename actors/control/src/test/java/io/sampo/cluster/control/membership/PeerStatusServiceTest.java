@@ -54,7 +54,8 @@ class PeerStatusServiceTest {
   }
 
   private StatusReport ask() {
-    return asker.status().ask(asked.address(), PATIENCE).toCompletableFuture().join();
+    asker.knows(ASKED, asked.address());
+    return asker.status().ask(ASKED, PATIENCE).toCompletableFuture().join();
   }
 
   @Test
@@ -153,7 +154,7 @@ class PeerStatusServiceTest {
   void fetchesLoadsAgainOnlyAfterActivityOrACatalogChange() {
     var activity = new AtomicReference<@Nullable Long>(5L);
     var fetches = new AtomicInteger();
-    try (var other = TestPeer.start()) {
+    try (var other = TestPeer.start().as(ASKED.value())) {
       other
           .network()
           .onRequest(

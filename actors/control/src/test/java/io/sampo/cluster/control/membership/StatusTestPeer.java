@@ -11,6 +11,7 @@ import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.control.metadata.RegisteredAddresses;
 import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
@@ -56,6 +57,7 @@ final class StatusTestPeer implements AutoCloseable {
   /** Creates a peer with an empty peer list. */
   StatusTestPeer(MemberId self, RaftMemberStatus view) {
     this.self = self;
+    network.as(self.value()).network().follow(new RegisteredAddresses(metadata));
     this.view = view;
     this.group = new FakeGroup(view).see(() -> this.view);
     this.status =
@@ -69,7 +71,7 @@ final class StatusTestPeer implements AutoCloseable {
                         self.peer(),
                         List::of,
                         _ -> true,
-                        peer -> metadata.state().peers().of(peer).map(PeerRegistry.Peer::uri)),
+                        peer -> metadata.state().peers().of(peer).map(PeerRegistry.Peer::member)),
                     Runnable::run),
                 self.peer(),
                 VERSION,

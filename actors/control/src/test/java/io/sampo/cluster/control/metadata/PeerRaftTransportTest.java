@@ -29,8 +29,8 @@ class PeerRaftTransportTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
   private static final MemberId OTHER = member(2);
 
-  private final TestPeer here = TestPeer.start();
-  private final TestPeer there = TestPeer.start();
+  private final TestPeer here = TestPeer.start().as(1);
+  private final TestPeer there = TestPeer.start().as(OTHER.value());
   private final AtomicLong nanos = new AtomicLong();
   private final PeerLivenessTracker liveness = new PeerLivenessTracker(SILENCE);
   private final ClusterStateHolder metadata =
@@ -41,6 +41,7 @@ class PeerRaftTransportTest {
           here.network(), metadata, liveness, InstantSource.fixed(NOW), nanos::get);
 
   PeerRaftTransportTest() {
+    here.network().follow(new RegisteredAddresses(metadata));
     there.network().onMessage(PeerRpcService.RAFT, arrived::add);
     new MetadataStateMachine(new MemoryStore(), metadata)
         .apply(
@@ -79,21 +80,30 @@ class PeerRaftTransportTest {
   }
 
   @Test
-  void theAddressOfAHeartbeatOverridesThePeerList() throws InterruptedException {
-    try (var moved = TestPeer.start()) {
-      moved.network().onMessage(PeerRpcService.RAFT, arrived::add);
-      there.close();
-      hear();
-      transport.recordHeartbeat(OTHER, moved.address());
-      transport.send(OTHER, new byte[] {1});
-      assertThat(arrived.poll(30, TimeUnit.SECONDS)).containsExactly(1);
+  void aMemberThatThePeerListLacksIsReachedAtItsOwnAddress() throws InterruptedException {
+    try (var leader = TestPeer.start().as(member(3).value())) {
+      leader.network().onMessage(PeerRpcService.RAFT, arrived::add);
+      here.network().onMessage(PeerRpcService.RAFT, message -> transport.send(member(3), message));
 
-      // A peer that is catching up may not have the leader in its peer list yet.
-      liveness.recordHeartbeat(
-          new Heartbeat(member(3), 0, 0, true, 0, Optional.empty(), false, false), nanos.get(), 0);
-      transport.recordHeartbeat(member(3), moved.address());
-      transport.send(member(3), new byte[] {3});
+      leader.knowing(here).network().tell(here.member(), PeerRpcService.RAFT, new byte[] {3});
+
       assertThat(arrived.poll(30, TimeUnit.SECONDS)).containsExactly(3);
+    }
+  }
+
+  @Test
+  void theFailuresNameWhoAnswersInAMembersPlace() {
+    there.close();
+    try (var _ = TestPeer.start(there.address().port()).as(7)) {
+      var request =
+          here.network()
+              .ask(OTHER.value(), PeerRpcService.STATUS, new byte[0], Duration.ofMinutes(1));
+      assertThat(request).failsWithin(Duration.ofMinutes(1));
+
+      assertThat(transport.failures())
+          .hasEntrySatisfying(
+              there.uri(),
+              failure -> assertThat(failure.latestError()).startsWith("peer 7 answers at"));
     }
   }
 

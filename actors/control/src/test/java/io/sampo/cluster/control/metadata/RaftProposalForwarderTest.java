@@ -26,8 +26,8 @@ class RaftProposalForwarderTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final byte[] OPERATION = {1, 2, 3};
 
-  private final TestPeer asker = TestPeer.start();
-  private final TestPeer leader = TestPeer.start();
+  private final TestPeer leader = TestPeer.start().as(1);
+  private final TestPeer asker = TestPeer.start().as(2).knowing(leader);
   private final FakeGroup group = new FakeGroup(leading(member(1)));
 
   @AfterEach
@@ -41,7 +41,7 @@ class RaftProposalForwarderTest {
   }
 
   private CompletionStage<Applied> ask(Duration limit) {
-    return RaftProposalForwarder.ask(asker.client(), leader.address(), OPERATION, limit);
+    return RaftProposalForwarder.ask(asker.client(), member(1), OPERATION, limit);
   }
 
   private static void assertFails(CompletionStage<Applied> stage, Kind kind) {
@@ -81,6 +81,13 @@ class RaftProposalForwarderTest {
     serve();
 
     assertFails(ask(PATIENCE), Kind.UNKNOWN);
+  }
+
+  @Test
+  void aProposalThatWasNotSentMayBeRepeated() {
+    leader.close();
+
+    assertFails(ask(PATIENCE), Kind.NOT_NOW);
   }
 
   @Test

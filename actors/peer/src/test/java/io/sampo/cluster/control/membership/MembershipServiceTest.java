@@ -220,7 +220,12 @@ class MembershipServiceTest {
     var reply =
         there
             .network()
-            .ask(here.address(), PeerRpcService.JOIN, MembershipMessages.write(request), PATIENCE);
+            .ask(
+                here.address(),
+                PeerRpcService.JOIN,
+                MembershipMessages.write(request),
+                PATIENCE,
+                0);
     return MembershipMessages.read(
             reply.toCompletableFuture().join(), MembershipMessages.JoinReply.class)
         .refusal();

@@ -42,8 +42,7 @@ record NetworkReplicationTransport(
         .state()
         .peers()
         .of(peer)
-        .map(at ->
-            network.askTwoPhase(network.at(at.uri()), PeerRpcService.COPY, body, await, limit))
+        .map(at -> network.askTwoPhase(at.member(), PeerRpcService.COPY, body, await, limit))
         .orElseGet(() -> {
           CompletionStage<byte[]> lost =
               CompletableFuture.failedFuture(

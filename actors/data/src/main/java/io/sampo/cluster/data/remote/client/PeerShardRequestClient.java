@@ -18,7 +18,6 @@ import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.cluster.data.routing.SilentPeerException;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
-import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRequestException;
@@ -48,7 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
-import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /** The client for reads and forwarded writes to replicas on other peers. */
 public final class PeerShardRequestClient implements RemoteShardClient, ShardTransport {
@@ -182,8 +181,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
         body,
         limits,
         (at, sent) ->
-            request instanceof ReadRequest<?>
-                    && (!at.equals(network.address()) || operation.equals(WARM_UP))
+            request instanceof ReadRequest<?> && (!network.isSelf(at) || operation.equals(WARM_UP))
                 ? network.askUnlessSuspected(at, PeerRpcService.SHARD, sent, wait)
                 : network.ask(at, PeerRpcService.SHARD, sent, wait));
   }
@@ -211,7 +209,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
         .state()
         .peers()
         .of(peer)
-        .map(at -> network.protocolOf(network.at(at.uri())))
+        .map(at -> network.protocolOf(at.member()))
         .orElse(PeerProtocolVersions.CURRENT);
   }
 
@@ -219,7 +217,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       PeerId peer,
       byte[] body,
       RemoteReadLimits limits,
-      BiFunction<PeerAddress, byte[], CompletionStage<byte[]>> transmit) {
+      BiFunction<Long, byte[], CompletionStage<byte[]>> transmit) {
     var memory = limits.memory();
     memory.grow(body.length);
     var step = limits.profile().begin("remote").set(ProfileDetail.TO_PEER, peer.value());
@@ -245,7 +243,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   /** Sends an encoded request; fails with a {@code RejectedException} that names the peer. */
   private CompletionStage<byte[]> exchange(
-      PeerId peer, byte[] body, Function<PeerAddress, CompletionStage<byte[]>> transmit) {
+      PeerId peer, byte[] body, LongFunction<CompletionStage<byte[]>> transmit) {
     if (body.length > PeerNetwork.MAX_MESSAGE_BYTES) {
       return CompletableFuture.failedFuture(
           new RejectedException(
@@ -263,15 +261,14 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
         at -> network.askInto(place, at, PeerRpcService.FILE, body, limit.plus(NETWORK_MARGIN)));
   }
 
-  private <T> CompletionStage<T> reach(
-      PeerId peer, Function<PeerAddress, CompletionStage<T>> request) {
+  private <T> CompletionStage<T> reach(PeerId peer, LongFunction<CompletionStage<T>> request) {
     var at = metadata.state().peers().of(peer);
     if (at.isEmpty()) {
       return CompletableFuture.failedFuture(
           new RejectedException(new Rejection.Internal("no address found for peer " + peer)));
     }
     return request
-        .apply(network.at(at.get().uri()))
+        .apply(at.get().member())
         .handle((response, failure) -> {
           if (failure != null) {
             var why = Futures.cause(failure);

@@ -1,0 +1,40 @@
+package io.sampo.cluster.wire;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+
+/**
+ * Logs warnings about refused connections at a bounded rate, because a refused peer reconnects ten
+ * times a second. Thread-safe.
+ */
+final class WarningLimiter {
+  /** The minimum interval between identical warnings. */
+  private static final Duration PERIOD = Duration.ofSeconds(30);
+
+  private static final int MAX_WARNINGS_PER_PERIOD = 32;
+
+  private final Logger log;
+  private final LongSupplier nanoTime;
+  private final Set<String> warnings = new HashSet<>();
+  private long sinceNanos;
+
+  WarningLimiter(Logger log, LongSupplier nanoTime) {
+    this.log = log;
+    this.nanoTime = nanoTime;
+    this.sinceNanos = nanoTime.getAsLong();
+  }
+
+  synchronized void warn(String message) {
+    long now = nanoTime.getAsLong();
+    if (now - sinceNanos > PERIOD.toNanos()) {
+      warnings.clear();
+      sinceNanos = now;
+    }
+    if (warnings.size() < MAX_WARNINGS_PER_PERIOD && warnings.add(message)) {
+      log.warn("{}", message);
+    }
+  }
+}
