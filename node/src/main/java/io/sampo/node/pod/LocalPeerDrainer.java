@@ -30,8 +30,7 @@ public record LocalPeerDrainer(ClusterApi cluster, Runnable closeClientPorts)
   public boolean drain() throws ExecutionException, TimeoutException, InterruptedException {
     var self = status().self();
     if (await(cluster.drainPeer(self, PROGRESS_INTERVAL))) {
-      // Wait until consensus stops here: Raft may need this peer's vote to commit its removal.
-      return status().thread() instanceof ClusterStatus.ConsensusThread.Stopped;
+      return true;
     }
     int left =
         await(cluster.plan()).draining().stream()

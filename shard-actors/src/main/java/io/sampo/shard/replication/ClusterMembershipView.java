@@ -18,6 +18,11 @@ public interface ClusterMembershipView {
     return alive();
   }
 
+  /** Returns the known peers whose removal has not begun. No others can get a replica. */
+  default List<PeerId> staying() {
+    return known();
+  }
+
   /** Returns true for this peer and for peers with a recent heartbeat. */
   boolean isAlive(PeerId peer);
 

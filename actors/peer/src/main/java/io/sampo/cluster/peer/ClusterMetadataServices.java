@@ -43,6 +43,7 @@ import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.placement.operator.DistributedClusterApi;
+import io.sampo.cluster.placement.operator.PeerRemover;
 import io.sampo.cluster.placement.operator.TransferProgressTracker;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
 import io.sampo.cluster.placement.resharding.ReshardingJob;
@@ -407,7 +408,14 @@ final class ClusterMetadataServices implements MetadataServices {
             readiness,
             report,
             care.balancer(),
-            care::voters,
+            new PeerRemover(
+                group,
+                metadata,
+                commands,
+                care.balancer(),
+                care::voters,
+                peers::isRemoved,
+                settings.scheduler()),
             new TransferProgressTracker(
                 metadata.catalog(),
                 replicas,
@@ -416,17 +424,17 @@ final class ClusterMetadataServices implements MetadataServices {
                 self,
                 settings.scheduler()),
             transport::failures,
-            BackupFoundation::ownsKey,
-            settings.scheduler()));
+            BackupFoundation::ownsKey));
   }
 
   /** Stops taking part in the cluster after this peer was removed. */
   private void leave() {
     removed = true;
-    removal.set();
     membership.close();
     group.stop();
     CompletableFuture.runAsync(control::close);
+    // The marker comes last, because the disk may fail. Without it, a restarted peer asks again.
+    removal.set();
   }
 
   /** Stops serving as a removed peer does. It leaves no marker, so a later start can succeed. */

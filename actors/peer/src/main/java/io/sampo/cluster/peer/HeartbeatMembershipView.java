@@ -54,7 +54,16 @@ record HeartbeatMembershipView(
   @Override
   public List<PeerId> placementCandidates() {
     var draining = Balancer.draining(metadata.catalog().state());
-    return alive().stream().filter(peer -> !draining.contains(peer)).toList();
+    var peers = metadata.state().peers();
+    return alive().stream()
+        .filter(peer -> !draining.contains(peer) && !peers.isLeaving(peer))
+        .toList();
+  }
+
+  @Override
+  public List<PeerId> staying() {
+    var peers = metadata.state().peers();
+    return known().stream().filter(peer -> !peers.isLeaving(peer)).toList();
   }
 
   @Override

@@ -93,17 +93,25 @@ final class MembershipChanger {
   }
 
   /**
-   * Transfers leadership to the voter with the longest log, then fails so that the caller retries
-   * on the new leader.
+   * Transfers leadership to the responsive voter with the longest log, then fails so that the
+   * caller retries on the new leader. A transfer to a dead voter would block the log for a timeout.
    */
-  private CompletableFuture<?> handOver() {
+  <T> CompletableFuture<T> handOver() {
+    var responses = followers.lastResponseTimes();
     var successor =
         followers.matched().entrySet().stream()
             .filter(follower -> state.isVotingMember(new MicroRaftMemberId(follower.getKey())))
-            .max(Map.Entry.comparingByValue());
+            .filter(follower ->
+                responses.containsKey(follower.getKey())
+                    && !followers.isSilentSince(responses.get(follower.getKey())))
+            .max(
+                Map.Entry.<MemberId, Long>comparingByValue()
+                    .thenComparing(follower -> responses.getOrDefault(follower.getKey(), 0L)));
     if (successor.isEmpty()) {
       return CompletableFuture.failedFuture(
-          new ConsensusException(Kind.REFUSED, "the only voter cannot be removed"));
+          state.votingMemberCount() == 1
+              ? new ConsensusException(Kind.REFUSED, "the only voter cannot be removed")
+              : new ConsensusException(Kind.NOT_NOW, "no other voter responds"));
     }
     return transferLeadership(successor.get().getKey())
         .handle((_, e) -> {

@@ -3,6 +3,7 @@ package io.sampo.cluster.raft;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * An immutable snapshot of one member's Raft status.
@@ -65,5 +66,13 @@ public record RaftMemberStatus(
 
   public boolean votes() {
     return voters.contains(self);
+  }
+
+  /**
+   * Returns false if certainly no voter passes the test. The latest membership entry can be lost
+   * until it is committed, and a member that is not listed in it knows too little.
+   */
+  public boolean mayVote(Predicate<MemberId> member) {
+    return commit < last || !members.contains(self) || voters.stream().anyMatch(member);
   }
 }

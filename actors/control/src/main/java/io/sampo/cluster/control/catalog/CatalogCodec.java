@@ -131,6 +131,7 @@ public final class CatalogCodec {
         new NamedType(CatalogEvent.ReshardingEnded.class, "resharding_ended"),
         new NamedType(CatalogEvent.RestoreChanged.class, "restore_changed"),
         new NamedType(CatalogEvent.CollectionForked.class, "collection_forked"),
+        new NamedType(CatalogEvent.PeerRemovalStarted.class, "peer_removal_started"),
         new NamedType(CatalogEvent.PeerRemoved.class, "peer_removed"),
         new NamedType(CatalogEvent.KeySet.class, "key_set"),
         new NamedType(CatalogEvent.KeyRemoved.class, "key_removed"));

@@ -358,10 +358,20 @@ public sealed interface CatalogCommand {
   }
 
   /**
-   * Removes a peer from the cluster. If the peer hosts replicas, {@code force} must be true, and
-   * those replicas are dropped.
+   * Begins the removal of a peer from the cluster. If the peer hosts replicas, {@code force} must
+   * be true, and those replicas are dropped.
+   *
+   * @param requiredKey a metadata key without which the command does nothing and yields false
    */
-  record RemovePeer(PeerId peer, boolean force) implements CatalogCommand {}
+  record RemovePeer(
+      PeerId peer,
+      boolean force,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String requiredKey)
+      implements CatalogCommand {
+    public RemovePeer(PeerId peer, boolean force) {
+      this(peer, force, null);
+    }
+  }
 
   /**
    * Commits the commands in order as one change, even for read-only collections. It is rejected if

@@ -126,7 +126,10 @@ public sealed interface CatalogEvent {
   record RestoreChanged(long index, String collection, RestoreEntry restore)
       implements CatalogEvent {}
 
-  /** A peer was removed from the cluster with its replicas. */
+  /** A peer has lost its replicas, and is marked as leaving in the registry. */
+  record PeerRemovalStarted(long index, long peer) implements CatalogEvent {}
+
+  /** A peer has lost its replicas and its registry entry at once, as before release 0.5.0. */
   record PeerRemoved(long index, long peer) implements CatalogEvent {}
 
   record KeySet(long index, String key, String json) implements CatalogEvent {}

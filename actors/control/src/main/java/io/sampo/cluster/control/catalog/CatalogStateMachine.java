@@ -146,7 +146,9 @@ public final class CatalogStateMachine {
       case CatalogCommand.ChangeStandby change ->
           StandbyRules.decide(state, change, (now, one) -> follow(now, one, maxCollections));
       case CatalogCommand.MirrorConfig mirror -> StandbyRules.mirror(state, mirror);
-      case RemovePeer(var peer, var force) -> removePeer(state, peer, force);
+      case RemovePeer(_, _, var key) when key != null && !state.keys().containsKey(key) ->
+          CatalogCommandDecision.accept(false);
+      case RemovePeer(var peer, var force, _) -> removePeer(state, peer, force);
       case SetKey(var key, var json) when json != null ->
           CatalogCommandDecision.accept(true, new KeySet(next, key, json));
       case SetKey(var key, _) when state.keys().containsKey(key) ->
@@ -346,6 +348,7 @@ public final class CatalogStateMachine {
           state.with(ForkRules.activatedBy(restore, entry(state, name)).withRestore(restore));
       case CatalogEvent.CollectionForked forked ->
           state.with(ForkRules.created(entry(state, forked.source()), forked));
+      case CatalogEvent.PeerRemovalStarted(_, var peer) -> state.withoutPeer(peer);
       case PeerRemoved(_, var peer) -> state.withoutPeer(peer);
       case KeySet(_, var key, var json) -> state.withKey(key, json);
       case KeyRemoved(_, var key) -> state.withKey(key, null);

@@ -79,6 +79,7 @@ final class ReplicaStateTransitionValidator {
           CatalogEvent.IncarnationRaised _,
           CatalogEvent.RestoreChanged _,
           CatalogEvent.CollectionForked _,
+          CatalogEvent.PeerRemovalStarted _,
           CatalogEvent.PeerRemoved _,
           CatalogEvent.KeySet _,
           CatalogEvent.KeyRemoved _ ->

@@ -92,6 +92,7 @@ public final class Coordinator
   private final Optional<TransferActorManager<Command>> transfers;
   private final Optional<CollectionSupervisorKeepAlive> supervisors;
   private final Optional<TransferMetrics> metrics;
+  private final boolean isClustered;
   private final Predicate<PeerId> reachable;
   private final ProtocolVersionCheck readers;
   private final long maxCollections;
@@ -132,6 +133,7 @@ public final class Coordinator
     this.supervisors =
         helpers.map(found -> new CollectionSupervisorKeepAlive(context, found.supervisors()));
     this.metrics = helpers.map(Helpers::metrics);
+    this.isClustered = helpers.isPresent();
     this.reachable = helpers.map(Helpers::reachable).orElse(_ -> true);
     this.readers = readers;
     this.maxCollections = maxCollections;
@@ -238,6 +240,12 @@ public final class Coordinator
     var decision =
         LastReplicaRule.guard(
             state, command, CatalogStateMachine.decide(state, command, maxCollections), reachable);
+    if (isClustered) {
+      var cluster = RaftJournalExtension.of(context.getSystem()).state();
+      decision =
+          PeerRemovalRules.guard(
+              state, cluster.peers(), PeerRemovalRules.isStaged(cluster, readers), decision);
+    }
     var change =
         VectorVersionRules.record(
             state,

@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.journal;
 
+import io.sampo.cluster.control.catalog.CatalogEvent;
+import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.RaftApplyResult;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
@@ -111,8 +113,23 @@ public final class RaftJournalExtension implements Extension {
     }
   }
 
+  /** Waits until this peer has applied a removal, so that {@link #state} shows it from then on. */
   CompletionStage<RaftProposalClient.Logged> append(RaftLogOperation.Append append) {
-    return log().submit(append, LIMIT);
+    var committed = log().submit(append, LIMIT);
+    return append.events().noneMatch(RaftJournalExtension::isRemoval)
+        ? committed
+        : committed.thenCompose(
+            logged -> log().awaitApplied(logged.index(), LIMIT).thenApply(_ -> logged));
+  }
+
+  private static boolean isRemoval(CatalogEvent event) {
+    return event instanceof CatalogEvent.PeerRemovalStarted
+        || event instanceof CatalogEvent.PeerRemoved;
+  }
+
+  /** Returns this peer's cluster state, which has all removals that the coordinator knows. */
+  public ClusterState state() {
+    return metadata().state();
   }
 
   long fencingToken() {

@@ -3,6 +3,7 @@ package io.sampo.cluster.control.membership;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.control.catalog.CatalogCommand.RemovePeer;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetKey;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.runtime.JsonMappers;
@@ -180,6 +181,17 @@ public record BalancerState(
 
   public static SetKey drain(PeerId peer, boolean drains) {
     return new SetKey(DRAINING + peer, drains ? "true" : null);
+  }
+
+  /** Returns the command that removes a drained peer, unless its drain has been cancelled. */
+  public static RemovePeer removal(PeerId peer) {
+    return new RemovePeer(peer, false, DRAINING + peer);
+  }
+
+  /** Returns a state in which these peers count as draining too. */
+  public BalancerState withDraining(Set<PeerId> peers) {
+    var all = new HashSet<>(draining);
+    return all.addAll(peers) ? new BalancerState(auto, traits, Set.copyOf(all), orders) : this;
   }
 
   /**

@@ -5,6 +5,7 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.runtime.Scheduler;
+import io.sampo.storage.io.StorageException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -72,7 +73,8 @@ public final class LocalPeerRemovalDetector {
       return;
     }
     long now = scheduler.nanoTime();
-    if (metadata.state().peers().wasRemoved(view.self())) {
+    var peers = metadata.state().peers();
+    if (peers.isLeaving(view.self().peer()) || peers.wasRemoved(view.self())) {
       askOthers(view.self());
     } else if (view.leader().isPresent()) {
       leaderSeenNanos = now;
@@ -105,7 +107,11 @@ public final class LocalPeerRemovalDetector {
       LOG.warn(
           "This peer was removed from its cluster, according to {}. Restart it with --bootstrap to rejoin",
           why);
-      onRemoval.run();
+      try {
+        onRemoval.run();
+      } catch (StorageException e) {
+        LOG.warn("Cannot record this peer's removal: {}", e.getMessage());
+      }
     }
   }
 }

@@ -16,9 +16,22 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Computes the Raft membership change that brings the group in line with the peer registry: remove
- * departed peers, add new ones as learners, and choose the voters ({@link VoterSelector}). A new
- * leader continues where the last one stopped, but times unresponsive voters anew. Not thread-safe.
+ * Decides on the Raft leader how to bring the group in line with the peer registry: remove leaving
+ * peers, add new ones as learners, and choose the voters ({@link VoterSelector}). A new leader
+ * continues where the last one stopped, but times unresponsive voters anew. Not thread-safe.
+ *
+ * <p>A peer is removed in four steps:
+ *
+ * <ol>
+ *   <li>The coordinator drops its replicas, and marks it as <i>leaving</i> in the registry.
+ *   <li>If it leads, it hands over to another voter. The only voter first promotes a learner.
+ *   <li>The leader removes it from Raft, once a majority of the remaining voters responds.
+ *   <li>When that is committed, the leader {@linkplain #departed deregisters} it. Only now may the
+ *       peer stop ({@link LocalPeerRemovalDetector}).
+ * </ol>
+ *
+ * <p>So every Raft member is registered, unless its peer has rejoined as a new member. The
+ * exception is a cluster with a peer of release 0.4.0, where step 1 also deregisters.
  */
 public final class MembershipChangePlanner {
   /** Failure timeouts until a voter loses its vote: 30 s by default, which outlasts a restart. */
@@ -27,6 +40,10 @@ public final class MembershipChangePlanner {
   private final int maxVoters;
   private final Duration lossTimeout;
   private final ConditionDurationTracker<MemberId> unresponsive;
+  private Barrier barrier = new Barrier(-1, Set.of(), Set.of(), 0);
+
+  /** The end of the log when this leader first saw a term and membership. */
+  private record Barrier(int term, Set<MemberId> members, Set<MemberId> voters, long index) {}
 
   public MembershipChangePlanner(int maxVoters, Duration failureTimeout, LongSupplier nanoTime) {
     this.maxVoters = maxVoters;
@@ -38,6 +55,8 @@ public final class MembershipChangePlanner {
   /**
    * Returns the next membership change, or empty if none is due or this member is not the leader.
    * Call it periodically in every role.
+   *
+   * @param peers the registry, read after {@code view}
    */
   public Optional<MembershipChange> next(
       RaftMemberStatus view, PeerRegistry peers, CatalogState catalog) {
@@ -50,8 +69,14 @@ public final class MembershipChangePlanner {
     silent.remove(view.self());
     unresponsive.follow(silent);
 
+    if (!isSettled(view)) {
+      return Optional.empty();
+    }
     var wanted = new TreeSet<MemberId>();
-    peers.known().values().forEach(peer -> wanted.add(peer.memberId()));
+    peers.known().values().stream()
+        .map(PeerRegistry.Peer::memberId)
+        .filter(member -> !peers.isLeaving(member.peer()))
+        .forEach(wanted::add);
     var zones = BalancerState.zones(catalog);
     var voters =
         new VoterSelector(
@@ -59,14 +84,46 @@ public final class MembershipChangePlanner {
     return removal(view, wanted, silent).or(voters::next).or(() -> addition(view, wanted));
   }
 
-  /** Removes silent voters first, since removing another one could cost the majority. */
+  /** Returns a leaving member that has left Raft for good, if this member is the leader. */
+  public Optional<MemberId> departed(RaftMemberStatus view, PeerRegistry peers) {
+    if (!view.leads() || !isSettled(view)) {
+      return Optional.empty();
+    }
+    return peers.known().values().stream()
+        .map(PeerRegistry.Peer::memberId)
+        .filter(member -> peers.isLeaving(member.peer()) && !view.members().contains(member))
+        .findFirst();
+  }
+
+  /**
+   * Returns true once the leader has applied the latest membership entry and all entries of earlier
+   * terms. Until then the membership may be reverted, and the registry may be older than it.
+   */
+  private boolean isSettled(RaftMemberStatus view) {
+    if (!barrier.equals(new Barrier(view.term(), view.members(), view.voters(), barrier.index()))) {
+      barrier = new Barrier(view.term(), view.members(), view.voters(), view.last());
+    }
+    return view.applied() >= barrier.index();
+  }
+
+  /** Removes silent voters first, and the leader last, so that its successor is one that stays. */
   private static Optional<MembershipChange> removal(
       RaftMemberStatus view, Set<MemberId> wanted, Set<MemberId> silent) {
     return view.members().stream()
-        .filter(member -> !wanted.contains(member) && !view.voters().equals(Set.of(member)))
+        .filter(member -> !wanted.contains(member) && hasMajorityWithout(member, view, silent))
         .sorted()
-        .max(Comparator.comparing(silent::contains))
+        .max(
+            Comparator.<MemberId, Boolean>comparing(silent::contains)
+                .thenComparing(member -> !member.equals(view.self())))
         .map(MembershipChange.Remove::new);
+  }
+
+  private static boolean hasMajorityWithout(
+      MemberId member, RaftMemberStatus view, Set<MemberId> silent) {
+    var remaining = view.voters().stream().filter(voter -> !voter.equals(member)).toList();
+    return !view.voters().contains(member)
+        || remaining.stream().filter(voter -> !silent.contains(voter)).count()
+            > remaining.size() / 2;
   }
 
   private static Optional<MembershipChange> addition(RaftMemberStatus view, Set<MemberId> wanted) {

@@ -7,6 +7,7 @@ import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.raft.LeaderPollTimer;
 import io.sampo.cluster.raft.MemberId;
@@ -122,6 +123,11 @@ public final class MembershipService implements AutoCloseable {
     dependencies.storeVersions().run();
     var view = dependencies.group().view();
     var state = dependencies.metadata().state();
+    var departed = dependencies.planner().departed(view, state.peers());
+    if (departed.isPresent()) {
+      deregister(departed.get());
+      return true;
+    }
     var change = dependencies.planner().next(view, state.peers(), state.catalog());
     if (change.isPresent()) {
       try {
@@ -132,6 +138,16 @@ public final class MembershipService implements AutoCloseable {
       }
     }
     return change.isPresent() || dependencies.planner().awaitsLearner(view);
+  }
+
+  private void deregister(MemberId member) throws InterruptedException {
+    var operation = RaftLogEntryCodec.write(new RaftLogOperation.Deregister(member.value()));
+    try {
+      await(dependencies.group().propose(operation), STEP_TIMEOUT);
+      LOG.info("Peer {} has left the cluster", member);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("Cannot deregister peer {} yet: {}", member, e.toString());
+    }
   }
 
   private static String describe(MembershipChange change) {

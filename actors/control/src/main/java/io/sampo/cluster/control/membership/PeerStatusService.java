@@ -214,8 +214,7 @@ public final class PeerStatusService {
         request.detailsLevel() >= LEVEL_OF_REPLICAS
             ? reports(replicas, request.loadsOnly())
             : Map.of(),
-        peers.wasRemoved(asker)
-            && VoterRemovalWaiter.mayVote(dependencies.group().view(), asker::equals),
+        peers.wasRemoved(asker) && dependencies.group().view().mayVote(asker::equals),
         replicas.activity());
   }
 

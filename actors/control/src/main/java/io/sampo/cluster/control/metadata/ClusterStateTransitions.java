@@ -5,8 +5,11 @@ import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Acquire;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Append;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Deregister;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Form;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Lost;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 
 /** The deterministic transition function of the metadata state machine. */
 public final class ClusterStateTransitions {
@@ -19,15 +22,29 @@ public final class ClusterStateTransitions {
     return switch (operation) {
       case Acquire acquire -> acquire(state, acquire);
       case Append append -> append(state, append);
-      case Announce(var peer) when state.peers().isSuperseded(peer.memberId()) ->
+      case Announce(var peer) when isOutdated(state, peer.memberId()) ->
           new Step(state, new RaftApplyResult.Conflict(peer.memberId().incarnation()));
       case Announce(var peer) ->
           new Step(state.with(state.peers().with(peer)), new RaftApplyResult.Done());
+      case Deregister(var member) ->
+          new Step(
+              state.with(state.peers().deregister(new MemberId(member))),
+              new RaftApplyResult.Done());
       case Form(var formation) when formation.number() == state.formation().number() + 1 ->
           new Step(state.with(formation), new RaftApplyResult.Done());
       case Form _ -> new Step(state, new RaftApplyResult.Conflict(state.formation().number()));
       case Lost _ -> new Step(state, new RaftApplyResult.Done());
     };
+  }
+
+  /**
+   * Returns true if a delayed announcement would revive the member. Release 0.4.0 revives a removed
+   * one, so a log that such a peer may apply must do the same.
+   */
+  private static boolean isOutdated(ClusterState state, MemberId member) {
+    return state.journal().protocol() >= PeerProtocolVersions.RELEASE_0_5
+        ? state.peers().wasRemoved(member)
+        : state.peers().isSuperseded(member);
   }
 
   private static Step acquire(ClusterState state, Acquire acquire) {
@@ -61,7 +78,9 @@ public final class ClusterStateTransitions {
     for (var change : append.changes()) {
       catalog = CatalogStateMachine.evolve(catalog, change);
       for (var event : change.events()) {
-        if (event instanceof CatalogEvent.PeerRemoved(_, var peer)) {
+        if (event instanceof CatalogEvent.PeerRemovalStarted(_, var peer)) {
+          peers = peers.withLeaving(peer);
+        } else if (event instanceof CatalogEvent.PeerRemoved(_, var peer)) {
           peers = peers.without(peer);
         }
       }

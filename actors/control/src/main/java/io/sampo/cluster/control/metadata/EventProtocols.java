@@ -13,6 +13,7 @@ final class EventProtocols {
     return switch (event) {
       case CatalogEvent.CollectionCreated(_, var entry) -> neededBy(entry.config());
       case CatalogEvent.CollectionReconfigured(_, _, var config) -> neededBy(config);
+      case CatalogEvent.PeerRemovalStarted _ -> PeerProtocolVersions.RELEASE_0_5;
       case CatalogEvent.CollectionDeleted _,
           CatalogEvent.IndexCreated _,
           CatalogEvent.IndexDropped _,

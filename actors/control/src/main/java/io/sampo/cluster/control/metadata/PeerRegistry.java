@@ -1,25 +1,44 @@
 package io.sampo.cluster.control.metadata;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.storage.model.PeerId;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * The registry of the cluster's peers. Immutable.
  *
  * @param known the current peers by id
  * @param lives each peer's highest incarnation (join count from 0), including removed peers
+ * @param leaving the ids of the current peers whose removal has begun
  */
-public record PeerRegistry(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives) {
+public record PeerRegistry(
+    SortedMap<Long, Peer> known,
+    SortedMap<Long, Integer> lives,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedSet<Long> leaving) {
   public static final PeerRegistry NONE = new PeerRegistry(new TreeMap<>(), new TreeMap<>());
 
   public PeerRegistry {
     known = Collections.unmodifiableSortedMap(new TreeMap<>(known));
     lives = Collections.unmodifiableSortedMap(new TreeMap<>(lives));
+    // The JSON omits an empty set.
+    leaving =
+        Collections.unmodifiableSortedSet(
+            leaving == null ? new TreeSet<>() : new TreeSet<>(leaving));
+  }
+
+  /** Creates a registry in which no peer is leaving. */
+  public PeerRegistry(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives) {
+    this(known, lives, new TreeSet<>());
   }
 
   /**
@@ -45,12 +64,27 @@ public record PeerRegistry(SortedMap<Long, Peer> known, SortedMap<Long, Integer>
     return of(member.peer()).filter(peer -> peer.member() == member.value()).map(Peer::uri);
   }
 
-  /** Returns the peer registered with a URI. */
+  /** Returns true if the peer is registered, and its removal has begun. */
+  public boolean isLeaving(PeerId peer) {
+    return leaving.contains(peer.value());
+  }
+
+  /** Returns true if the peer is registered and not leaving. */
+  public boolean stays(PeerId peer) {
+    return known.containsKey(peer.value()) && !isLeaving(peer);
+  }
+
+  /** Returns the registered peers that are not leaving. */
+  public Set<PeerId> staying() {
+    return known.keySet().stream().map(PeerId::new).filter(this::stays).collect(Collectors.toSet());
+  }
+
+  /** Returns the peer registered with a URI; a leaving one only if no other has taken the URI. */
   public Optional<PeerId> at(String uri) {
     return known.entrySet().stream()
         .filter(entry -> entry.getValue().uri().equals(uri))
         .map(entry -> new PeerId(entry.getKey()))
-        .findFirst();
+        .min(Comparator.comparing(this::isLeaving));
   }
 
   /**
@@ -72,19 +106,41 @@ public record PeerRegistry(SortedMap<Long, Peer> known, SortedMap<Long, Integer>
     return lives.getOrDefault(member.peer().value(), 0) > member.incarnation();
   }
 
+  /** Registers a member. It is not leaving if it replaces an earlier member of its peer. */
   PeerRegistry with(Peer peer) {
     var id = peer.memberId();
     var changed = new TreeMap<>(known);
     changed.put(id.peer().value(), peer);
     var lived = new TreeMap<>(lives);
     lived.merge(id.peer().value(), id.incarnation(), Math::max);
-    return new PeerRegistry(changed, lived);
+    var stillLeaving = new TreeSet<>(leaving);
+    if (uriOf(id).isEmpty()) {
+      stillLeaving.remove(id.peer().value());
+    }
+    return new PeerRegistry(changed, lived, stillLeaving);
+  }
+
+  PeerRegistry withLeaving(long peer) {
+    var changed = new TreeSet<>(leaving);
+    if (known.containsKey(peer)) {
+      changed.add(peer);
+    }
+    return new PeerRegistry(known, lives, changed);
+  }
+
+  /** Deletes the member's entry if it is leaving. A later member of its peer is not affected. */
+  PeerRegistry deregister(MemberId member) {
+    return uriOf(member).isPresent() && isLeaving(member.peer())
+        ? without(member.peer().value())
+        : this;
   }
 
   PeerRegistry without(long peer) {
     var changed = new TreeMap<>(known);
     changed.remove(peer);
-    return new PeerRegistry(changed, lives);
+    var stillLeaving = new TreeSet<>(leaving);
+    stillLeaving.remove(peer);
+    return new PeerRegistry(changed, lives, stillLeaving);
   }
 
   /**

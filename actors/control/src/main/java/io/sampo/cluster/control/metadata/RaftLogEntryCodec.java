@@ -40,6 +40,7 @@ public final class RaftLogEntryCodec {
         new NamedType(RaftLogOperation.Acquire.class, "acquire"),
         new NamedType(RaftLogOperation.Append.class, "append"),
         new NamedType(RaftLogOperation.Announce.class, "announce"),
+        new NamedType(RaftLogOperation.Deregister.class, "deregister"),
         new NamedType(RaftLogOperation.Form.class, "form"),
         new NamedType(RaftLogOperation.Lost.class, "lost"),
         new NamedType(RaftApplyResult.Done.class, "done"),

@@ -2,8 +2,10 @@ package io.sampo.cluster.control.metadata;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sampo.cluster.control.catalog.CatalogChange;
+import io.sampo.cluster.control.catalog.CatalogEvent;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An operation in the metadata Raft log. */
@@ -34,10 +36,20 @@ public sealed interface RaftLogOperation {
     public Append {
       changes = List.copyOf(changes);
     }
+
+    public Stream<CatalogEvent> events() {
+      return changes.stream().flatMap(change -> change.events().stream());
+    }
   }
 
   /** Registers a peer, or updates its address or version. */
   record Announce(PeerRegistry.Peer peer) implements RaftLogOperation {}
+
+  /**
+   * Deletes the registry entry of a leaving member that has left the Raft group. It follows a
+   * {@link CatalogEvent.PeerRemovalStarted}, so all peers can read it.
+   */
+  record Deregister(long member) implements RaftLogOperation {}
 
   /**
    * Records that the Pekko cluster that hosts the coordinator was formed from scratch. Each such

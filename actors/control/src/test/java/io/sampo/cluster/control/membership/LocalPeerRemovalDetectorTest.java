@@ -3,13 +3,46 @@ package io.sampo.cluster.control.membership;
 import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.runtime.SystemScheduler;
+import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(60)
 class LocalPeerRemovalDetectorTest {
+  private static final MemberId STAYS = member(1);
+  private static final MemberId LEAVES = member(2);
+
+  /** A cluster with an older release deletes the registry entry while the peer still votes. */
+  @Test
+  void aPeerStopsOnlyWhenAnotherConfirmsThatItsVoteIsGone() {
+    try (var leader = new StatusTestPeer(STAYS, FakeGroup.leading(STAYS, LEAVES));
+        var removed =
+            new StatusTestPeer(LEAVES, FakeGroup.following(LEAVES, Optional.of(STAYS), STAYS))) {
+      for (var peer : List.of(leader, removed)) {
+        peer.knows(STAYS, leader.address());
+        peer.knows(LEAVES, removed.address());
+        peer.executes(new CatalogCommand.RemovePeer(LEAVES.peer(), false));
+      }
+      var stopped = new CompletableFuture<Void>();
+      removed.detectRemoval(SystemScheduler.INSTANCE, () -> stopped.complete(null));
+
+      leader.awaitStatusRequests(2);
+      assertThat(stopped).isNotDone();
+
+      leader.see(FakeGroup.leading(STAYS));
+      stopped.join();
+    }
+  }
+
   /**
    * Builds a peer list that records peer 5's latest incarnation, and contains that peer if {@code
    * known}.

@@ -19,8 +19,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -141,6 +143,66 @@ class MembershipChangePlannerTest {
         .contains(new Remove(B));
     assertThat(next(Set.of(A, B, C), Set.of(A, B), Map.of(C, COMMIT), book(A, B)))
         .contains(new Remove(C));
+  }
+
+  private static PeerRegistry leaving(PeerRegistry peers, MemberId... leaving) {
+    var ids = new TreeSet<Long>();
+    Stream.of(leaving).forEach(member -> ids.add(member.peer().value()));
+    return new PeerRegistry(peers.known(), peers.lives(), ids);
+  }
+
+  /** Returns the view of leader A, in which all members vote. */
+  private static RaftMemberStatus ledByA(Set<MemberId> voters, Set<MemberId> steady, long last) {
+    return new RaftMemberStatus(
+        A,
+        RaftMemberStatus.Role.LEADER,
+        1,
+        Optional.of(A),
+        voters,
+        voters,
+        COMMIT,
+        COMMIT,
+        last,
+        Map.of(),
+        steady,
+        new RaftMemberStatus.Condition.Working(),
+        0);
+  }
+
+  @Test
+  void aLeavingPeerIsDeregisteredOnlyAfterItsRemovalIsCommitted() {
+    var peers = leaving(book(A, B), B);
+    var planner = new MembershipChangePlanner(5, Duration.ofSeconds(1), () -> 0);
+    var before = ledByA(Set.of(A, B), Set.of(B), COMMIT);
+    assertThat(planner.departed(before, peers)).isEmpty();
+    assertThat(planner.next(before, peers, CatalogState.EMPTY)).contains(new Remove(B));
+
+    var appended = ledByA(Set.of(A), Set.of(), COMMIT + 1);
+    assertThat(planner.departed(appended, peers)).isEmpty();
+
+    var committed = StatusTestPeer.at(appended, COMMIT + 1, COMMIT + 1);
+    assertThat(planner.departed(committed, peers)).contains(B);
+    assertThat(planner.next(committed, peers, CatalogState.EMPTY)).isEmpty();
+  }
+
+  @Test
+  void aNewLeaderDoesNotActOnARegistryThatIsBehindItsLog() {
+    assertThat(next(ledByA(Set.of(A, B), Set.of(B), COMMIT + 1), book(A, C))).isEmpty();
+  }
+
+  @Test
+  void aLeavingVoterStaysWhileTheMajorityNeedsIt() {
+    var view = ledByA(Set.of(A, B, C), Set.of(B), COMMIT);
+
+    assertThat(next(view, leaving(book(A, B, C), B))).isEmpty();
+    assertThat(next(view, leaving(book(A, B, C), B, C))).contains(new Remove(C));
+  }
+
+  @Test
+  void aLeavingLeaderGoesLast() {
+    var view = ledByA(Set.of(A, B, C), Set.of(B, C), COMMIT);
+
+    assertThat(next(view, leaving(book(A, B, C), A, B))).contains(new Remove(B));
   }
 
   @Test

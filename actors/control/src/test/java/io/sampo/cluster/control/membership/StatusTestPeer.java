@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 
 /** A test peer that serves a status chosen by the test over the network. */
 final class StatusTestPeer implements AutoCloseable {
@@ -48,6 +49,7 @@ final class StatusTestPeer implements AutoCloseable {
       new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final ReplicaRegistry replicas = RegistryFixture.empty();
+  private final Semaphore statusRequests = new Semaphore(0);
   private final MemberId self;
   private final FakeGroup group;
   private final PeerStatusService status;
@@ -77,7 +79,12 @@ final class StatusTestPeer implements AutoCloseable {
                 VERSION,
                 InstantSource.fixed(NOW),
                 () -> 0));
-    status.serve(replicas, ForkJoinPool.commonPool());
+    status.serve(
+        replicas,
+        request -> {
+          statusRequests.release();
+          ForkJoinPool.commonPool().execute(request);
+        });
   }
 
   void see(RaftMemberStatus next) {
@@ -124,8 +131,12 @@ final class StatusTestPeer implements AutoCloseable {
     state.apply(++index, RaftLogEntryCodec.write(operation));
   }
 
-  VoterRemovalWaiter voterRemoval(Scheduler scheduler) {
-    return new VoterRemovalWaiter(group, metadata, status, scheduler);
+  void awaitStatusRequests(int count) {
+    statusRequests.acquireUninterruptibly(count);
+  }
+
+  void detectRemoval(Scheduler scheduler, Runnable onRemoval) {
+    LocalPeerRemovalDetector.start(group, metadata, status, scheduler, onRemoval);
   }
 
   ReadinessCheck.Dependencies readiness(boolean joined) {

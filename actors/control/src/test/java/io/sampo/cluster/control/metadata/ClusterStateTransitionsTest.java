@@ -12,6 +12,7 @@ import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Acquire;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Append;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Deregister;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Form;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Lost;
 import io.sampo.storage.model.PeerId;
@@ -148,6 +149,59 @@ class ClusterStateTransitionsTest {
     assertThat(state.peers().known()).containsOnlyKeys(6L);
     assertThat(state.peers().uriOf(member(5, 0))).isEmpty();
     assertThat(state.peers().nextIncarnation(new PeerId(5))).isEqualTo(1);
+  }
+
+  /** Returns a state with peers 5 and 6, of which 5 is leaving. */
+  private ClusterState leaving() {
+    return after(
+        taken,
+        new Announce(peer(5, 0)),
+        new Announce(peer(6, 0)),
+        new Append(1, id(11), 2, List.of(change(3, new CatalogEvent.PeerRemovalStarted(3, 5)))));
+  }
+
+  @Test
+  void onlyALeavingMemberIsDeregistered() {
+    var state =
+        after(
+            leaving(), new Deregister(member(5, 0).value()), new Deregister(member(6, 0).value()));
+
+    assertThat(state.peers().known()).containsOnlyKeys(6L);
+    assertThat(state.peers().leaving()).isEmpty();
+  }
+
+  @Test
+  void aDelayedAnnouncementDoesNotUndoARemoval() {
+    var announced = after(leaving(), new Announce(peer(5, 0)));
+    assertThat(announced.peers().isLeaving(new PeerId(5))).isTrue();
+
+    var left = after(announced, new Deregister(member(5, 0).value()));
+    assertThat(after(left, new Announce(peer(5, 0)))).isSameAs(left);
+  }
+
+  @Test
+  void aPeerThatRejoinsDuringItsRemovalStays() {
+    var state = after(leaving(), new Announce(peer(5, 1)), new Deregister(member(5, 0).value()));
+
+    assertThat(state.peers().stays(new PeerId(5))).isTrue();
+  }
+
+  @Test
+  void aSharedUriBelongsToThePeerThatStays() {
+    var heir = new PeerRegistry.Peer(member(7, 0).value(), "http://p5", "1", id(7));
+
+    assertThat(after(leaving(), new Announce(heir)).peers().at("http://p5"))
+        .contains(new PeerId(7));
+  }
+
+  @Test
+  void theLeavingPeersSurviveSerialization() {
+    var peers = leaving().peers();
+
+    assertThat(
+            RaftLogEntryCodec.read(
+                RaftLogEntryCodec.bytes(peers, PeerRegistry.class), PeerRegistry.class))
+        .isEqualTo(peers);
   }
 
   @Test

@@ -272,7 +272,10 @@ class JournalFencingSimTest {
             append.changes().forEach(change -> history.add(change.command()));
           }
         }
-        case RaftLogOperation.Announce _, RaftLogOperation.Form _, RaftLogOperation.Lost _ -> {}
+        case RaftLogOperation.Announce _,
+            RaftLogOperation.Form _,
+            RaftLogOperation.Deregister _,
+            RaftLogOperation.Lost _ -> {}
       }
       check(new HashSet<>(history).size() == history.size(), "something was written twice");
       check(state.journal().sequence() == history.size(), "the numbers have gaps");

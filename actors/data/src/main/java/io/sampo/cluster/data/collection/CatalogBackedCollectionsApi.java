@@ -262,7 +262,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       throw new RejectedException(
           new Rejection.BadRequest("A collection cannot have more than " + MAX_SHARDS + " shards"));
     }
-    var known = dependencies.peers().known();
+    var known = dependencies.peers().staying();
     var uuid = dependencies.ids().get();
     int replicas = config.params().replicationFactor();
     var placement =

@@ -37,12 +37,13 @@ public record ReshardingAdmission(
     peers.placementCandidates().stream()
         .filter(peer -> !balancing.traits(peer).listener())
         .forEach(avoided::remove);
+    var staying = peers.staying();
     var command =
         ReshardingPlanner.command(
             entry,
             start,
-            peers.known(),
-            peers.alive(),
+            staying,
+            peers.alive().stream().filter(staying::contains).toList(),
             avoided,
             BalancerState.zones(catalog.state()),
             Objects.requireNonNullElseGet(start.uuid(), ids));

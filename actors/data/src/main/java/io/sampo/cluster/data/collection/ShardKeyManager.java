@@ -56,7 +56,7 @@ record ShardKeyManager(
           CreateShardKeyCommandFactory.command(
               entry,
               wanted,
-              peers.known(),
+              peers.staying(),
               peers.placementCandidates(),
               BalancerState.zones(catalog.state()),
               ids.get().getLeastSignificantBits());

@@ -161,7 +161,8 @@ public final class Balancer {
     uptime.follow(known, here, mentioned);
     return new BalancerClusterSnapshot(
         state.catalog(),
-        stored,
+        stored.withDraining(
+            known.stream().filter(state.peers()::isLeaving).collect(Collectors.toSet())),
         known,
         here,
         uptime.steady(),
@@ -232,7 +233,11 @@ public final class Balancer {
                 link -> isSmall(link.shard(), link.from()))
             .next(plan);
     return Futures.all(
-        dependencies.voters().get().safe(startable, now.known()).stream()
+        dependencies
+            .voters()
+            .get()
+            .safe(startable, dependencies.metadata().state().peers().staying())
+            .stream()
             .map(step -> propose(command(step), describe(step, now)))
             .toList());
   }
@@ -295,7 +300,7 @@ public final class Balancer {
       case BalanceStep.Move(var shard, var from, var to, _) -> transfer(shard, from, to, false);
       case BalanceStep.Drop(var shard, var peer, _) ->
           new CatalogCommand.DropReplica(shard.collection(), shard.shard(), peer);
-      case BalanceStep.Remove(var peer, _) -> new CatalogCommand.RemovePeer(peer, false);
+      case BalanceStep.Remove(var peer, _) -> BalancerState.removal(peer);
     };
   }
 
@@ -437,9 +442,24 @@ public final class Balancer {
     dependencies.scheduler().later(POLL, () -> awaitRemoval(peer, deadlineNanos, removed));
   }
 
-  /** Cancels draining, so that the peer retains its replicas and can receive new ones. */
+  /**
+   * Cancels draining, so that the peer retains its replicas and can receive new ones. Fails if the
+   * peer is already leaving.
+   */
   public CompletionStage<Boolean> cancelDrain(PeerId peer) {
-    return dependencies.propose().apply(BalancerState.drain(peer, false));
+    return requireNotLeaving(peer)
+        .thenCompose(_ -> dependencies.propose().apply(BalancerState.drain(peer, false)))
+        .thenCompose(_ -> requireNotLeaving(peer));
+  }
+
+  private CompletionStage<Boolean> requireNotLeaving(PeerId peer) {
+    var why =
+        "Cannot cancel the drain: peer "
+            + peer
+            + " is already leaving. Once it has left, start it with --bootstrap to have it rejoin";
+    return dependencies.metadata().state().peers().isLeaving(peer)
+        ? CompletableFuture.failedStage(new RejectedException(new Rejection.BadRequest(why)))
+        : CompletableFuture.completedStage(true);
   }
 
   /**

@@ -20,14 +20,11 @@ import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.membership.ReadinessCheck;
-import io.sampo.cluster.control.membership.VoterRemovalWaiter;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
 import io.sampo.cluster.placement.balance.Balancer;
-import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.runtime.Futures;
-import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
@@ -59,7 +56,6 @@ public final class DistributedClusterApi implements ClusterApi {
   private static final String RESERVED_PREFIX = "sampo/";
 
   private final Dependencies dependencies;
-  private final VoterRemovalWaiter voterRemoval;
 
   /**
    * The cluster API's collaborators.
@@ -76,20 +72,13 @@ public final class DistributedClusterApi implements ClusterApi {
       ReadinessCheck readiness,
       CollectionClusterInfoProvider report,
       Balancer balancer,
-      Supplier<RaftVoterLiveness> voters,
+      PeerRemover remover,
       TransferProgressTracker transfers,
       Supplier<Map<String, RaftSendFailureStats>> sendFailures,
-      Predicate<String> isFeatureKey,
-      Scheduler scheduler) {}
+      Predicate<String> isFeatureKey) {}
 
   public DistributedClusterApi(Dependencies dependencies) {
     this.dependencies = dependencies;
-    this.voterRemoval =
-        new VoterRemovalWaiter(
-            dependencies.group(),
-            dependencies.metadata(),
-            dependencies.status(),
-            dependencies.scheduler());
   }
 
   @Override
@@ -129,47 +118,12 @@ public final class DistributedClusterApi implements ClusterApi {
   @Override
   public CompletionStage<Boolean> removePeer(
       PeerId peer, boolean force, @Nullable Duration timeout) {
-    var known = dependencies.metadata().state().peers();
-    boolean isMember = known.of(peer).isPresent();
-    // After `--reinit`, the former members keep their replicas, so that they can rejoin.
-    if (!isMember
-        && !dependencies.metadata().catalog().state().hostingPeers().contains(peer.value())) {
-      return awaitVoterRemoval(peer, true);
-    }
-    if (isMember && known.known().size() == 1) {
-      return rejected(new Rejection.BadRequest("Cannot remove the only peer of a cluster"));
-    }
-    if (!dependencies.voters().get().allowRemoval(peer, voter -> known.of(voter).isPresent())) {
-      return rejected(
-          new Rejection.BadRequest(
-              "Cannot remove peer "
-                  + peer
-                  + ": no majority of the remaining voters is up. Restart or remove the peers"
-                  + " that are down first"));
-    }
-    var order =
-        force && dependencies.balancer().replaces()
-            ? dependencies.balancer().replacement(peer)
-            : Optional.<CatalogCommand>empty();
-    return order
-        .map(replacement -> dependencies.commands().execute(replacement, timeout))
-        .orElseGet(() -> CompletableFuture.completedStage(true))
-        .thenCompose(_ ->
-            dependencies.commands().execute(new CatalogCommand.RemovePeer(peer, force), timeout))
-        .thenCompose(removed -> awaitVoterRemoval(peer, removed));
+    return dependencies.remover().remove(peer, force, timeout);
   }
 
   @Override
   public CompletionStage<Boolean> drainPeer(PeerId peer, @Nullable Duration timeout) {
-    return dependencies
-        .balancer()
-        .drain(peer, timeout)
-        .thenCompose(removed ->
-            removed ? voterRemoval.await(peer) : CompletableFuture.completedStage(false));
-  }
-
-  private CompletionStage<Boolean> awaitVoterRemoval(PeerId peer, boolean removed) {
-    return removed ? voterRemoval.require(peer) : CompletableFuture.completedStage(false);
+    return dependencies.remover().drain(peer, timeout);
   }
 
   @Override

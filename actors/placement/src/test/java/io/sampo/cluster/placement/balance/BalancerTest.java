@@ -9,6 +9,8 @@ import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.catalog.Allocations;
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogCommandDecision;
+import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
@@ -43,6 +45,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -449,6 +452,22 @@ class BalancerTest {
     here.add(new PeerId(4));
     look(balancer, 1);
     assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 4L);
+  }
+
+  @Test
+  void aLeavingPeerIsReportedAsDrainingAndCannotBeKept() {
+    var balancer = balancer(BalanceMode.OFF);
+    var started =
+        new CatalogCommandDecision(
+            List.of(new CatalogEvent.PeerRemovalStarted(1, 2)), true, Optional.empty());
+    log(new RaftLogOperation.Append(1, CLUSTER, 0, List.of(started.change(LIFE))));
+
+    assertThat(balancer.report().toCompletableFuture().join().draining())
+        .containsExactly(new BalanceReport.Drain(2, 0));
+    assertThatThrownBy(() -> balancer.cancelDrain(new PeerId(2)).toCompletableFuture().join())
+        .hasMessageContaining("peer 2 is already leaving");
+    look(balancer, 3);
+    assertThat(done).isEmpty();
   }
 
   @Test

@@ -6,41 +6,45 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The voters of the Raft group, and the peers that are up. */
 public record RaftVoterLiveness(Set<PeerId> all, Set<PeerId> alive) {
   /**
-   * Returns true if a majority of the voters not in {@code leaving} is alive. Also returns true if
-   * all voters are leaving, because a learner is then promoted before the final voter leaves.
+   * Returns true if a majority of the voters not in {@code leaving} is alive. If all voters are
+   * leaving, a live learner is enough, because it is promoted before the final voter leaves.
    */
   public boolean haveQuorumWithout(Set<PeerId> leaving) {
     var staying = all.stream().filter(peer -> !leaving.contains(peer)).toList();
     return staying.isEmpty()
-        || staying.stream().filter(alive::contains).count() > staying.size() / 2;
+        ? !leaving.containsAll(alive)
+        : staying.stream().filter(alive::contains).count() > staying.size() / 2;
   }
 
-  /**
-   * Returns true if a live majority remains after removing the peer. Voters that are missing from
-   * {@code members} are already leaving.
-   */
-  public boolean allowRemoval(PeerId peer, Predicate<PeerId> members) {
+  /** Returns true if a live majority remains without the peer and those that do not stay. */
+  public boolean allowRemoval(PeerId peer, Predicate<PeerId> stays) {
     return haveQuorumWithout(
-        all.stream().filter(members.negate().or(peer::equals)).collect(Collectors.toSet()));
+        Stream.concat(all.stream(), alive.stream())
+            .filter(stays.negate().or(peer::equals))
+            .collect(Collectors.toSet()));
   }
 
   /**
-   * Filters out the peer removals that are not safe yet, and returns the remaining steps. Only one
-   * peer is removed at a time, because Raft could apply several removals in an order that loses the
-   * quorum.
+   * Filters out the peer removals that have begun or are not safe yet, and returns the remaining
+   * steps. Live peers are removed one at a time, because a leader of release 0.4.0 could apply
+   * several removals in an order that loses the quorum. A peer that is down does not wait, since it
+   * may be what holds up another removal.
    *
-   * @param members the peers that the metadata lists
+   * @param staying the registered peers that are not leaving
    */
-  public List<BalanceStep> safe(List<BalanceStep> steps, Set<PeerId> members) {
-    boolean removing = !members.containsAll(all);
+  public List<BalanceStep> safe(List<BalanceStep> steps, Set<PeerId> staying) {
+    boolean removing = !staying.containsAll(all);
     var safe = new ArrayList<BalanceStep>();
     for (var step : steps) {
       if (step instanceof BalanceStep.Remove(var peer, _)) {
-        if (removing || !haveQuorumWithout(Set.of(peer))) {
+        if (!staying.contains(peer)
+            || (removing && alive.contains(peer))
+            || !allowRemoval(peer, staying::contains)) {
           continue;
         }
         removing = true;

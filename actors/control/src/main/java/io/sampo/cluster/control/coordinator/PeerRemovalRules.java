@@ -1,0 +1,92 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.catalog.CatalogCommandDecision;
+import io.sampo.cluster.control.catalog.CatalogEvent;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks the catalog's decisions against the peer registry. The coordinator decides one command at
+ * a time, so these rules hold for concurrent requests too. Pure.
+ *
+ * <ul>
+ *   <li>A removal only marks its peer as leaving, once all peers can read that event.
+ *   <li>One peer always stays.
+ *   <li>A peer that is leaving or has left gets no replica.
+ * </ul>
+ */
+public final class PeerRemovalRules {
+  private PeerRemovalRules() {}
+
+  /** Returns true if a removal can use the log entries of release 0.5.0. */
+  public static boolean isStaged(ClusterState state, ProtocolVersionCheck readers) {
+    return state.journal().protocol() >= PeerProtocolVersions.RELEASE_0_5
+        || readers.allPeersSupport(PeerProtocolVersions.RELEASE_0_5);
+  }
+
+  /**
+   * Returns the decision to commit in place of the catalog's.
+   *
+   * @param peers a registry that reflects all removals in {@code catalog}
+   * @param staged the result of {@link #isStaged}
+   */
+  public static CatalogCommandDecision guard(
+      CatalogState catalog, PeerRegistry peers, boolean staged, CatalogCommandDecision decision) {
+    if (decision.events().size() == 1
+        && decision.events().getFirst() instanceof CatalogEvent.PeerRemoved(var index, var peer)) {
+      if (peers.staying().equals(Set.of(new PeerId(peer)))) {
+        return reject(lastPeer(peers));
+      }
+      var started = new CatalogEvent.PeerRemovalStarted(index, peer);
+      return staged
+          ? new CatalogCommandDecision(List.of(started), true, Optional.empty())
+          : decision;
+    }
+    return newHostOutside(catalog, peers, decision.events())
+        .map(peer ->
+            reject(
+                new Rejection.BadRequest(
+                    "Cannot place a replica on peer %s, which is leaving the cluster or has left"
+                        .formatted(peer))))
+        .orElse(decision);
+  }
+
+  /** Returns the error for a removal of the only peer that stays. */
+  public static Rejection lastPeer(PeerRegistry peers) {
+    return new Rejection.BadRequest(
+        "Cannot remove the only peer of a cluster"
+            + (peers.leaving().isEmpty() ? "" : ": all other peers are already leaving"));
+  }
+
+  /** Former members keep their replicas after {@code --reinit}, so only new hosts count. */
+  private static Optional<PeerId> newHostOutside(
+      CatalogState catalog, PeerRegistry peers, List<CatalogEvent> events) {
+    var outside =
+        peers.lives().keySet().stream()
+            .filter(peer -> !catalog.hostingPeers().contains(peer))
+            .map(PeerId::new)
+            .filter(peer -> !peers.stays(peer))
+            .toList();
+    if (outside.isEmpty()) {
+      return Optional.empty();
+    }
+    var next = catalog;
+    for (var event : events) {
+      next = CatalogStateMachine.evolve(next, event);
+    }
+    var hosts = next.hostingPeers();
+    return outside.stream().filter(peer -> hosts.contains(peer.value())).findFirst();
+  }
+
+  private static CatalogCommandDecision reject(Rejection why) {
+    return new CatalogCommandDecision(List.of(), false, Optional.of(why));
+  }
+}

@@ -1,0 +1,137 @@
+package io.sampo.cluster.control.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogCommand.RemovePeer;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.catalog.CommandOutcome;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateTransitions;
+import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class PeerRemovalRulesTest {
+  private static final UUID WRITER = new UUID(1, 1);
+  private static final PeerId OTHER = new PeerId(4);
+
+  /** The peer on which {@link MetadataFixtures#collection} places its replica. */
+  private static final PeerId HOST = new PeerId(5);
+
+  private ClusterState state = ClusterState.EMPTY;
+  private boolean allUpgraded = true;
+
+  @BeforeEach
+  void twoPeers() {
+    apply(new RaftLogOperation.Acquire(null, WRITER));
+    announce(MemberId.of(OTHER, 0));
+    announce(MemberId.of(HOST, 0));
+  }
+
+  @Test
+  void aForcedRemovalDropsTheReplicasAndKeepsTheAddress() {
+    execute(MetadataFixtures.collection("c", null));
+
+    execute(new RemovePeer(HOST, true));
+
+    assertThat(state.catalog().hostingPeers()).isEmpty();
+    assertThat(state.peers().isLeaving(HOST)).isTrue();
+    assertThat(state.peers().uriOf(MemberId.of(HOST, 0))).isPresent();
+  }
+
+  @Test
+  void aClusterWithAnOlderPeerRemovesInOneStep() {
+    allUpgraded = false;
+
+    execute(new RemovePeer(HOST, false));
+
+    assertThat(state.peers().known()).containsOnlyKeys(OTHER.value());
+    assertThat(state.journal().protocol()).isZero();
+  }
+
+  @Test
+  void aPeerOfUnknownVersionDoesNotUndoTheUpgrade() {
+    announce(MemberId.of(new PeerId(6), 0));
+    execute(new RemovePeer(new PeerId(6), false));
+    allUpgraded = false;
+
+    execute(new RemovePeer(HOST, false));
+
+    assertThat(state.peers().isLeaving(HOST)).isTrue();
+  }
+
+  @Test
+  void theSecondOfTwoPeersStays() {
+    execute(MetadataFixtures.collection("c", null));
+    execute(new RemovePeer(OTHER, false));
+
+    assertThat(execute(new RemovePeer(HOST, true)).refusal())
+        .isEqualTo(
+            new Rejection.BadRequest(
+                "Cannot remove the only peer of a cluster: all other peers are already leaving"));
+    assertThat(state.peers().staying()).containsExactly(HOST);
+    assertThat(state.catalog().hostingPeers()).containsExactly(HOST.value());
+  }
+
+  @Test
+  void aPeerGetsNoReplicaFromItsRemovalUntilItRejoins() {
+    var create = MetadataFixtures.collection("c", null);
+    var refusal =
+        new Rejection.BadRequest(
+            "Cannot place a replica on peer 5, which is leaving the cluster or has left");
+    execute(new RemovePeer(HOST, false));
+    assertThat(execute(create).refusal()).isEqualTo(refusal);
+
+    apply(new RaftLogOperation.Deregister(MemberId.of(HOST, 0).value()));
+    assertThat(execute(create).refusal()).isEqualTo(refusal);
+    assertThat(state.catalog().collections()).isEmpty();
+
+    announce(MemberId.of(HOST, 1));
+    assertThat(execute(create).result()).isTrue();
+  }
+
+  @Test
+  void aCancelledDrainRemovesNobody() {
+    execute(BalancerState.drain(HOST, true));
+    execute(BalancerState.drain(HOST, false));
+    assertThat(execute(BalancerState.removal(HOST)).result()).isFalse();
+    assertThat(state.peers().stays(HOST)).isTrue();
+
+    execute(BalancerState.drain(HOST, true));
+    execute(BalancerState.removal(HOST));
+    assertThat(state.peers().isLeaving(HOST)).isTrue();
+  }
+
+  private CommandOutcome execute(CatalogCommand command) {
+    var head = state.journal();
+    var change =
+        PeerRemovalRules.guard(
+                state.catalog(),
+                state.peers(),
+                PeerRemovalRules.isStaged(state, _ -> allUpgraded),
+                CatalogStateMachine.decide(state.catalog(), command, Long.MAX_VALUE))
+            .change(new UUID(2, head.sequence()));
+    apply(
+        new RaftLogOperation.Append(head.fencingToken(), WRITER, head.sequence(), List.of(change)));
+    return change.outcome();
+  }
+
+  private void announce(MemberId member) {
+    apply(
+        new RaftLogOperation.Announce(
+            new PeerRegistry.Peer(member.value(), "http://p" + member.peer(), "1", WRITER)));
+  }
+
+  private void apply(RaftLogOperation operation) {
+    state = ClusterStateTransitions.apply(state, operation).state();
+  }
+}
