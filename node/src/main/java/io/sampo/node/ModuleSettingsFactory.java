@@ -124,14 +124,15 @@ final class ModuleSettingsFactory {
         peering.reinit(),
         Version.WIRE,
         network,
-        () ->
+        guard ->
             ActorSystem.create(
                 Behaviors.empty(),
                 "sampo-control",
                 PekkoConfig.setup(
                     PekkoConfig.control(
                         settings, peering.self().host(), settings.get(ClusterKeys.CONTROL_PORT)),
-                    network)));
+                    network,
+                    guard)));
   }
 
   static NetworkSettings network(NodeSettings settings, PeerUri self) throws StartFailure {

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
+import io.sampo.cluster.wire.ControlPortGuard;
 import io.sampo.cluster.wire.NetworkSettings;
 import java.time.Duration;
 import java.util.HashMap;
@@ -105,18 +106,13 @@ public final class PekkoConfig {
 
   private PekkoConfig() {}
 
-  /**
-   * Returns the control plane's actor system setup. If API keys are configured, remoting
-   * authenticates peers with them.
-   */
-  public static ActorSystemSetup setup(Config control, NetworkSettings network) {
-    if (network.auth().keys().isEmpty()) {
-      return ActorSystemSetup.create(BootstrapSetup.create(control));
-    }
+  /** Returns the control plane's actor system setup, whose port admits only members. */
+  public static ActorSystemSetup setup(
+      Config control, NetworkSettings network, ControlPortGuard guard) {
     return ActorSystemSetup.create(
-        BootstrapSetup.create(compose(Map.of("pekko.remote.artery.transport", "tls-tcp"), control)),
+        BootstrapSetup.create(control),
         SSLEngineProviderSetup.create(
-            _ -> new ApiKeySslEngineProvider(network.auth(), network.security())));
+            _ -> new ControlPortEngineProvider(guard, network.auth(), network.security())));
   }
 
   /** Returns the base configuration of all libraries. */
@@ -188,6 +184,7 @@ public final class PekkoConfig {
     own.put("pekko.remote.deployment.enable-allow-list", "on");
     own.put("pekko.remote.deployment.allowed-actor-classes", List.of());
     own.put("pekko.io.tcp.max-channels", MAX_CONTROL_CONNECTIONS);
+    own.put("pekko.io.dns.inet-address.provider-object", ControlDnsProvider.class.getName());
     var artery = "pekko.remote.artery.";
     // Untrusted mode drops PoisonPill, Kill and system messages, which singletons do not rely on.
     own.put(artery + "untrusted-mode", "on");
@@ -195,8 +192,9 @@ public final class PekkoConfig {
         artery + "trusted-selection-paths",
         Stream.concat(TRUSTED_PATHS.stream(), CollectionSupervisorShardRegion.REMOTE_PATHS.stream())
             .toList());
-    own.put(artery + "transport", settings.peerTls().isPresent() ? "tls-tcp" : "tcp");
-    own.put(artery + "canonical.hostname", host);
+    // Only this transport lets an engine see a connection's first bytes. It need not encrypt.
+    own.put(artery + "transport", "tls-tcp");
+    own.put(artery + "canonical.hostname", ControlHostNames.escape(host));
     own.put(artery + "canonical.port", port);
     own.put(artery + "bind.hostname", settings.peerHost());
     own.put(artery + "bind.port", port);
@@ -214,18 +212,6 @@ public final class PekkoConfig {
     own.put(
         artery + "advanced.tcp.connection-timeout",
         millis(settings.get(ClusterKeys.CONNECTION_TIMEOUT)));
-    settings.peerTls().ifPresent(tls -> own.putAll(ssl(tls)));
-    return own;
-  }
-
-  private static Map<String, Object> ssl(TlsConfig.Peers tls) {
-    var own = new HashMap<String, Object>();
-    own.put("pekko.remote.artery.ssl.ssl-engine-provider", PeerTlsEngineProvider.class.getName());
-    own.put(PeerTlsEngineProvider.PATH + ".certificate", tls.certificate().toString());
-    own.put(PeerTlsEngineProvider.PATH + ".key", tls.key().toString());
-    own.put(PeerTlsEngineProvider.PATH + ".authority", tls.authority().toString());
-    tls.reload()
-        .ifPresent(reload -> own.put(PeerTlsEngineProvider.PATH + ".reload", millis(reload)));
     return own;
   }
 

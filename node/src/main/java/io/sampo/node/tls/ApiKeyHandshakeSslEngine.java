@@ -5,12 +5,6 @@ import io.sampo.cluster.wire.PeerApiKeys.Purpose;
 import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLEngineResult;
-import javax.net.ssl.SSLEngineResult.HandshakeStatus;
-import javax.net.ssl.SSLEngineResult.Status;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSession;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An SSLEngine wrapper that authenticates a Pekko remoting connection with the API key before it
@@ -21,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * release, and is accepted until the key is enforced. The server is not authenticated: it sends no
  * messages, and its address comes from an authenticated heartbeat.
  */
-public final class ApiKeyHandshakeSslEngine extends PekkoSslEngineBase {
+public final class ApiKeyHandshakeSslEngine extends PreambleSslEngine {
   /** First byte of the API key handshake. No Pekko frame or TLS record starts with it. */
   private static final byte HELLO = 'S';
 
@@ -32,20 +26,18 @@ public final class ApiKeyHandshakeSslEngine extends PekkoSslEngineBase {
     READ_HELLO,
     SEND_NONCE,
     READ_PROOF,
-    DONE,
-    CLOSED
+    DONE
   }
 
   private final PeerAuthenticationPolicy auth;
-  private final SSLEngine inner;
   private final ByteBuffer nonce = ByteBuffer.allocate(PeerApiKeys.NONCE_BYTES);
   private final ByteBuffer proof = ByteBuffer.allocate(PeerApiKeys.PROOF_BYTES);
   private Stage stage;
   private boolean trusted;
 
   private ApiKeyHandshakeSslEngine(PeerAuthenticationPolicy auth, SSLEngine inner, Stage first) {
+    super(inner);
     this.auth = auth;
-    this.inner = inner;
     this.stage = first;
     this.trusted = first == Stage.SEND_HELLO;
   }
@@ -63,8 +55,16 @@ public final class ApiKeyHandshakeSslEngine extends PekkoSslEngineBase {
   }
 
   @Override
-  SSLEngineResult wrapOne(ByteBuffer from, ByteBuffer to) throws SSLException {
-    int before = to.position();
+  Step step() {
+    return switch (stage) {
+      case SEND_HELLO, SEND_NONCE, SEND_PROOF -> Step.WRITE;
+      case READ_HELLO, READ_NONCE, READ_PROOF -> Step.READ;
+      case DONE -> Step.DONE;
+    };
+  }
+
+  @Override
+  void write(ByteBuffer to) {
     switch (stage) {
       case SEND_HELLO -> {
         to.put(HELLO);
@@ -78,17 +78,12 @@ public final class ApiKeyHandshakeSslEngine extends PekkoSslEngineBase {
         to.put(auth.keys().prove(Purpose.CONTROL, nonce.array()));
         stage = Stage.DONE;
       }
-      case DONE -> {
-        return inner.wrap(from, to);
-      }
-      case READ_HELLO, READ_NONCE, READ_PROOF, CLOSED -> {}
+      case READ_HELLO, READ_NONCE, READ_PROOF, DONE -> {}
     }
-    return result(0, to.position() - before);
   }
 
   @Override
-  SSLEngineResult unwrapOne(ByteBuffer from, ByteBuffer to) throws SSLException {
-    int before = from.position();
+  void read(ByteBuffer from) {
     switch (stage) {
       case READ_HELLO -> readHello(from);
       case READ_NONCE -> {
@@ -96,17 +91,17 @@ public final class ApiKeyHandshakeSslEngine extends PekkoSslEngineBase {
         stage = nonce.hasRemaining() ? stage : Stage.SEND_PROOF;
       }
       case READ_PROOF -> readProof(from);
-      case SEND_HELLO, SEND_NONCE, SEND_PROOF, DONE, CLOSED -> {}
+      case SEND_HELLO, SEND_NONCE, SEND_PROOF, DONE -> {}
     }
-    if (stage != Stage.DONE) {
-      return result(from.position() - before, 0);
-    }
+  }
+
+  @Override
+  boolean mayContinue() {
     if (!trusted && auth.isEnforced()) {
       auth.warn("Closed a connection to the control port that has not proved the API key");
-      stage = Stage.CLOSED;
-      return result(0, 0);
+      return false;
     }
-    return inner.unwrap(from, to);
+    return true;
   }
 
   private void readHello(ByteBuffer from) {
@@ -127,63 +122,5 @@ public final class ApiKeyHandshakeSslEngine extends PekkoSslEngineBase {
       trusted = auth.keys().verify(Purpose.CONTROL, nonce.array(), proof.array());
       stage = Stage.DONE;
     }
-  }
-
-  private SSLEngineResult result(int consumed, int produced) {
-    var status = stage == Stage.CLOSED ? Status.CLOSED : Status.OK;
-    return new SSLEngineResult(status, getHandshakeStatus(), consumed, produced);
-  }
-
-  @Override
-  public void beginHandshake() throws SSLException {
-    inner.beginHandshake();
-  }
-
-  @Override
-  public HandshakeStatus getHandshakeStatus() {
-    return switch (stage) {
-      case SEND_HELLO, SEND_NONCE, SEND_PROOF -> HandshakeStatus.NEED_WRAP;
-      case READ_HELLO, READ_NONCE, READ_PROOF -> HandshakeStatus.NEED_UNWRAP;
-      case DONE -> inner.getHandshakeStatus();
-      case CLOSED -> HandshakeStatus.NOT_HANDSHAKING;
-    };
-  }
-
-  @Override
-  public @Nullable Runnable getDelegatedTask() {
-    return stage == Stage.DONE ? inner.getDelegatedTask() : null;
-  }
-
-  @Override
-  public @Nullable SSLSession getSession() {
-    return inner.getSession();
-  }
-
-  @Override
-  public void closeInbound() throws SSLException {
-    if (stage == Stage.DONE) {
-      inner.closeInbound();
-    } else {
-      stage = Stage.CLOSED;
-    }
-  }
-
-  @Override
-  public boolean isInboundDone() {
-    return stage == Stage.CLOSED || inner.isInboundDone();
-  }
-
-  @Override
-  public void closeOutbound() {
-    if (stage == Stage.DONE) {
-      inner.closeOutbound();
-    } else {
-      stage = Stage.CLOSED;
-    }
-  }
-
-  @Override
-  public boolean isOutboundDone() {
-    return stage == Stage.CLOSED || inner.isOutboundDone();
   }
 }

@@ -3,15 +3,16 @@ package io.sampo.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
-import io.sampo.node.network.TestCertificates;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.actor.AddressFromURIString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PekkoConfigTest {
   @TempDir Path folder = Path.of(".");
@@ -90,29 +91,24 @@ class PekkoConfigTest {
     assertThat(artery.getInt("bind.port")).isEqualTo(6336);
   }
 
-  @Test
-  void theControlPlaneTalksOverTlsToo() {
-    var files = TestCertificates.authority("ca").issue("peer", "EC").write(folder);
-    var variables =
-        new HashMap<>(
-            Map.of(
-                "QDRANT__CLUSTER__P2P__ENABLE_TLS", "true",
-                "QDRANT__TLS__CERT", "peer.crt",
-                "QDRANT__TLS__KEY", "peer.key",
-                "QDRANT__TLS__CA_CERT", "ca.crt",
-                "QDRANT__TLS__CERT_TTL", "60"));
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"qdrant_node_1", "db_1.net", "db-0.7eleven", "10-1-2-3.42", "-db", "db-.svc."})
+  void aHostThatPekkoCannotParseIsEscaped(String host) {
+    var parsed = AddressFromURIString.parse("pekko://system@" + canonicalHost(host) + ":1");
 
-    var settings = settings(variables);
-    var config = PekkoConfig.control(settings, "node-0", 0);
-    var artery = config.getConfig("pekko.remote.artery");
-    assertThat(artery.getString("transport")).isEqualTo("tls-tcp");
-    assertThat(artery.getString("ssl.ssl-engine-provider"))
-        .isEqualTo(PeerTlsEngineProvider.class.getName());
-    var tls = config.getConfig("sampo.peer-tls");
-    assertThat(tls.getString("certificate")).isEqualTo(files.certificate().toString());
-    assertThat(tls.getString("key")).isEqualTo(files.key().toString());
-    assertThat(tls.getString("authority")).isEqualTo(files.authority().toString());
-    assertThat(tls.getDuration("reload")).isEqualTo(Duration.ofMinutes(1));
+    assertThat(parsed.getHost().map(ControlHostNames::unescape)).contains(host);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"db-0.db.svc.", "3f4e5d6c7b8a", "123456789012", "10.1.2.3", "[::1]"})
+  void otherHostsStayAsEarlierReleasesKnowThem(String host) {
+    assertThat(canonicalHost(host)).isEqualTo(host);
+  }
+
+  private String canonicalHost(String host) {
+    return PekkoConfig.control(settings(Map.of()), host, 0)
+        .getString("pekko.remote.artery.canonical.hostname");
   }
 
   private static void speaksNoJavaSerialization(Config config) {

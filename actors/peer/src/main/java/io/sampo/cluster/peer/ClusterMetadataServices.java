@@ -174,7 +174,7 @@ final class ClusterMetadataServices implements MetadataServices {
     this.control =
         new ControlPlane<>(
             new ControlPlane.Dependencies(
-                setup.controlSystems(),
+                () -> setup.controlSystems().apply(network.controlPortGuard()),
                 group,
                 new RaftBackedPekkoMembershipStore(group, metadata, log),
                 liveness,
@@ -445,6 +445,7 @@ final class ClusterMetadataServices implements MetadataServices {
             + " the one that the cluster uses; to add this one as a new peer, empty its storage",
         reason);
     group.stop();
+    CompletableFuture.runAsync(control::close);
   }
 
   @Override

@@ -1,8 +1,9 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.wire.ControlPortGuard;
 import io.sampo.cluster.wire.NetworkSettings;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -15,7 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *     without one, continue as the only member
  * @param version the version reported to clients
  * @param network the listener settings for peer traffic
- * @param controlSystems creates a control plane actor system
+ * @param controlSystems creates a control plane actor system, whose port has that guard
  */
 public record DistributedModeSettings(
     String uri,
@@ -23,4 +24,4 @@ public record DistributedModeSettings(
     boolean reinit,
     String version,
     NetworkSettings network,
-    Supplier<ActorSystem<Void>> controlSystems) {}
+    Function<ControlPortGuard, ActorSystem<Void>> controlSystems) {}

@@ -58,12 +58,7 @@ class SolePeerTest {
                     storage.resolve("journal").toString())));
     var setup =
         new DistributedModeSettings(
-            URI,
-            Optional.empty(),
-            reinit,
-            "1.19.0",
-            TestPeer.settings(0),
-            SolePeerTest::controlSystem);
+            URI, Optional.empty(), reinit, "1.19.0", TestPeer.settings(0), _ -> controlSystem());
     var node =
         get(
             LocalNode.start(

@@ -237,7 +237,7 @@ record TestNode(
             false,
             "1.20.0",
             TestPeer.settings(port),
-            () -> control.updateAndGet(_ -> SolePeerTest.controlSystem()));
+            _ -> control.updateAndGet(_ -> SolePeerTest.controlSystem()));
     var settings =
         new TestSettings(storage)
             .with(StorageKeys.ARCHIVE_INTERVAL, ARCHIVE_INTERVAL)

@@ -101,6 +101,18 @@ final class IdentityCheck {
     requiresHello = required;
   }
 
+  boolean requiresHello() {
+    return requiresHello;
+  }
+
+  /** Returns true if a registered member has announced a release that sends no Hello. */
+  boolean knowsMemberWithoutHello() {
+    return members.entrySet().stream()
+        .filter(entry -> directory.addressOf(entry.getKey()).isPresent())
+        .flatMap(entry -> entry.getValue().protocol().stream())
+        .anyMatch(protocol -> protocol < PeerProtocolVersions.RELEASE_0_5);
+  }
+
   CompletionStage<String> whenSuperseded() {
     return superseded.minimalCompletionStage();
   }

@@ -135,6 +135,11 @@ public final class PeerNetwork implements AutoCloseable {
     identity.requireHello(required);
   }
 
+  /** Returns the check of connections to the control port, which follows this peer's identity. */
+  public ControlPortGuard controlPortGuard() {
+    return new ControlPortGuard(identity);
+  }
+
   /** Hints that a member now listens at an address. It is ignored while the member is alive. */
   public void suggestAddress(long member, PeerAddress address) {
     identity.suggest(member, address);

@@ -309,6 +309,43 @@ class IdentityCheckTest {
   }
 
   @Test
+  void theControlPortAdmitsOnlyTheLiveRunOfAMemberThatWantsThisHost() {
+    var original = member(2);
+    assertAnsweredBy(ask(original, 1), first);
+    var foreign = stranger();
+    foreign.identify(FOREIGN, 3);
+    var host = first.address().host();
+
+    assertThat(isAdmitted(original, host)).isTrue();
+    assertThat(isAdmitted(original, "other")).isFalse();
+    assertThat(List.of(member(2), foreign, stranger())).noneMatch(peer -> isAdmitted(peer, host));
+    assertThat(first.controlPortGuard().admits(new byte[3])).isFalse();
+  }
+
+  private boolean isAdmitted(PeerNetwork caller, String host) {
+    return first
+        .controlPortGuard()
+        .admits(caller.controlPortGuard().introduce(host, 1).orElseThrow());
+  }
+
+  @Test
+  void theControlPortHasNoIntroductionsWhileAMemberRunsAnEarlierRelease() throws IOException {
+    var guard = first.controlPortGuard();
+    registry.put(2L, new PeerAddress("old", 1));
+    try (var old = greet(PeerProtocolVersions.RELEASE_0_4)) {
+      askOver(old, PeerRpcService.PROPOSE);
+    }
+    assertThat(guard.introduce("old", 1)).isEmpty();
+    assertThat(guard.admitsUnintroduced()).isTrue();
+
+    registry.remove(2L);
+    first.requireHello(true);
+
+    assertThat(guard.introduce("new", 1)).isPresent();
+    assertThat(guard.admitsUnintroduced()).isFalse();
+  }
+
+  @Test
   void aHelloKeepsItsReleasedBytesAndMayGrow() {
     var hello = new Hello(new UUID(1, 2), 3, new UUID(4, 5), new PeerAddress("a", 6));
     var bytes = "%016x%016x%016x%016x%016x".formatted(1, 2, 3, 4, 5) + "0003" + "613a36";
