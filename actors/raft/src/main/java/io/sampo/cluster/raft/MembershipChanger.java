@@ -128,10 +128,22 @@ final class MembershipChanger {
       case MembershipChange.AddLearner _
           when state.isKnownMember(member) || state.initialMembers().isKnownMember(member) ->
           new ConsensusException(Kind.REFUSED, change.member() + " has joined before");
-      case MembershipChange.AddLearner _, MembershipChange.Remove _ -> null;
+      case MembershipChange.AddLearner _ -> null;
+      case MembershipChange.Remove _ -> validateRemoval(member);
       case MembershipChange.Promote _ -> validatePromotion(member);
       case MembershipChange.Demote _ -> validateDemotion(member);
     };
+  }
+
+  private @Nullable ConsensusException validateRemoval(MicroRaftMemberId member) {
+    var transfer = state.leadershipTransferState();
+    if (transfer == null
+        || !transfer.endpoint().equals(member)
+        || !guards.contains(MicroRaftWorkaroundFlag.REMOVED_SUCCESSOR)) {
+      return null;
+    }
+    counters.hit(MicroRaftWorkaroundFlag.REMOVED_SUCCESSOR);
+    return new ConsensusException(Kind.NOT_NOW, member.member() + " is about to lead");
   }
 
   /**

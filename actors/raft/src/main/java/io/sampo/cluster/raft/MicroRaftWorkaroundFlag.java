@@ -81,6 +81,12 @@ enum MicroRaftWorkaroundFlag {
   LEAVING_LEADER,
 
   /**
+   * MicroRaft bug: a voter can be removed while the leadership is being transferred to it, and the
+   * transfer's next attempt then throws. Fixed in {@link MembershipChanger}.
+   */
+  REMOVED_SUCCESSOR,
+
+  /**
    * MicroRaft bug: the node cannot restart if it crashed after installing a snapshot that makes it
    * a voter but before persisting its voting flag. Fixed in {@link MicroRaftStore}.
    */

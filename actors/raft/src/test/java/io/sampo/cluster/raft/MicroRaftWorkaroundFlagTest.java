@@ -413,6 +413,48 @@ class MicroRaftWorkaroundFlagTest {
         .isEqualTo(restarts == 0);
   }
 
+  @Test
+  void aLeavingLeaderDoesNotHandOverToASilentVoter() {
+    store(endpoints(1, 2, 3));
+    start(null);
+    var term = elect();
+    for (var voter : List.of(2, 3)) {
+      receive(appended(voter, term, group().view().last(), last(AppendEntriesRequest.class)));
+    }
+    for (int beat = 0; beat < 8; beat++) {
+      pass(200);
+      receive(appended(3, term, group().view().last(), last(AppendEntriesRequest.class)));
+    }
+
+    group().change(new MembershipChange.Remove(MicroRaftMemberId.member(endpoint(1))));
+    pass(1);
+    var removal =
+        future(group().change(new MembershipChange.Remove(MicroRaftMemberId.member(endpoint(3)))));
+    pass(1);
+
+    assertThat(removal)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("3 is about to lead");
+  }
+
+  @ParameterizedTest
+  @CsvSource({",0", "REMOVED_SUCCESSOR,1"})
+  void theTargetOfALeadershipTransferIsRemovedWithoutAFailure(
+      @Nullable MicroRaftWorkaroundFlag off, long restarts) {
+    var successor = MicroRaftMemberId.member(endpoint(2));
+    store(endpoints(1, 2));
+    start(off);
+    var term = elect();
+    receive(appended(2, term, group().view().last(), last(AppendEntriesRequest.class)));
+
+    group().transferLeadership(successor);
+    group().change(new MembershipChange.Remove(successor));
+    pass(500);
+
+    assertThat(group().stats().restarts()).isEqualTo(restarts);
+  }
+
   @ParameterizedTest
   @CsvSource({",true", "CAUGHT_UP_VOTER,false"})
   void aLearnerThatLagsBehindDoesNotVote(@Nullable MicroRaftWorkaroundFlag off, boolean rejected) {
