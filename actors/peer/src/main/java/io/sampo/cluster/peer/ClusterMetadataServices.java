@@ -410,6 +410,7 @@ final class ClusterMetadataServices implements MetadataServices {
             care.balancer(),
             new PeerRemover(
                 group,
+                log,
                 metadata,
                 commands,
                 care.balancer(),

@@ -59,7 +59,7 @@ public sealed interface RaftLogOperation {
 
   /**
    * Reports an unreachable member. The entry changes no state; committing it only proves that the
-   * proposer has a quorum.
+   * proposer has a quorum, and tells it how far the log is committed.
    */
   record Lost(long member) implements RaftLogOperation {}
 }

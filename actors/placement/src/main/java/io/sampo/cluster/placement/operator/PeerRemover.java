@@ -3,18 +3,19 @@ package io.sampo.cluster.placement.operator;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.PeerRemovalRules;
+import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.MembershipChangePlanner;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
-import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PeerRemover(
     RaftGroup group,
+    RaftProposalClient log,
     ClusterStateHolder metadata,
     MetadataCommandClient commands,
     Balancer balancer,
@@ -42,29 +44,45 @@ public record PeerRemover(
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** Completes with true once the peer may be stopped, or fails. Idempotent. */
-  CompletionStage<Boolean> remove(PeerId peer, boolean force, @Nullable Duration timeout) {
-    var member = memberOf(peer);
+  public CompletionStage<Boolean> remove(PeerId peer, boolean force, @Nullable Duration timeout) {
     var wait = timeout == null || timeout.compareTo(MIN_WAIT) < 0 ? MIN_WAIT : timeout;
-    return begin(peer, force, timeout)
+    var timedOut = new Rejection.Timeout("remove peer " + peer, wait);
+    return catchUp(peer, !metadata.state().peers().stays(peer), wait)
+        .thenCompose(isCurrent -> isCurrent ? begin(peer, force, timeout) : rejected(timedOut))
         .exceptionallyCompose(failure ->
             // The leader may remove this peer before it has told it that the command is committed.
             isSelf(peer) && hasLeft.getAsBoolean()
                 ? CompletableFuture.completedStage(true)
                 : CompletableFuture.failedStage(failure))
-        .thenCompose(_ -> await(peer, member, wait))
-        .thenCompose(complete ->
-            complete
-                ? CompletableFuture.completedStage(true)
-                : rejected(new Rejection.Timeout("remove peer " + peer, wait)));
+        .thenCompose(_ -> await(peer, wait))
+        .thenCompose(
+            complete -> complete ? CompletableFuture.completedStage(true) : rejected(timedOut));
   }
 
   /** Drains the peer first. Completes with false while it is still a member. Idempotent. */
-  CompletionStage<Boolean> drain(PeerId peer, @Nullable Duration timeout) {
-    var member = memberOf(peer);
-    return balancer
-        .drain(peer, timeout)
-        .thenCompose(
-            gone -> gone ? await(peer, member, MIN_WAIT) : CompletableFuture.completedStage(false));
+  public CompletionStage<Boolean> drain(PeerId peer, @Nullable Duration timeout) {
+    var state = metadata.state();
+    boolean hasBegun =
+        !state.peers().stays(peer) || Balancer.draining(state.catalog()).contains(peer);
+    var notYet = CompletableFuture.completedStage(false);
+    return catchUp(peer, hasBegun, Objects.requireNonNullElse(timeout, MIN_WAIT))
+        .thenCompose(isCurrent -> isCurrent ? balancer.drain(peer, timeout) : notYet)
+        .thenCompose(gone -> gone ? await(peer, MIN_WAIT) : notYet);
+  }
+
+  /**
+   * Applies all committed entries if the removal seems to need no command, which would do so too.
+   * On stale metadata, a peer that has just joined looks like one that has left. Completes with
+   * false after a timeout.
+   */
+  private CompletionStage<Boolean> catchUp(PeerId peer, boolean hasBegun, Duration limit) {
+    if (!hasBegun || isSelf(peer)) {
+      return CompletableFuture.completedStage(true);
+    }
+    // This entry changes nothing, and every release can read it.
+    return log.submit(new RaftLogOperation.Lost(group.view().self().value()), limit)
+        .thenCompose(logged -> log.awaitApplied(logged.index(), limit))
+        .handleAsync((_, failure) -> failure == null, scheduler);
   }
 
   private CompletionStage<Boolean> begin(PeerId peer, boolean force, @Nullable Duration timeout) {
@@ -96,9 +114,9 @@ public record PeerRemover(
         .thenCompose(_ -> commands.execute(new CatalogCommand.RemovePeer(peer, force), timeout));
   }
 
-  private CompletionStage<Boolean> await(PeerId peer, Optional<MemberId> member, Duration limit) {
+  private CompletionStage<Boolean> await(PeerId peer, Duration limit) {
     var complete = new CompletableFuture<Boolean>();
-    poll(() -> isComplete(peer, member), scheduler.nanoTime() + limit.toNanos(), complete);
+    poll(() -> isComplete(peer), scheduler.nanoTime() + limit.toNanos(), complete);
     return complete;
   }
 
@@ -112,20 +130,16 @@ public record PeerRemover(
   }
 
   /**
-   * Looks at Raft too, because a cluster with an older release deletes the registry entry first.
-   * The peer may have rejoined as another member.
+   * Looks at Raft too, because a cluster with an older release deletes the registry entry first. A
+   * peer that is registered and not leaving has rejoined as another member.
    */
-  private boolean isComplete(PeerId peer, Optional<MemberId> member) {
+  private boolean isComplete(PeerId peer) {
     if (isSelf(peer)) {
       return hasLeft.getAsBoolean();
     }
     var peers = metadata.state().peers();
-    return member.flatMap(peers::uriOf).isEmpty()
+    return !peers.isLeaving(peer)
         && !group.view().mayVote(voter -> voter.peer().equals(peer) && peers.wasRemoved(voter));
-  }
-
-  private Optional<MemberId> memberOf(PeerId peer) {
-    return metadata.state().peers().of(peer).map(PeerRegistry.Peer::memberId);
   }
 
   private boolean isSelf(PeerId peer) {
