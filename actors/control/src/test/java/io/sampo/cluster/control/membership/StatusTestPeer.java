@@ -31,8 +31,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.Semaphore;
 
 /** A test peer that serves a status chosen by the test over the network. */
 final class StatusTestPeer implements AutoCloseable {
@@ -49,7 +47,6 @@ final class StatusTestPeer implements AutoCloseable {
       new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final ReplicaRegistry replicas = RegistryFixture.empty();
-  private final Semaphore statusRequests = new Semaphore(0);
   private final MemberId self;
   private final FakeGroup group;
   private final PeerStatusService status;
@@ -79,12 +76,7 @@ final class StatusTestPeer implements AutoCloseable {
                 VERSION,
                 InstantSource.fixed(NOW),
                 () -> 0));
-    status.serve(
-        replicas,
-        request -> {
-          statusRequests.release();
-          ForkJoinPool.commonPool().execute(request);
-        });
+    status.serve(replicas, Runnable::run);
   }
 
   void see(RaftMemberStatus next) {
@@ -129,10 +121,6 @@ final class StatusTestPeer implements AutoCloseable {
 
   private void apply(RaftLogOperation operation) {
     state.apply(++index, RaftLogEntryCodec.write(operation));
-  }
-
-  void awaitStatusRequests(int count) {
-    statusRequests.acquireUninterruptibly(count);
   }
 
   void detectRemoval(Scheduler scheduler, Runnable onRemoval) {
