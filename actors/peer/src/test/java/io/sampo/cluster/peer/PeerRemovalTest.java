@@ -49,6 +49,8 @@ class PeerRemovalTest {
     var left = new ArrayList<TestNode>();
 
     var first = leader();
+    // The request for a drain waits only briefly for a coordinator.
+    get(first.node().cluster().putMetadata("ready", "true", true, TestNode.PATIENCE));
     assertThat(get(first.node().cluster().drainPeer(first.id(), TestNode.PATIENCE))).isTrue();
     left.add(stop(first));
     Polling.await(() -> status(peers.getFirst()).peers().size() == 2);
