@@ -67,7 +67,8 @@ final class CommandLineParser {
               Optional.ofNullable(
                   parsed.<@Nullable String>matchedOptionValue("--storage-snapshot", null)),
               parsed.hasMatchedOption("--force-snapshot"),
-              parsed.hasMatchedOption("--reinit")));
+              parsed.hasMatchedOption("--reinit"),
+              parsed.hasMatchedOption("--discard-metadata")));
     } catch (ParameterException e) {
       return new Outcome.UsageError(
           "error: %s%n%nUsage: sampo [OPTIONS]%n       sampo COMMAND [OPTIONS]%n%nFor more information, try '--help'."
@@ -102,7 +103,8 @@ final class CommandLineParser {
         .addOption(
             text("--storage-snapshot", "PATH", "Recovers all collections from a full snapshot."))
         .addOption(flag("Lets snapshots replace collections that exist.", "-f", "--force-snapshot"))
-        .addOption(flag("Drops consensus state.", "--reinit"))
+        .addOption(flag("Drops consensus state, to rejoin or to go on alone.", "--reinit"))
+        .addOption(flag("Lets this peer give up newer metadata for older.", "--discard-metadata"))
         .addOption(flag("Accepted; nothing is ever reported.", "--disable-telemetry"))
         .addOption(flag("Accepted; stack traces are in the log.", "--stacktrace"))
         .addOption(flag("Prints the version.", "-V", "--version"))

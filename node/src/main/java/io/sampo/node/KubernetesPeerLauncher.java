@@ -48,8 +48,7 @@ record KubernetesPeerLauncher(NodeSettings settings, Pod pod, StatefulSet set) {
     var self = uri(pod.host());
     var explicit = given.bootstrap().filter(peer -> !peer.equals(self));
     var bootstrap = explicit.isPresent() ? explicit : discover().map(this::uri);
-    var arguments =
-        new ClusterArguments(Optional.of(self), bootstrap, given.reinit(), given.warnings());
+    var arguments = given.at(self, bootstrap);
     return Node.start(
         settings, arguments, snapshots, new ScaleDownPeerDrainer(pod, set, Ticker.SYSTEM));
   }

@@ -13,7 +13,9 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.SnapshotSettings;
+import io.sampo.cluster.control.start.StartFlags;
 import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
+import io.sampo.cluster.peer.ClusterJoinException;
 import io.sampo.cluster.peer.DistributedModeSettings;
 import io.sampo.cluster.peer.LocalNode;
 import io.sampo.cluster.peer.NodeMetrics;
@@ -108,7 +110,8 @@ final class ModuleSettingsFactory {
         metrics,
         memory,
         remotes(settings),
-        cluster);
+        cluster,
+        () -> surveyNetwork(settings));
   }
 
   /**
@@ -119,9 +122,11 @@ final class ModuleSettingsFactory {
       throws StartFailure {
     var network = network(settings, peering.self());
     return new DistributedModeSettings(
-        text(peering.self()),
-        peering.bootstrap().map(ModuleSettingsFactory::text),
-        peering.reinit(),
+        new StartFlags(
+            Optional.of(text(peering.self())),
+            peering.arguments().bootstrap().map(ModuleSettingsFactory::text),
+            peering.arguments().reinit(),
+            peering.arguments().discardMetadata()),
         Version.WIRE,
         network,
         guard ->
@@ -150,6 +155,23 @@ final class ModuleSettingsFactory {
                 settings.peerKeys(),
                 settings.get(ServiceKeys.ENFORCE_INTERNAL_AUTH),
                 System::nanoTime));
+  }
+
+  /** Returns a network that only connects to others, so it listens on a free loopback port. */
+  private static NetworkSettings surveyNetwork(NodeSettings settings) {
+    var loopback = "127.0.0.1";
+    try {
+      var peers = network(settings, new PeerUri(PeerUri.Scheme.of(false), loopback, 1));
+      return new NetworkSettings(
+          new PeerAddress(loopback, 0),
+          loopback,
+          0,
+          peers.connectTimeout(),
+          peers.security(),
+          peers.auth());
+    } catch (StartFailure e) {
+      throw new ClusterJoinException(String.valueOf(e.getMessage()));
+    }
   }
 
   private static PeerTlsEngineFactory security(TlsConfig.Peers tls) throws StartFailure {

@@ -184,8 +184,7 @@ class EarlyClientsTest {
     void start() throws IOException, StartFailure {
       var home = Files.createDirectories(folder.resolve(Integer.toString(p2pPort)));
       var loaded = (ConfigLoadResult.Valid) ConfigLoader.load(home, variables, Optional.empty());
-      var arguments =
-          new ClusterArguments(Optional.of(uri()), bootstrap.map(Peer::uri), false, List.of());
+      var arguments = ClusterArguments.of(Optional.of(uri()), bootstrap.map(Peer::uri));
       node = Node.start(loaded.settings(), arguments);
     }
 

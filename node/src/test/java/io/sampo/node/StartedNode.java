@@ -18,7 +18,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -47,7 +46,7 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
     var node =
         Node.start(
             ((ConfigLoadResult.Valid) loaded).settings(),
-            new ClusterArguments(uri, Optional.empty(), false, List.of()));
+            ClusterArguments.of(uri, Optional.empty()));
     return new StartedNode(node, rest, grpc);
   }
 

@@ -120,9 +120,7 @@ final class TestSite implements AutoCloseable {
                 Files.createDirectories(folder.resolve("peer-" + peer)),
                 environment,
                 Optional.empty());
-    var arguments =
-        new ClusterArguments(
-            uri, peer == 0 ? Optional.empty() : Optional.of(uri(0)), false, List.of());
+    var arguments = ClusterArguments.of(uri, peer == 0 ? Optional.empty() : Optional.of(uri(0)));
     running.put(
         peer,
         new StartedNode(

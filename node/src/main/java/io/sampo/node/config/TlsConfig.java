@@ -107,9 +107,13 @@ public final class TlsConfig {
     return faults.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", faults));
   }
 
-  /** Returns the TLS files for peer connections, if TLS is enabled for them. */
+  /**
+   * Returns the TLS files for peer connections, if TLS is enabled for them. A standalone node has
+   * them if they are valid, because it may have to ask the peers of its former cluster.
+   */
   static Optional<Peers> ofPeers(MergedConfig from, Path workingFolder) {
     return areForPeers(from)
+            || (from.get(ClusterKeys.P2P_TLS) && fault(from, workingFolder, ALL).isEmpty())
         ? Optional.of(
             new Peers(
                 file(from, workingFolder, CERT),

@@ -11,42 +11,29 @@ import java.util.Optional;
  * @param uri the address at which other peers reach this one
  * @param bootstrap a peer to join; never this one
  * @param reinit whether the consensus state is discarded
+ * @param discardMetadata whether the peer may give up newer metadata for older
  * @param warnings messages to log for the operator
  */
 public record ClusterArguments(
-    Optional<PeerUri> uri, Optional<PeerUri> bootstrap, boolean reinit, List<String> warnings) {
-  private static final ClusterArguments NONE =
-      new ClusterArguments(Optional.empty(), Optional.empty(), false, List.of());
+    Optional<PeerUri> uri,
+    Optional<PeerUri> bootstrap,
+    boolean reinit,
+    boolean discardMetadata,
+    List<String> warnings) {
+  private static final ClusterArguments NONE = of(Optional.empty(), Optional.empty());
 
   public ClusterArguments {
     warnings = List.copyOf(warnings);
   }
 
-  /** How a peer enters its cluster at startup. */
-  sealed interface StartMode {
-    /** The peer forms a new cluster as its first member. */
-    record First(PeerUri uri) implements StartMode {}
+  /** Returns the options of a peer that is started with at most an address and a peer to join. */
+  public static ClusterArguments of(Optional<PeerUri> uri, Optional<PeerUri> bootstrap) {
+    return new ClusterArguments(uri, bootstrap, false, false, List.of());
+  }
 
-    /**
-     * The peer joins an existing cluster, with no consensus state or after discarding it.
-     *
-     * @param uri if empty, the local address of its connection to the bootstrap peer
-     */
-    record Joining(PeerUri bootstrap, Optional<PeerUri> uri) implements StartMode {}
-
-    /**
-     * The peer restarts with its stored consensus state. If it was removed from the cluster and a
-     * bootstrap peer is configured, it joins again.
-     *
-     * @param uri if empty, the stored address
-     */
-    record Restarting(Optional<PeerUri> uri) implements StartMode {}
-
-    /**
-     * The peer restarts as the only member of its cluster. If {@code uri} is empty, it uses its
-     * stored address.
-     */
-    record SoleSurvivor(Optional<PeerUri> uri) implements StartMode {}
+  /** Returns these options with other addresses. */
+  public ClusterArguments at(PeerUri self, Optional<PeerUri> peer) {
+    return new ClusterArguments(Optional.of(self), peer, reinit, discardMetadata, warnings);
   }
 
   /** Validates the options. If cluster mode is disabled, they are ignored with a warning. */
@@ -62,11 +49,12 @@ public record ClusterArguments(
           uri,
           Optional.empty(),
           given.reinit(),
+          given.discardMetadata(),
           List.of(
               "Bootstrap URI is the same as this peer URI. Consider this peer as a first in a new"
                   + " deployment."));
     }
-    return new ClusterArguments(uri, bootstrap, given.reinit(), List.of());
+    return new ClusterArguments(uri, bootstrap, given.reinit(), given.discardMetadata(), List.of());
   }
 
   private static ClusterArguments ignored(CommandLineArguments given) {
@@ -76,11 +64,15 @@ public record ClusterArguments(
     if (given.reinit()) {
       passedOver.add("--reinit");
     }
+    if (given.discardMetadata()) {
+      passedOver.add("--discard-metadata");
+    }
     return passedOver.isEmpty()
         ? NONE
         : new ClusterArguments(
             Optional.empty(),
             Optional.empty(),
+            false,
             false,
             List.of(
                 "Without cluster.enabled this has no effect: " + String.join(", ", passedOver)));
@@ -96,17 +88,5 @@ public record ClusterArguments(
       throw StartFailure.consensus(
           "%s is \"%s\", but %s".formatted(flag, text.get(), e.getMessage()), e);
     }
-  }
-
-  /** Selects the startup mode; {@code hasState} means that consensus state exists on disk. */
-  StartMode startMode(boolean hasState) throws StartFailure {
-    if (bootstrap.isPresent() && (reinit || !hasState)) {
-      return new StartMode.Joining(bootstrap.get(), uri);
-    }
-    if (hasState) {
-      return reinit ? new StartMode.SoleSurvivor(uri) : new StartMode.Restarting(uri);
-    }
-    return new StartMode.First(
-        uri.orElseThrow(() -> StartFailure.consensus("First peer should specify its uri.")));
   }
 }

@@ -3,40 +3,37 @@ package io.sampo.node.startup;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.peer.LocalNode;
 import io.sampo.node.config.PeerUri;
-import io.sampo.node.startup.ClusterArguments.StartMode;
 import io.sampo.runtime.settings.NodeConfig;
 import java.util.Optional;
 
-/**
- * This peer's address and how it joins its cluster.
- *
- * @param bootstrap the peer to join if this one is not a member or was removed
- * @param reinit whether the consensus state is discarded
- */
-public record ClusterJoinSettings(PeerUri self, Optional<PeerUri> bootstrap, boolean reinit) {
+/** This peer's address, and the options that tell how it enters its cluster. */
+public record ClusterJoinSettings(PeerUri self, ClusterArguments arguments) {
 
-  /** Derives the settings from the command line and the stored state of an earlier run. */
+  /**
+   * Finds this peer's address: that of {@code --uri}, the one that it had, or the one from which it
+   * reaches the bootstrap peer. A peer that joins anew with {@code --reinit} forgets the second.
+   */
   public static ClusterJoinSettings of(ClusterArguments arguments, NodeConfig config)
       throws StartFailure {
-    var held = LocalNode.held(config.path(StorageKeys.STORAGE_PATH));
-    return switch (arguments.startMode(held.isPresent())) {
-      case StartMode.First(var uri) -> new ClusterJoinSettings(uri, Optional.empty(), false);
-      case StartMode.Joining(var bootstrap, var uri) ->
-          new ClusterJoinSettings(
-              uri.isPresent() ? uri.get() : AdvertisedAddressDetector.towards(bootstrap, config),
-              Optional.of(bootstrap),
-              arguments.reinit());
-      case StartMode.Restarting(var uri) ->
-          new ClusterJoinSettings(known(uri, held), arguments.bootstrap(), false);
-      case StartMode.SoleSurvivor(var uri) ->
-          new ClusterJoinSettings(known(uri, held), Optional.empty(), true);
-    };
+    var bootstrap = arguments.bootstrap();
+    var known =
+        arguments
+            .uri()
+            .or(() ->
+                arguments.reinit() && bootstrap.isPresent() ? Optional.empty() : stored(config));
+    if (known.isEmpty() && bootstrap.isEmpty()) {
+      throw StartFailure.consensus("First peer should specify its uri.");
+    }
+    return new ClusterJoinSettings(
+        known.isPresent()
+            ? known.get()
+            : AdvertisedAddressDetector.towards(bootstrap.orElseThrow(), config),
+        arguments);
   }
 
-  private static PeerUri known(Optional<PeerUri> given, Optional<LocalNode.StoredRaftState> held)
-      throws StartFailure {
-    return given
-        .or(() -> held.flatMap(LocalNode.StoredRaftState::uri).map(PeerUri::parse))
-        .orElseThrow(() -> StartFailure.consensus("First peer should specify its uri."));
+  private static Optional<PeerUri> stored(NodeConfig config) {
+    return LocalNode.held(config.path(StorageKeys.STORAGE_PATH))
+        .flatMap(LocalNode.StoredRaftState::uri)
+        .map(PeerUri::parse);
   }
 }

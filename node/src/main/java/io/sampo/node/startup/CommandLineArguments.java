@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param storageSnapshot a full snapshot to recover at startup
  * @param forceSnapshot whether those snapshots may replace existing collections
  * @param reinit whether the consensus state is discarded
+ * @param discardMetadata whether the peer may give up newer metadata for older
  */
 public record CommandLineArguments(
     Optional<String> uri,
@@ -21,7 +22,8 @@ public record CommandLineArguments(
     List<String> snapshots,
     Optional<String> storageSnapshot,
     boolean forceSnapshot,
-    boolean reinit) {
+    boolean reinit,
+    boolean discardMetadata) {
   public CommandLineArguments {
     snapshots = List.copyOf(snapshots);
   }

@@ -33,6 +33,7 @@ class StartupSnapshotRestoreTest {
             List.of(snapshots),
             all,
             true,
+            false,
             false);
     return StartupSnapshotRestore.of(arguments, folder);
   }

@@ -16,6 +16,7 @@ import io.sampo.cluster.control.formation.HeartbeatSender;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.journal.RaftProposalClient;
+import io.sampo.cluster.control.membership.AdmissionService;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.LocalPeerRemovalDetector;
 import io.sampo.cluster.control.membership.MembershipChangePlanner;
@@ -23,12 +24,15 @@ import io.sampo.cluster.control.membership.MembershipService;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.membership.ReadinessCheck;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.control.metadata.PeerRaftTransport;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.PeerRemovedMarkerFile;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.control.metadata.RaftProposalForwarder;
 import io.sampo.cluster.control.metadata.RegisteredAddresses;
+import io.sampo.cluster.control.start.MoveAnnouncer;
+import io.sampo.cluster.control.start.RivalWatch;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.client.PatientFileClient;
 import io.sampo.cluster.data.remote.client.PeerFeedClient;
@@ -68,7 +72,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -96,6 +99,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private final HeartbeatExchange heartbeats;
   private final HeartbeatSender heartbeatSender;
   private final MembershipService membership;
+  private final MoveAnnouncer move;
   private final LocalNode.Settings settings;
   private final PeerId self;
   private final NodeExecutors executors;
@@ -125,25 +129,25 @@ final class ClusterMetadataServices implements MetadataServices {
   ClusterMetadataServices(
       DistributedModeSettings setup,
       LocalNode.Settings settings,
-      PeerId self,
-      UUID cluster,
+      MembershipStarter.Started started,
+      MembershipStarter.Contacts contacts,
       RaftGroup group,
       ClusterStateHolder metadata,
       PeerNetwork network,
       PeerLivenessTracker liveness,
       PeerRaftTransport transport,
       PeerRemovedMarkerFile removal,
-      boolean joined,
       NodeExecutors executors) {
+    var lineage = started.membership().lineage();
     this.group = group;
     this.metadata = metadata;
     this.settings = settings;
-    this.self = self;
+    this.self = started.membership().member().peer();
     this.liveness = liveness;
     this.network = network;
     this.transport = transport;
     this.executors = executors;
-    this.joined = joined;
+    this.joined = started.joined();
     this.removal = removal;
     this.removed = removal.isSet();
     this.readers = new ClusterProtocolVersionCheck(self, metadata, network, settings.storagePath());
@@ -213,6 +217,17 @@ final class ClusterMetadataServices implements MetadataServices {
             command -> commands.execute(command, PROPOSAL_TIMEOUT),
             () -> status.replicaLoads(PROPOSAL_TIMEOUT),
             executors.management());
+    this.move =
+        new MoveAnnouncer(
+            new MoveAnnouncer.Dependencies(
+                group,
+                metadata,
+                lineage,
+                setup.flags(),
+                setup.version(),
+                contacts.survey(),
+                contacts.joins(),
+                settings.scheduler()));
     this.heartbeatSender =
         HeartbeatSender.start(
             network, heartbeats, this::beat, settings.clock(), settings.nanoTime());
@@ -229,20 +244,40 @@ final class ClusterMetadataServices implements MetadataServices {
         MembershipService.start(
             new MembershipService.Dependencies(
                 group,
-                log,
-                commands,
                 metadata,
-                controlCalls,
-                cluster,
                 new MembershipChangePlanner(
                     settings.get(ClusterKeys.MAX_VOTERS),
                     settings.get(ClusterKeys.SILENCE_LIMIT),
                     settings.nanoTime()),
-                peers::isAlive,
-                care::replace,
-                readers::store),
-            executors.joins());
+                readers::store));
+    startAdmission(lineage);
+    contacts.survey().serveRunning(group, metadata, lineage);
+    move.start();
+    RivalWatch.start(
+        new RivalWatch.Dependencies(
+            group,
+            metadata,
+            lineage,
+            setup.uri(),
+            contacts.survey(),
+            settings.scheduler(),
+            this::withdraw));
     this.superseded = network.whenSuperseded().thenAccept(this::stepAside);
+  }
+
+  private void startAdmission(Lineage lineage) {
+    AdmissionService.start(
+        new AdmissionService.Dependencies(
+            group,
+            log,
+            commands,
+            metadata,
+            controlCalls,
+            lineage,
+            peers::isAlive,
+            member -> network.liveRunOf(member.value()),
+            care::replace),
+        executors.joins());
   }
 
   /** Registers this peer in the log, retrying until it is committed. */
@@ -397,6 +432,7 @@ final class ClusterMetadataServices implements MetadataServices {
                 // A peer that refuses this process sends it no heartbeats, but is not down.
                 peer -> peers.isAlive(peer) || network.isContested(),
                 joined,
+                move::isPending,
                 settings.scheduler()));
     return new DistributedClusterApi(
         new DistributedClusterApi.Dependencies(
@@ -430,12 +466,17 @@ final class ClusterMetadataServices implements MetadataServices {
 
   /** Stops taking part in the cluster after this peer was removed. */
   private void leave() {
+    withdraw();
+    // The marker comes last, because the disk may fail. Without it, a restarted peer asks again.
+    removal.set();
+  }
+
+  /** Stops taking part in the cluster, and rejects requests for points from now on. */
+  private void withdraw() {
     removed = true;
     membership.close();
     group.stop();
     CompletableFuture.runAsync(control::close);
-    // The marker comes last, because the disk may fail. Without it, a restarted peer asks again.
-    removal.set();
   }
 
   /** Stops serving as a removed peer does. It leaves no marker, so a later start can succeed. */
@@ -478,6 +519,7 @@ final class ClusterMetadataServices implements MetadataServices {
     // A restarted peer that finds no leader serves the metadata that it has stored.
     if (!caughtUp.isDone()
         && !network.isContested()
+        && !move.isPending()
         && (peers.isUpToDate() || !(joined || own.led() || liveness.hasJustResumed(now)))) {
       caughtUp.completeAsync(() -> null, executors.gathers());
     }

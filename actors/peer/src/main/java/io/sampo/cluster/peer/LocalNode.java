@@ -65,6 +65,7 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.standby.Site;
 import io.sampo.cluster.standby.StandbyService;
 import io.sampo.cluster.standby.remote.Remote;
+import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.settings.ConfigKey;
@@ -72,14 +73,11 @@ import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.OptimizersConfig;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -113,6 +111,7 @@ public final class LocalNode {
    * @param scheduler runs all delayed tasks, and is the monotonic clock
    * @param remotes the clients of other clusters, by name
    * @param cluster the settings for distributed mode; empty for a standalone node
+   * @param surveyNetwork lets a member that starts standalone ask whether its cluster runs
    * @param metrics the node's instruments
    * @param memory the budget that requests, unapplied writes and indexes reserve from
    * @param configJson serializes a collection's configuration as the REST API does
@@ -134,7 +133,8 @@ public final class LocalNode {
       NodeMetrics metrics,
       MemoryBudget memory,
       Map<String, Remote> remotes,
-      Optional<DistributedModeSettings> cluster) {
+      Optional<DistributedModeSettings> cluster,
+      Supplier<NetworkSettings> surveyNetwork) {
 
     <T> T get(ConfigKey<T> key) {
       return config.get(key);
@@ -404,7 +404,6 @@ public final class LocalNode {
    */
   public static CompletionStage<LocalNode> start(ActorSystem<?> system, Settings settings) {
     DISK.createFolder(settings.storagePath());
-    var self = peerId(settings);
     var executors =
         NodeExecutors.start(
             settings.get(StorageKeys.SEARCH_THREADS),
@@ -415,10 +414,9 @@ public final class LocalNode {
         MetadataBootstrap.start(
             system,
             settings,
-            self,
             DISK,
             executors,
-            plane -> new LocalNode(system, settings, self, executors, plane).startAsPeer());
+            (self, plane) -> new LocalNode(system, settings, self, executors, plane).startAsPeer());
     return node.plane
         .recovered()
         .thenCompose(_ -> journal(system, node.catalog()))
@@ -665,21 +663,5 @@ public final class LocalNode {
         .thenCompose(_ -> data.stop())
         .thenCompose(_ -> plane.stop())
         .thenRun(executors::stop);
-  }
-
-  private static PeerId peerId(Settings settings) {
-    var file = settings.storagePath().resolve("peer_id");
-    if (DISK.exists(file)) {
-      var text = new String(DISK.read(file), StandardCharsets.UTF_8).strip();
-      try {
-        return new PeerId(Long.parseLong(text));
-      } catch (NumberFormatException e) {
-        throw new StorageException(
-            new StorageFailure.Corrupt(file, 0, "it holds no peer id but " + text), e);
-      }
-    }
-    long fresh = settings.peerIds().getAsLong();
-    DISK.replace(file, (fresh + "\n").getBytes(StandardCharsets.UTF_8));
-    return new PeerId(fresh);
   }
 }

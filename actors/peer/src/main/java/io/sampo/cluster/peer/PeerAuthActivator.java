@@ -25,9 +25,21 @@ final class PeerAuthActivator {
   private PeerAuthActivator() {}
 
   /**
-   * Enforces peer authentication if the marker file from an earlier run exists, and starts tracking
-   * the cluster's members. Call it before the peer ports are opened and before any metadata is
-   * published.
+   * Enforces peer authentication if an earlier run has left the marker file. Call it before the
+   * peer ports are opened.
+   */
+  static void restore(PeerAuthenticationPolicy auth, Disk disk, Path storage) {
+    if (disk.exists(marker(storage))) {
+      auth.enforce();
+    }
+  }
+
+  private static Path marker(Path storage) {
+    return storage.resolve("peer_auth");
+  }
+
+  /**
+   * Updates the marker file, and tracks the cluster's members. Call it once the start is accepted.
    *
    * @param writes the executor for the blocking write of the marker file
    */
@@ -38,12 +50,10 @@ final class PeerAuthActivator {
       Disk disk,
       Path storage,
       Executor writes) {
-    var mark = storage.resolve("peer_auth");
+    var mark = marker(storage);
     if (!auth.isEnabled()) {
       disk.delete(mark);
-    } else if (disk.exists(mark)) {
-      auth.enforce();
-    } else {
+    } else if (!disk.exists(mark)) {
       auth.whenEnforced()
           .thenRunAsync(() -> disk.replace(mark, TEXT), writes)
           .exceptionally(failure -> {
@@ -53,6 +63,7 @@ final class PeerAuthActivator {
     }
     if (!auth.keys().isEmpty()) {
       metadata.listen(state -> notifyMembers(auth, self, state.peers()));
+      notifyMembers(auth, self, metadata.state().peers());
     }
   }
 

@@ -31,6 +31,7 @@ class PeerAuthActivatorTest {
     var auth =
         new PeerAuthenticationPolicy(new PeerApiKeys(List.of("key")), enabled, System::nanoTime);
     var metadata = new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
+    PeerAuthActivator.restore(auth, LocalDisk.INSTANCE, storage);
     PeerAuthActivator.start(
         auth, new PeerId(SELF), metadata, LocalDisk.INSTANCE, storage, Runnable::run);
     var state = new MetadataStateMachine(new MemoryStore(), metadata);

@@ -8,6 +8,7 @@ import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
+import io.sampo.cluster.control.start.StartFlags;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.model.PeerId;
 import java.net.URI;
@@ -58,7 +59,10 @@ class SolePeerTest {
                     storage.resolve("journal").toString())));
     var setup =
         new DistributedModeSettings(
-            URI, Optional.empty(), reinit, "1.19.0", TestPeer.settings(0), _ -> controlSystem());
+            new StartFlags(Optional.of(URI), Optional.empty(), reinit, false),
+            "1.19.0",
+            TestPeer.settings(0),
+            _ -> controlSystem());
     var node =
         get(
             LocalNode.start(

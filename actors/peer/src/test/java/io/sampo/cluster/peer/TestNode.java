@@ -6,6 +6,7 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.SnapshotSettings;
 import io.sampo.cluster.backup.store.BucketSettings;
+import io.sampo.cluster.control.start.StartFlags;
 import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
@@ -232,9 +233,7 @@ record TestNode(
     var control = new AtomicReference<ActorSystem<Void>>();
     var setup =
         new DistributedModeSettings(
-            uri,
-            bootstrap,
-            false,
+            StartFlags.of(uri, bootstrap),
             "1.20.0",
             TestPeer.settings(port),
             _ -> control.updateAndGet(_ -> SolePeerTest.controlSystem()));

@@ -8,6 +8,7 @@ import io.sampo.cluster.backup.store.BucketSettings;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.inference.InferenceSettings;
 import io.sampo.cluster.raft.TestInstruments;
+import io.sampo.cluster.wire.TestPeer;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.settings.ConfigKey;
@@ -100,6 +101,7 @@ final class TestSettings {
         new NodeMetrics(instruments),
         MemoryBudget.unlimited(),
         Map.of(),
-        cluster);
+        cluster,
+        () -> TestPeer.settings(0));
   }
 }

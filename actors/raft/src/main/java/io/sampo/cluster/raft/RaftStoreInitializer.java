@@ -25,9 +25,11 @@ public final class RaftStoreInitializer {
             new RaftStartMode.Restored(new MemberId(in.int64()), new UUID(in.int64(), in.int64())));
   }
 
-  /** Durably deletes all Raft state: log, votes and member identity. */
-  public static void forget(KeyValueStore store) {
-    store.write(removal(store), true);
+  /** Durably replaces all Raft state by a new member's identity, without a log or votes. */
+  public static void reset(KeyValueStore store, RaftStartMode start) {
+    var changes = removal(store);
+    begin(changes, start);
+    store.write(changes, true);
   }
 
   private static KeyValueBatch removal(KeyValueStore store) {
@@ -81,9 +83,7 @@ public final class RaftStoreInitializer {
       }
       return;
     }
-    var changes = removal(store);
-    begin(changes, start);
-    store.write(changes, true);
+    reset(store, start);
   }
 
   private static void begin(KeyValueBatch changes, RaftStartMode start) {

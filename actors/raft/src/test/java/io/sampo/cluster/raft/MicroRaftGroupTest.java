@@ -439,15 +439,16 @@ class MicroRaftGroupTest {
   }
 
   @Test
-  void aForgottenMemberLeavesNothing() {
+  void aResetReplacesTheMemberAndKeepsTheState() {
     var disk = new CrashingDisk();
     var store = disk.open();
     RaftStoreInitializer.prepare(store, new RaftStartMode.Bootstrap(member(1), CLUSTER));
     new RecordingStateMachine(store).apply(1, "kept".getBytes(UTF_8));
 
-    RaftStoreInitializer.forget(store);
+    RaftStoreInitializer.reset(store, new RaftStartMode.Joiner(member(2), CLUSTER, member(3)));
 
-    assertThat(RaftStoreInitializer.storedMember(store)).isEmpty();
+    assertThat(RaftStoreInitializer.storedMember(store))
+        .contains(new RaftStartMode.Restored(member(2), CLUSTER));
     assertThat(new RecordingStateMachine(store).entries()).hasSize(1);
   }
 

@@ -273,7 +273,7 @@ class MicroRaftStoreTest {
     for (var seed = 1; seed <= 200; seed++) {
       var random = new SplittableRandom(seed);
       disk.crash(new Random(seed));
-      RaftStoreInitializer.forget(disk.open());
+      RaftStoreInitializer.reset(disk.open(), START);
       disk.crash(new Random(seed));
       open();
       var snapshot = 0L;

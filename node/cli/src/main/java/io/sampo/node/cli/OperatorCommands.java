@@ -19,6 +19,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     exitCodeListHeading = "%nExit codes:%n",
     subcommands = {
       StatusCommand.class,
+      InspectCommand.class,
       DrainCommand.class,
       ReshardCommand.class,
       BackupCommands.class,
@@ -68,6 +69,7 @@ public final class OperatorCommands {
       var selected = parsed.asCommandLineList().getLast();
       return switch (selected.<Object>getCommand()) {
         case ClientCommand command -> command.execute(context);
+        case InspectCommand command -> command.execute(context);
         case CompletionCommand command -> command.execute(root, terminal);
         default -> throw new ParameterException(selected, "A command is missing");
       };

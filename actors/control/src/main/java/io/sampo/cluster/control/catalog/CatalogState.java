@@ -38,6 +38,9 @@ public record CatalogState(
   public static final CatalogState EMPTY =
       new CatalogState(0, Map.of(), Map.of(), Map.of(), RecentCommandOutcomes.NONE);
 
+  /** The metadata keys in which the server stores its own state start with this. */
+  public static final String RESERVED_PREFIX = "sampo/";
+
   public CatalogState {
     // A deserialized state lacks the lookup.
     lookup = lookup == null ? CatalogLookup.of(collections, aliases, keys) : lookup;
@@ -56,6 +59,10 @@ public record CatalogState(
         PersistentMap.copyOf(keys),
         outcomes,
         CatalogLookup.of(collections, aliases, keys));
+  }
+
+  public static boolean isReservedKey(String key) {
+    return key.startsWith(RESERVED_PREFIX);
   }
 
   /** Looks up a collection by name or alias. */

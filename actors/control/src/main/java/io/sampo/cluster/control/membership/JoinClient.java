@@ -2,31 +2,30 @@ package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
-import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
+import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerClient;
-import io.sampo.cluster.wire.PeerProtocolVersions;
-import io.sampo.runtime.Futures;
-import io.sampo.storage.model.PeerId;
+import io.sampo.cluster.wire.PeerRequestException;
+import io.sampo.shard.model.ReplicaId;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.Optional;
-import java.util.UUID;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends a starting peer's join request to the cluster's members. Methods block. */
+/** Sends a peer's join requests to a member of the cluster. */
 public final class JoinClient {
   private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
   private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final String UNREACHABLE_ADVICE = ". Check --bootstrap, and start that peer";
 
   /**
    * How long to wait for a reply before sending another join request. The wait is short because a
@@ -40,27 +39,17 @@ public final class JoinClient {
    */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
-  /**
-   * The timeout of the startup query in which a peer asks the others whether it has been removed
-   * from the cluster.
-   */
-  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
-
   private final PeerClient peers;
   private final LongSupplier nanoTime;
 
-  /**
-   * The result of a successful join.
-   *
-   * @param hasReplicas true if the catalog lists a replica on this peer; empty if the leader does
-   *     not report that
-   */
+  /** The result of a successful join. {@link JoinDecision.Admit} has the last two components. */
   public record Admitted(
       MemberId member,
       MemberId leader,
-      UUID cluster,
+      Lineage lineage,
       PeerRegistry peers,
-      Optional<Boolean> hasReplicas) {}
+      List<ReplicaId> lost,
+      boolean keepsReplicas) {}
 
   /** Signals that a join was rejected or timed out. */
   public static final class JoinFailedException extends Exception {
@@ -76,104 +65,57 @@ public final class JoinClient {
     this.nanoTime = nanoTime;
   }
 
-  /**
-   * Sends a join request to each address in {@code at} until a peer accepts or rejects the request,
-   * or the timeout expires.
-   *
-   * @param member this peer's previous Raft member id, or null if it has no log
-   * @param token an idempotency key
-   */
-  public Admitted join(
-      PeerId self,
-      String uri,
-      String version,
-      @Nullable MemberId member,
-      UUID token,
-      Collection<PeerAddress> at,
-      Duration limit)
+  /** Sends a request once, for a caller that sees the outcome in the metadata. */
+  public CompletionStage<?> send(JoinRequest request, PeerAddress to) {
+    return peers.ask(to, MembershipMessages.JOIN, request, RETRY_INTERVAL);
+  }
+
+  /** Repeats a request until it is accepted or rejected, or the timeout expires. Blocks. */
+  public Admitted join(JoinRequest request, PeerAddress to, Duration limit)
       throws JoinFailedException {
-    var request =
-        new JoinRequest(
-            self.value(),
-            uri,
-            version,
-            member == null ? null : member.value(),
-            token,
-            PeerProtocolVersions.CURRENT);
     long deadlineNanos = nanoTime.getAsLong() + limit.toNanos();
-    var last = at.isEmpty() ? "nobody is known" : "no response from " + at;
+    var last = "no response from " + to + UNREACHABLE_ADVICE;
     var firstReply = new CompletableFuture<JoinReply>();
-    while (nanoTime.getAsLong() - deadlineNanos < 0) {
-      for (var address : at) {
-        var left = Duration.ofNanos(deadlineNanos - nanoTime.getAsLong());
-        if (!left.isPositive()) {
-          break;
-        }
+    try {
+      for (long left = limit.toNanos(); left > 0; left = deadlineNanos - nanoTime.getAsLong()) {
         try {
           var attempt =
               peers
-                  .ask(address, MembershipMessages.JOIN, request, REQUEST_TIMEOUT)
+                  .ask(to, MembershipMessages.JOIN, request, REQUEST_TIMEOUT)
                   .thenAccept(firstReply::complete)
                   .toCompletableFuture();
           CompletableFuture.anyOf(firstReply, attempt)
-              .get(Math.min(left.toNanos(), RETRY_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
-          var reply = firstReply.join();
-          if (reply.refusal() != null) {
-            throw new JoinFailedException(reply.refusal());
-          }
-          return new Admitted(
-              new MemberId(reply.member()),
-              new MemberId(reply.leader()),
-              reply.cluster(),
-              reply.peers(),
-              Optional.ofNullable(reply.hasReplicas()));
+              .get(Math.min(left, RETRY_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
+          return admitted(firstReply.join());
         } catch (ExecutionException | TimeoutException e) {
-          var reason = e.getCause() == null ? null : e.getCause().getMessage();
-          if (reason != null) {
-            last = address + ": " + reason;
+          var cause = e.getCause();
+          if (cause != null && cause.getMessage() != null) {
+            boolean isUnreachable =
+                cause instanceof PeerRequestException failure && !failure.mayHaveArrived();
+            last = to + ": " + cause.getMessage() + (isUnreachable ? UNREACHABLE_ADVICE : "");
           }
-          LOG.debug("Join request to {} failed: {}", address, e.toString());
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-          throw new JoinFailedException("interrupted");
+          LOG.debug("Join request to {} failed: {}", to, e.toString());
         }
+        Thread.sleep(PAUSE);
       }
-      pause();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new JoinFailedException("interrupted");
     }
     throw new JoinFailedException(
         "no peer let this one in within " + limit.toSeconds() + " s: " + last);
   }
 
-  /**
-   * Asks the peers at these addresses whether the member was removed while it was down. Returns
-   * false as soon as a peer that has a Raft leader still lists the member. Also returns false if no
-   * peer responds.
-   */
-  public boolean wasRemoved(MemberId member, Collection<PeerAddress> at) {
-    var request = new StatusRequest(member.value(), 0);
-    var removed = new CompletableFuture<Boolean>();
-    var asked =
-        at.stream()
-            .map(address -> peers.ask(address, MembershipMessages.STATUS, request, STATUS_TIMEOUT))
-            .map(response ->
-                response.thenAccept(report -> {
-                  if (report.showsRemovalOf(member)) {
-                    removed.complete(true);
-                  } else if (report.knowsAsker() && report.leader() != null) {
-                    removed.complete(false);
-                  }
-                }))
-            .toList();
-    Futures.all(asked).whenComplete((_, _) -> removed.complete(false));
-    return removed.join();
-  }
-
-  private static void pause() throws JoinFailedException {
-    try {
-      Thread.sleep(PAUSE);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new JoinFailedException("interrupted");
+  private static Admitted admitted(JoinReply reply) throws JoinFailedException {
+    if (reply.refusal() != null) {
+      throw new JoinFailedException(reply.refusal());
     }
+    return new Admitted(
+        new MemberId(reply.member()),
+        new MemberId(reply.leader()),
+        new Lineage(reply.cluster(), Objects.requireNonNullElse(reply.ancestors(), List.of())),
+        reply.peers(),
+        Objects.requireNonNullElse(reply.lost(), List.of()),
+        Objects.requireNonNullElse(reply.hasReplicas(), true));
   }
 }

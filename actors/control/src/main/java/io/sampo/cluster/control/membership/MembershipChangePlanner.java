@@ -5,7 +5,6 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.MembershipChange;
 import io.sampo.cluster.raft.RaftMemberStatus;
-import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -13,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
  * Decides on the Raft leader how to bring the group in line with the peer registry: remove leaving
@@ -136,25 +134,5 @@ public final class MembershipChangePlanner {
   /** Returns true if this leader will promote a learner as soon as one has caught up. */
   boolean awaitsLearner(RaftMemberStatus view) {
     return view.leads() && view.voters().size() < Math.min(maxVoters, view.members().size());
-  }
-
-  /** Returns true if the catalog assigns any replica to the peer. */
-  static boolean holds(CatalogState catalog, PeerId peer) {
-    return catalog.hostingPeers().contains(peer.value());
-  }
-
-  /**
-   * Returns true if removing the peer loses no data: each of its shards has an Active replica on
-   * another live peer.
-   */
-  static boolean isExpendable(CatalogState catalog, PeerId peer, Predicate<PeerId> alive) {
-    return catalog.collections().values().stream()
-        .flatMap(entry -> entry.shards().values().stream())
-        .filter(replicas -> replicas.containsKey(peer.value()))
-        .allMatch(replicas ->
-            replicas.entrySet().stream()
-                .filter(replica -> replica.getKey() != peer.value())
-                .anyMatch(replica ->
-                    replica.getValue().isActive() && alive.test(new PeerId(replica.getKey()))));
   }
 }

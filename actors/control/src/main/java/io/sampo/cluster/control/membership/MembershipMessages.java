@@ -3,12 +3,14 @@ package io.sampo.cluster.control.membership;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.JsonMappers;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVectorSummary;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,7 @@ public final class MembershipMessages {
   static final PeerCall<JoinRequest, JoinReply> JOIN =
       PeerCall.of(PeerRpcService.JOIN, codec(JoinRequest.class), codec(JoinReply.class));
 
-  static final PeerCall<StatusRequest, StatusReport> STATUS =
+  public static final PeerCall<StatusRequest, StatusReport> STATUS =
       PeerCall.of(PeerRpcService.STATUS, codec(StatusRequest.class), codec(StatusReport.class));
 
   private MembershipMessages() {}
@@ -35,11 +37,21 @@ public final class MembershipMessages {
    * A request to join the cluster or to update the peer's address.
    *
    * @param member its previous Raft member id, or null if it has no log
-   * @param token an idempotency key, equal in all retries of one request
+   * @param token an idempotency key, equal in all retries of one request. With {@code member}, it
+   *     is the id of the process.
    * @param protocol the peer's protocol version
+   * @param cluster the id of the cluster that it means, or null if any will do
+   * @param replicas those on its disk; null with {@code member}, and from release 0.4.0
    */
-  record JoinRequest(
-      long peer, String uri, String version, @Nullable Long member, UUID token, int protocol) {}
+  public record JoinRequest(
+      long peer,
+      String uri,
+      String version,
+      @Nullable Long member,
+      UUID token,
+      int protocol,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UUID cluster,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<StoredReplica> replicas) {}
 
   /**
    * The response to a join request.
@@ -47,7 +59,10 @@ public final class MembershipMessages {
    * @param refusal the reason for rejection, or null if the other fields are valid
    * @param member the assigned Raft member id
    * @param leader the member that will replicate the log to the peer
-   * @param hasReplicas true if the catalog lists a replica on the peer; null from older releases
+   * @param hasReplicas true if a replica on the peer's disk is assigned to it. Release 0.4.0 tells
+   *     only whether any is assigned, and older ones send null.
+   * @param ancestors those of the cluster's {@link Lineage}; null from release 0.4.0
+   * @param lost see {@link JoinDecision.Admit}; null from release 0.4.0
    */
   record JoinReply(
       @Nullable String refusal,
@@ -55,9 +70,11 @@ public final class MembershipMessages {
       long leader,
       UUID cluster,
       PeerRegistry peers,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean hasReplicas) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean hasReplicas,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Lineage.Ancestor> ancestors,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ReplicaId> lost) {
     static JoinReply reject(String why) {
-      return new JoinReply(why, 0, 0, new UUID(0, 0), PeerRegistry.NONE, null);
+      return new JoinReply(why, 0, 0, new UUID(0, 0), PeerRegistry.NONE, null, null, null);
     }
   }
 
@@ -67,11 +84,11 @@ public final class MembershipMessages {
    * @param asker the sender's Raft member id
    * @param loadsOnly true if only the size and search load of replicas are needed
    */
-  record StatusRequest(
+  public record StatusRequest(
       long asker,
       int detailsLevel,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean loadsOnly) {
-    StatusRequest(long asker, int detailsLevel) {
+    public StatusRequest(long asker, int detailsLevel) {
       this(asker, detailsLevel, false);
     }
   }
@@ -101,7 +118,7 @@ public final class MembershipMessages {
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean askerMayVote,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long activity) {
     /** Returns true if the responder knows that the requester has been removed. */
-    boolean showsRemovalOf(MemberId asker) {
+    public boolean showsRemovalOf(MemberId asker) {
       return !knowsAsker && newestLife >= asker.incarnation();
     }
   }

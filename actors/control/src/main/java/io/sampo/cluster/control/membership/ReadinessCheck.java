@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -37,6 +38,7 @@ public final class ReadinessCheck {
    * @param alive tests whether heartbeats arrive from a peer
    * @param joined true if this peer joined at this startup, so it must first learn of the other
    *     peers
+   * @param isMoving tests whether the registry lists this peer at another URI
    */
   public record Dependencies(
       RaftGroup group,
@@ -46,6 +48,7 @@ public final class ReadinessCheck {
       ReplicaRegistry replicas,
       Predicate<PeerId> alive,
       boolean joined,
+      BooleanSupplier isMoving,
       Scheduler scheduler) {}
 
   public static ReadinessCheck start(Dependencies dependencies) {
@@ -96,6 +99,7 @@ public final class ReadinessCheck {
       return CompletableFuture.completedFuture(true); // ends the polling; the peer stays unready
     }
     if (!known.containsKey(dependencies.self().value())
+        || dependencies.isMoving().getAsBoolean()
         || (dependencies.joined() && known.size() < 2)) {
       return CompletableFuture.completedFuture(false);
     }

@@ -13,7 +13,12 @@ public final class PeerRemovedMarkerFile {
   private final Disk disk;
   private final Path file;
 
-  public PeerRemovedMarkerFile(Disk disk, Path file) {
+  /** Returns the marker of a storage folder. */
+  public static PeerRemovedMarkerFile in(Disk disk, Path storage) {
+    return new PeerRemovedMarkerFile(disk, storage.resolve("removed"));
+  }
+
+  private PeerRemovedMarkerFile(Disk disk, Path file) {
     this.disk = disk;
     this.file = file;
   }

@@ -136,6 +136,7 @@ final class StatusTestPeer implements AutoCloseable {
         replicas,
         peer -> !silent.contains(peer),
         joined,
+        () -> false,
         SystemScheduler.INSTANCE);
   }
 

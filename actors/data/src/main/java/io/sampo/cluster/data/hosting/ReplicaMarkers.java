@@ -54,7 +54,7 @@ record ReplicaMarkers(
     return incarnation;
   }
 
-  private long stored(Path folder) {
+  long stored(Path folder) {
     return markers(folder).stream()
         .mapToLong(name -> Long.parseLong(name.substring(INCARNATION.length())))
         .max()
@@ -81,7 +81,7 @@ record ReplicaMarkers(
     return disk.exists(folders.marker(id)) && !hasShard(folder);
   }
 
-  private boolean hasShard(Path folder) {
+  boolean hasShard(Path folder) {
     return disk.exists(folder.resolve(ShardSnapshotFileEntry.MANIFEST));
   }
 

@@ -20,6 +20,7 @@ import io.sampo.cluster.control.membership.JoinClient.Admitted;
 import io.sampo.cluster.control.membership.JoinClient.JoinFailedException;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
@@ -34,6 +35,7 @@ import io.sampo.cluster.raft.MembershipChange;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftGroup.Applied;
 import io.sampo.cluster.raft.RaftListener;
+import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
@@ -120,25 +122,28 @@ class MembershipServiceTest {
     var log =
         new RaftProposalClient(
             group, (_, _, _) -> failure(Kind.UNKNOWN), SystemScheduler.INSTANCE, RaftListener.NONE);
-    started.add(MembershipService.start(dependencies(group, log, here), joins));
+    AdmissionService.start(dependencies(group, log, here), joins);
+    var planner = new MembershipChangePlanner(5, Duration.ofSeconds(2), () -> 0);
+    started.add(
+        MembershipService.start(
+            new MembershipService.Dependencies(group, metadata, planner, () -> {})));
   }
 
-  private MembershipService.Dependencies dependencies(
+  private AdmissionService.Dependencies dependencies(
       RaftGroup group, RaftProposalClient log, TestPeer network) {
-    return new MembershipService.Dependencies(
+    return new AdmissionService.Dependencies(
         group,
         log,
         commands(),
         metadata,
         network.client(),
-        CLUSTER,
-        new MembershipChangePlanner(5, Duration.ofSeconds(2), () -> 0),
+        Lineage.of(CLUSTER),
         alive::contains,
+        _ -> Optional.empty(),
         gone -> {
           replaced.add(gone);
           return CompletableFuture.completedStage(true);
-        },
-        () -> {});
+        });
   }
 
   private MetadataCommandClient commands() {
@@ -170,7 +175,7 @@ class MembershipServiceTest {
 
   private Admitted join(PeerId peer, String uri, @Nullable MemberId member, long token)
       throws JoinFailedException {
-    return join(peer, uri, member, token, List.of(here.address()), PATIENCE);
+    return join(peer, uri, member, token, here.address(), PATIENCE);
   }
 
   private Admitted join(
@@ -178,25 +183,31 @@ class MembershipServiceTest {
       String uri,
       @Nullable MemberId member,
       long token,
-      List<PeerAddress> at,
+      PeerAddress at,
       Duration limit)
       throws JoinFailedException {
     return new JoinClient(there.client(), System::nanoTime)
-        .join(peer, uri, "1.19.0", member, new UUID(6, token), at, limit);
+        .join(request(peer, uri, member, token), at, limit);
+  }
+
+  private static MembershipMessages.JoinRequest request(
+      PeerId peer, String uri, @Nullable MemberId member, long token) {
+    return new MembershipMessages.JoinRequest(
+        peer.value(),
+        uri,
+        "1.19.0",
+        member == null ? null : member.value(),
+        new UUID(6, token),
+        PeerProtocolVersions.CURRENT,
+        null,
+        List.of());
   }
 
   /** Gives up after four attempts, however slow: each reading of its clock takes a second. */
   private void joinBriefly(PeerId peer, long token) throws JoinFailedException {
     var seconds = new AtomicLong();
     new JoinClient(there.client(), () -> TimeUnit.SECONDS.toNanos(seconds.getAndIncrement()))
-        .join(
-            peer,
-            there.uri(),
-            "1.19.0",
-            null,
-            new UUID(6, token),
-            List.of(here.address()),
-            Duration.ofSeconds(9));
+        .join(request(peer, there.uri(), null, token), here.address(), Duration.ofSeconds(9));
   }
 
   @Test
@@ -207,7 +218,7 @@ class MembershipServiceTest {
 
     assertThat(admitted.member()).isEqualTo(member(5));
     assertThat(admitted.leader()).isEqualTo(member(1));
-    assertThat(admitted.cluster()).isEqualTo(CLUSTER);
+    assertThat(admitted.lineage()).isEqualTo(Lineage.of(CLUSTER));
     assertThat(admitted.peers().of(COMER).map(PeerRegistry.Peer::uri)).contains(there.uri());
     assertThat(metadata.state().peers()).isEqualTo(admitted.peers());
   }
@@ -216,7 +227,14 @@ class MembershipServiceTest {
   private @Nullable String joinAsEarlierRelease(long peer, String uri) {
     var request =
         new MembershipMessages.JoinRequest(
-            peer, uri, "1.19.0", null, new UUID(7, peer), PeerProtocolVersions.MIN_SUPPORTED);
+            peer,
+            uri,
+            "1.19.0",
+            null,
+            new UUID(7, peer),
+            PeerProtocolVersions.MIN_SUPPORTED,
+            null,
+            null);
     var reply =
         there
             .network()
@@ -288,7 +306,14 @@ class MembershipServiceTest {
     var requests = new AtomicInteger();
     var reply =
         new MembershipMessages.JoinReply(
-            null, member(5).value(), member(1).value(), CLUSTER, metadata.state().peers(), false);
+            null,
+            member(5).value(),
+            member(1).value(),
+            CLUSTER,
+            metadata.state().peers(),
+            false,
+            null,
+            null);
     here.network()
         .onRequest(
             PeerRpcService.JOIN,
@@ -311,7 +336,7 @@ class MembershipServiceTest {
     joins.execute(busy::join);
 
     assertThatThrownBy(
-            () -> join(COMER, there.uri(), null, 1, List.of(here.address()), Duration.ofSeconds(2)))
+            () -> join(COMER, there.uri(), null, 1, here.address(), Duration.ofSeconds(2)))
         .hasMessageContaining("no response from");
     busy.complete(null);
     join(new PeerId(6), "http://elsewhere:1", null, 2);
@@ -359,7 +384,7 @@ class MembershipServiceTest {
 
     assertThatThrownBy(() -> join(new PeerId(6), there.uri(), null, 2))
         .isInstanceOf(JoinFailedException.class)
-        .hasMessage(
+        .hasMessageStartingWith(
             "peer URI %s/ already used by peer 5 which still has shards, remove its shards first or"
                 + " use a different URI",
             there.uri());
@@ -391,7 +416,7 @@ class MembershipServiceTest {
   @Test
   void aFollowerForwardsTheJoinRequest() throws Exception {
     letIn();
-    try (var between = TestPeer.start()) {
+    try (var between = TestPeer.start().as(2).knowing(here.as(1))) {
       var follower = new FakeGroup(following(member(2), Optional.of(member(1)), member(1)));
       var log =
           new RaftProposalClient(
@@ -399,9 +424,9 @@ class MembershipServiceTest {
               (_, _, _) -> failure(Kind.UNKNOWN),
               SystemScheduler.INSTANCE,
               RaftListener.NONE);
-      started.add(MembershipService.start(dependencies(follower, log, between), joins));
+      AdmissionService.start(dependencies(follower, log, between), joins);
 
-      var admitted = join(COMER, there.uri(), null, 1, List.of(between.address()), PATIENCE);
+      var admitted = join(COMER, there.uri(), null, 1, between.address(), PATIENCE);
 
       assertThat(admitted.leader()).isEqualTo(member(1));
       assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 5L);
@@ -414,7 +439,7 @@ class MembershipServiceTest {
     log(
         new RaftLogOperation.Announce(
             new PeerRegistry.Peer(member(1).value(), there.uri(), "1", new UUID(0, 0))));
-    try (var between = TestPeer.start()) {
+    try (var between = TestPeer.start().as(2).knowing(here.as(1))) {
       var follower = new FakeGroup(following(member(2), Optional.of(member(1)), member(1)));
       var log =
           new RaftProposalClient(
@@ -422,9 +447,9 @@ class MembershipServiceTest {
               (_, _, _) -> failure(Kind.UNKNOWN),
               SystemScheduler.INSTANCE,
               RaftListener.NONE);
-      started.add(MembershipService.start(dependencies(follower, log, between), joins));
+      AdmissionService.start(dependencies(follower, log, between), joins);
 
-      join(member(1).peer(), here.uri(), member(1), 1, List.of(between.address()), PATIENCE);
+      join(member(1).peer(), here.uri(), member(1), 1, between.address(), PATIENCE);
 
       assertThat(metadata.state().peers().uriOf(member(1))).contains(here.uri());
     }
@@ -438,14 +463,17 @@ class MembershipServiceTest {
     assertThatThrownBy(() -> joinBriefly(COMER, 1))
         .isInstanceOf(JoinFailedException.class)
         .hasMessageStartingWith("no peer let this one in within 9 s: 127.0.0.1:")
-        .hasMessageEndingWith("no leader is known");
+        .hasMessageContainingAll("no leader is known", "--reinit");
   }
 
   @Test
   void aJoinWithoutAReachablePeerTimesOut() {
-    assertThatThrownBy(() -> join(COMER, there.uri(), null, 1, List.of(), Duration.ofMillis(100)))
+    var nowhere = new PeerAddress("127.0.0.1", FreePortAllocator.next());
+
+    assertThatThrownBy(() -> join(COMER, there.uri(), null, 1, nowhere, Duration.ofMillis(100)))
         .isInstanceOf(JoinFailedException.class)
-        .hasMessage("no peer let this one in within 0 s: nobody is known");
+        .hasMessageStartingWith("no peer let this one in within 0 s: ")
+        .hasMessageEndingWith("Check --bootstrap, and start that peer");
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.sampo.cluster.api.cluster.ClusterTelemetry.Shard;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.cluster.RaftSendFailureStats;
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
@@ -51,9 +52,6 @@ import org.jspecify.annotations.Nullable;
 public final class DistributedClusterApi implements ClusterApi {
   private static final Duration TELEMETRY_TIMEOUT = Duration.ofSeconds(10);
   private static final int LEVEL_OF_REPLICAS = 3;
-
-  /** The metadata keys in which the server stores its own state start with this. */
-  private static final String RESERVED_PREFIX = "sampo/";
 
   private final Dependencies dependencies;
 
@@ -165,12 +163,12 @@ public final class DistributedClusterApi implements ClusterApi {
       String key, @Nullable String json, boolean wait, @Nullable Duration timeout) {
     var value = json == null || json.strip().equals("null") ? null : json;
     // A client may still delete a key of its own that it stored here with an earlier release.
-    if (key.startsWith(RESERVED_PREFIX) && (value != null || isInternal(key))) {
+    if (CatalogState.isReservedKey(key) && (value != null || isInternal(key))) {
       return rejected(
           new Rejection.BadRequest(
               ("Metadata keys that start with `%s` are reserved for the server. To change its"
                       + " state, use /cluster/plan, /cluster/peer, /quotas or /backups/schedules")
-                  .formatted(RESERVED_PREFIX)));
+                  .formatted(CatalogState.RESERVED_PREFIX)));
     }
     var done = dependencies.commands().execute(new CatalogCommand.SetKey(key, value), timeout);
     if (!wait) {

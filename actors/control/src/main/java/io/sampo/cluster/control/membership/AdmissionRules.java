@@ -1,0 +1,282 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.membership.JoinDecision.Admit;
+import io.sampo.cluster.control.membership.JoinDecision.Refuse;
+import io.sampo.cluster.control.membership.JoinDecision.Retry;
+import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.io.PortableFileNames;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides on the Raft leader whether a peer may join or change its URI. Pure.
+ *
+ * <p>The sender of a request is the <i>applicant</i>. A <i>mover</i> is a member that has its Raft
+ * log and a new URI. A <i>joiner</i> has no log or gives it up, and becomes a new member. It
+ * <i>displaces</i> the member with its peer id, and any other at its URI.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>A mover displaces nobody. Two members share a URI until the other one has moved too.
+ *   <li>No member is displaced while its heartbeats arrive.
+ *   <li>A joiner is in sync only for the replicas that its request lists.
+ *   <li>No admission removes the last in-sync replica of a shard from the catalog.
+ *   <li>An applicant that is not admitted has changed nothing.
+ * </ul>
+ */
+public final class AdmissionRules {
+  private static final String FORCE_REMOVAL =
+      "Restore its volume, or give up those shards with DELETE /cluster/peer/%s?force=true";
+
+  private AdmissionRules() {}
+
+  /** A replica that the catalog assigns to a peer. */
+  private record Assigned(CollectionEntry entry, ShardId shard, PeerId peer, ReplicaState state) {
+    Stream<PeerId> inSyncElsewhere() {
+      return entry.holders(shard, ReplicaState::isActive).filter(other -> !other.equals(peer));
+    }
+
+    /** Returns true if it has acknowledged writes that no in-sync replica has. */
+    boolean isLastCopy() {
+      return (state.mayLeadWrites() || state == ReplicaState.LISTENER)
+          && inSyncElsewhere().findAny().isEmpty();
+    }
+
+    boolean isIn(StoredReplica stored) {
+      return entry.uuid().equals(Objects.requireNonNullElse(stored.collection(), entry.uuid()))
+          && stored.incarnation() <= entry.epochsOf(shard).incarnation();
+    }
+
+    @Override
+    public String toString() {
+      return "shard %s of %s".formatted(shard, entry.name());
+    }
+  }
+
+  /**
+   * What the leader knows of the other peers, apart from the metadata.
+   *
+   * @param isAlive tests whether heartbeats arrive from a registered peer
+   * @param liveRun returns the id of the process that is heard as a member
+   * @param isUpgraded false while a peer runs 0.4.0, which tells peers apart only by address
+   */
+  public record LeaderView(
+      UUID cluster,
+      Predicate<PeerId> isAlive,
+      Function<MemberId, Optional<UUID>> liveRun,
+      boolean isUpgraded) {}
+
+  public static JoinDecision decide(JoinRequest request, ClusterState state, LeaderView view) {
+    var peer = new PeerId(request.peer());
+    if (request.cluster() != null && !request.cluster().equals(view.cluster())) {
+      return new Refuse("another cluster has answered. Check --bootstrap, and start again");
+    }
+    if (request.protocol() < state.journal().protocol()) {
+      return new Refuse(
+          ("peer %s runs an earlier release of Sampo, which cannot read this cluster's metadata;"
+                  + " upgrade it before it joins")
+              .formatted(peer));
+    }
+    return request.member() == null
+        ? join(request, peer, state, view.isAlive())
+        : move(request, new MemberId(request.member()), state.peers(), view);
+  }
+
+  private static JoinDecision move(
+      JoinRequest request, MemberId member, PeerRegistry peers, LeaderView view) {
+    if (peers.uriOf(member).isEmpty()) {
+      return new Refuse("peer " + member.peer() + " was removed from this cluster");
+    }
+    if (view.liveRun().apply(member).filter(run -> !run.equals(request.token())).isPresent()) {
+      return new Retry(
+          "another process runs as peer %s. Stop that process first".formatted(member.peer()));
+    }
+    var holders = othersAtUri(request, peers);
+    if (!holders.isEmpty() && !view.isUpgraded()) {
+      return new Retry(
+          "peer URI %s/ already used by peer %s. Remove that peer, or finish the upgrade first"
+              .formatted(request.uri(), holders.getFirst()));
+    }
+    return new Admit(List.of(), List.of(), entry(request, member), List.of(), true);
+  }
+
+  private static List<PeerId> othersAtUri(JoinRequest request, PeerRegistry peers) {
+    return peers.known().values().stream()
+        .filter(other -> other.uri().equals(request.uri()))
+        .map(other -> other.memberId().peer())
+        .filter(other -> other.value() != request.peer() && peers.stays(other))
+        .toList();
+  }
+
+  private static JoinDecision join(
+      JoinRequest request, PeerId peer, ClusterState state, Predicate<PeerId> isAlive) {
+    var peers = state.peers();
+    var catalog = state.catalog();
+    var known = peers.of(peer);
+    var repeated = known.filter(before -> before.token().equals(request.token()));
+    if (known.isPresent() && repeated.isEmpty() && isAlive.test(peer)) {
+      return new Retry(
+          ("peer %s is still heard at %s. Stop that process first. To add a peer, start it on an"
+                  + " empty volume with another cluster.peer_id")
+              .formatted(peer, known.get().uri()));
+    }
+    var evicted = othersAtUri(request, peers);
+    var assigned = assigned(catalog, peer);
+    var missing = missing(request, assigned);
+    boolean keepsReplicas = missing.size() < assigned.size();
+    var objection =
+        evicted.stream()
+            .flatMap(holder -> checkEviction(request, catalog, holder, isAlive).stream())
+            .findFirst()
+            .or(() -> checkMissing(peer, missing, keepsReplicas, isAlive));
+    if (objection.isPresent()) {
+      return objection.get();
+    }
+    var commands = new ArrayList<>(markDead(missing));
+    if (!peers.stays(peer) && BalancerState.of(catalog.keys()).draining().contains(peer)) {
+      // The drain that removed this peer must not begin again.
+      commands.add(BalancerState.drain(peer, false));
+    }
+    var member =
+        repeated
+            .map(PeerRegistry.Peer::memberId)
+            .orElseGet(() -> MemberId.of(peer, peers.nextIncarnation(peer)));
+    var lost =
+        missing.stream()
+            .filter(Assigned::isLastCopy)
+            .map(replica -> replica.entry().replica(replica.shard()))
+            .toList();
+    return new Admit(evicted, commands, entry(request, member), lost, keepsReplicas);
+  }
+
+  private static PeerRegistry.Peer entry(JoinRequest request, MemberId member) {
+    return new PeerRegistry.Peer(member.value(), request.uri(), request.version(), request.token());
+  }
+
+  private static Optional<JoinDecision> checkEviction(
+      JoinRequest request, CatalogState catalog, PeerId holder, Predicate<PeerId> isAlive) {
+    var replicas = assigned(catalog, holder);
+    if (replicas.stream().anyMatch(replica -> replica.inSyncElsewhere().findAny().isEmpty())) {
+      // The first sentence is Qdrant's, which scripts may match.
+      return Optional.of(
+          new Refuse(
+              ("peer URI %s/ already used by peer %s which still has shards, remove its shards"
+                          + " first or use a different URI. ")
+                      .formatted(request.uri(), holder)
+                  + FORCE_REMOVAL.formatted(holder)));
+    }
+    if (isAlive.test(holder)) {
+      return Optional.of(
+          new Retry(
+              "peer %s is still heard at %s. Stop that process first, or use a different URI"
+                  .formatted(holder, request.uri())));
+    }
+    return awaitSources(replicas, isAlive);
+  }
+
+  /**
+   * Refuses a disk that has none of its peer's replicas, if one of them was the last copy: the
+   * right volume may exist. A disk with some of them is admitted, because those may be last copies.
+   */
+  private static Optional<JoinDecision> checkMissing(
+      PeerId peer, List<Assigned> missing, boolean keepsReplicas, Predicate<PeerId> isAlive) {
+    var lastCopy = missing.stream().filter(Assigned::isLastCopy).findFirst();
+    if (lastCopy.isPresent() && !keepsReplicas) {
+      return Optional.of(
+          new Refuse(
+              "peer %s had the only in-sync replica of %s, which is not on this disk. "
+                      .formatted(peer, lastCopy.get())
+                  + FORCE_REMOVAL.formatted(peer)));
+    }
+    return awaitSources(missing, isAlive);
+  }
+
+  /** Delays giving up an in-sync replica while all others of its shard are down. */
+  private static Optional<JoinDecision> awaitSources(
+      List<Assigned> replicas, Predicate<PeerId> isAlive) {
+    for (var replica : replicas) {
+      var others = replica.inSyncElsewhere().toList();
+      if (replica.state().isActive() && !others.isEmpty() && others.stream().noneMatch(isAlive)) {
+        return Optional.of(
+            new Retry(
+                ("%s has no other in-sync replica on a running peer. Start peer %s first. If that"
+                        + " has lost its volume, send DELETE /cluster/peer/%2$s?force=true")
+                    .formatted(replica, others.getFirst())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static List<Assigned> assigned(CatalogState catalog, PeerId peer) {
+    var replicas = new ArrayList<Assigned>();
+    for (var entry : catalog.collections().values()) {
+      if (entry.isOn(peer.value())) {
+        for (var shard : entry.shardIds()) {
+          entry
+              .stateAt(peer, shard)
+              .ifPresent(state -> replicas.add(new Assigned(entry, shard, peer, state)));
+        }
+      }
+    }
+    return replicas;
+  }
+
+  /** Returns the assigned replicas that the request does not list. Release 0.4.0 sends no list. */
+  private static List<Assigned> missing(JoinRequest request, List<Assigned> assigned) {
+    if (request.replicas() == null) {
+      return List.of();
+    }
+    var stored =
+        request.replicas().stream()
+            .collect(Collectors.toMap(one -> one.folder() + "/" + one.shard(), one -> one));
+    return assigned.stream()
+        .filter(replica -> {
+          var folder = PortableFileNames.portable(replica.entry().name());
+          var found = stored.get(folder + "/" + replica.shard().value());
+          return found == null || !replica.isIn(found);
+        })
+        .toList();
+  }
+
+  /** Returns one command per collection and state, for the replicas that can be recovered. */
+  private static List<CatalogCommand> markDead(List<Assigned> missing) {
+    var groups = new LinkedHashMap<List<?>, List<Assigned>>();
+    for (var replica : missing) {
+      if (replica.state() != ReplicaState.DEAD && replica.inSyncElsewhere().findAny().isPresent()) {
+        groups
+            .computeIfAbsent(
+                List.of(replica.entry().uuid(), replica.state()), _ -> new ArrayList<>())
+            .add(replica);
+      }
+    }
+    return groups.values().stream().map(AdmissionRules::setDead).toList();
+  }
+
+  private static CatalogCommand setDead(List<Assigned> group) {
+    var first = group.getFirst();
+    return new CatalogCommand.SetReplicaStates(
+        first.entry().uuid(),
+        group.stream().map(Assigned::shard).toList(),
+        first.peer(),
+        first.state(),
+        ReplicaState.DEAD);
+  }
+}

@@ -1,0 +1,34 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import java.util.List;
+
+/** The result of {@link AdmissionRules#decide}. Each reason ends with advice for the operator. */
+public sealed interface JoinDecision {
+  /** The applicant must give up. */
+  record Refuse(String reason) implements JoinDecision {}
+
+  /** The applicant must ask again, because the reason may pass within seconds. */
+  record Retry(String reason) implements JoinDecision {}
+
+  /**
+   * The applicant is admitted by committing the first three components in their order.
+   *
+   * @param evicted the peers that had its URI, and are removed with their replicas
+   * @param commands the changes of the catalog that must precede its registration
+   * @param peer its entry in the registry
+   * @param lost the replicas that it lacks, but that cannot become Dead because no other replica is
+   *     in sync. It must not serve them as empty.
+   * @param keepsReplicas true if any replica on its disk is assigned to it
+   */
+  record Admit(
+      List<PeerId> evicted,
+      List<CatalogCommand> commands,
+      PeerRegistry.Peer peer,
+      List<ReplicaId> lost,
+      boolean keepsReplicas)
+      implements JoinDecision {}
+}

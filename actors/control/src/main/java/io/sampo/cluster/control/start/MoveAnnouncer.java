@@ -1,0 +1,133 @@
+package io.sampo.cluster.control.start;
+
+import io.sampo.cluster.control.membership.JoinClient;
+import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.Lineage;
+import io.sampo.cluster.control.metadata.StoredMembership;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus.Condition;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.Backoff;
+import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers this peer's URI whenever the metadata list another one. Thread-safe.
+ *
+ * <p>The peer votes meanwhile, or peers that have all moved could never elect a leader. Each
+ * attempt surveys the known URIs again, because the bootstrap peer may be the only way to find the
+ * others, and may start later.
+ */
+public final class MoveAnnouncer {
+  private static final Logger LOG = LoggerFactory.getLogger(MoveAnnouncer.class);
+  private static final Backoff BACKOFF = Backoff.ofMillis(100, 1_000);
+  private static final int ATTEMPTS_PER_WARNING = 10;
+
+  /** Other members asked per attempt. Each forwards the request to the leader. */
+  private static final int MAX_ASKED = 2;
+
+  /**
+   * The collaborators of the announcer.
+   *
+   * @param version this peer's, as reported to clients
+   */
+  public record Dependencies(
+      RaftGroup group,
+      ClusterStateHolder metadata,
+      Lineage lineage,
+      StartFlags flags,
+      String version,
+      Survey survey,
+      JoinClient joins,
+      Scheduler scheduler) {}
+
+  private final Dependencies dependencies;
+  private final String uri;
+  private final AtomicBoolean busy = new AtomicBoolean();
+
+  public MoveAnnouncer(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.uri = dependencies.flags().uri().orElseThrow();
+  }
+
+  /** Announces now and after later changes of the metadata, until the Raft member stops. */
+  public void start() {
+    dependencies.metadata().listen(_ -> wake());
+    wake();
+  }
+
+  /** Returns true while the registry lists this peer at another URI. */
+  public boolean isPending() {
+    var self = dependencies.group().view().self();
+    var registered = dependencies.metadata().state().peers().uriOf(self);
+    return registered.isPresent() && !registered.get().equals(uri);
+  }
+
+  private void wake() {
+    if (isPending() && busy.compareAndSet(false, true)) {
+      retry(1);
+    }
+  }
+
+  private void retry(int attempt) {
+    dependencies.scheduler().later(BACKOFF.after(attempt), () -> announce(attempt));
+  }
+
+  private void announce(int attempt) {
+    var view = dependencies.group().view();
+    if (view.condition() instanceof Condition.Stopped) {
+      return;
+    }
+    if (!isPending()) {
+      busy.set(false);
+      wake(); // a change may have come just before
+      return;
+    }
+    if (attempt % ATTEMPTS_PER_WARNING == 0) {
+      LOG.warn(
+          "This peer is not ready until its cluster has registered its new URI {}. Start a majority"
+              + " of the peers, and name another's URI as --bootstrap if they have all moved. To go"
+              + " on without them, restart it with --reinit and without --bootstrap",
+          uri);
+    }
+    var self =
+        new StoredMembership(view.self(), dependencies.lineage(), dependencies.metadata().state());
+    var evidence = StartEvidence.ofRunning(self, dependencies.flags(), dependencies.survey().run());
+    dependencies
+        .survey()
+        .ask(evidence, evidence.urisToAsk(), StartEvidence::knowsLeader)
+        .thenCompose(this::request)
+        .whenComplete((_, _) -> retry(attempt + 1));
+  }
+
+  private CompletionStage<?> request(StartEvidence evidence) {
+    var member = evidence.self().member();
+    var request =
+        new JoinRequest(
+            member.peer().value(),
+            uri,
+            dependencies.version(),
+            member.value(),
+            evidence.run(),
+            PeerProtocolVersions.CURRENT,
+            evidence.self().cluster(),
+            null);
+    var leaders =
+        evidence
+            .memberAnswers()
+            .filter(answer -> answer.standing().hasLeader())
+            .map(StartEvidence.Answer::uri)
+            .limit(MAX_ASKED);
+    return Futures.all(
+        Stream.concat(Stream.of(uri), leaders)
+            .map(at -> dependencies.joins().send(request, PeerAddress.of(at)))
+            .toList());
+  }
+}

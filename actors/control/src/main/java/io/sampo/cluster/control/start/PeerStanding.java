@@ -1,0 +1,58 @@
+package io.sampo.cluster.control.start;
+
+import io.sampo.cluster.control.metadata.Lineage;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.raft.MemberId;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A peer's answer to a survey: who it is, and what it knows of the peer that asks.
+ *
+ * @param run the id of its process
+ * @param member the value of its {@link MemberId}
+ * @param index its catalog index
+ * @param voters the members that vote, as far as it knows
+ * @param asker the entry of its registry for the asker's peer id
+ * @param askerRun the process that it hears as that member
+ * @param askerRemoved true if the asker's member has left both its registry and its Raft group
+ */
+public record PeerStanding(
+    UUID run,
+    long member,
+    Lineage lineage,
+    long index,
+    Phase phase,
+    boolean hasLeader,
+    List<Long> voters,
+    PeerRegistry.@Nullable Peer asker,
+    @Nullable UUID askerRun,
+    boolean askerRemoved) {
+
+  /** Stands for the ids that a peer of release 0.4.0 does not tell. */
+  static final UUID UNKNOWN = new UUID(0, 0);
+
+  /** Whether a peer takes part in its cluster. */
+  public enum Phase {
+    RUNNING,
+    /** It is starting without {@code --reinit}, so it will probably take part soon. */
+    RESUMING,
+    /** It is starting with {@code --reinit}, has left its cluster, or its Raft has failed. */
+    OUT
+  }
+
+  UUID cluster() {
+    return lineage.cluster();
+  }
+
+  /** Returns the id of the peer's cluster, if the peer has told it. */
+  public Optional<UUID> knownCluster() {
+    return run.equals(UNKNOWN) ? Optional.empty() : Optional.of(cluster());
+  }
+
+  boolean isRunning() {
+    return phase == Phase.RUNNING;
+  }
+}

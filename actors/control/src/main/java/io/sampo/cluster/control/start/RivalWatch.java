@@ -1,0 +1,125 @@
+package io.sampo.cluster.control.start;
+
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.Lineage;
+import io.sampo.cluster.control.metadata.StoredMembership;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus.Condition;
+import io.sampo.runtime.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a running peer out of service once a {@linkplain StartFacts.Rival rival} has replaced its
+ * cluster, so that the two never serve side by side. The test is whether {@link StartRules} would
+ * still let the peer resume. Nothing changes on disk, and the next start decides what follows.
+ *
+ * <p>Peers of different clusters exchange no other messages. So the peer surveys its own members
+ * while it has no leader, and the members of its last ancestor that have not followed.
+ */
+public final class RivalWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(RivalWatch.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /** Peers asked per round. In a larger cluster they take turns. */
+  private static final int MAX_ASKED = 5;
+
+  /**
+   * The collaborators of the watch.
+   *
+   * @param uri this peer's own
+   * @param leave stops this peer's part in its cluster
+   */
+  public record Dependencies(
+      RaftGroup group,
+      ClusterStateHolder metadata,
+      Lineage lineage,
+      String uri,
+      Survey survey,
+      Scheduler scheduler,
+      Runnable leave) {}
+
+  private final Dependencies dependencies;
+
+  // Rounds never overlap, so these need no lock.
+  private boolean hadLeader = true;
+  private int turn;
+
+  private RivalWatch(Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** Watches until this peer's Raft member stops. */
+  public static void start(Dependencies dependencies) {
+    new RivalWatch(dependencies).schedule();
+  }
+
+  private void schedule() {
+    dependencies.scheduler().later(INTERVAL, this::check);
+  }
+
+  private void check() {
+    var view = dependencies.group().view();
+    if (view.condition() instanceof Condition.Stopped) {
+      return;
+    }
+    boolean isLeaderless = !hadLeader && view.leader().isEmpty();
+    hadLeader = view.leader().isPresent();
+    if (!isLeaderless && dependencies.lineage().ancestors().isEmpty()) {
+      schedule();
+      return;
+    }
+    var self =
+        new StoredMembership(view.self(), dependencies.lineage(), dependencies.metadata().state());
+    var evidence =
+        StartEvidence.ofRunning(
+            self, StartFlags.of(dependencies.uri(), Optional.empty()), dependencies.survey().run());
+    dependencies
+        .survey()
+        .ask(evidence, sample(evidence, isLeaderless), _ -> false)
+        .thenCompose(this::confirm)
+        .whenComplete((_, _) -> schedule());
+  }
+
+  private List<String> sample(StartEvidence evidence, boolean isLeaderless) {
+    var uris = new ArrayList<>(evidence.urisToAsk());
+    if (!isLeaderless) {
+      evidence.self().others().forEach(peer -> uris.remove(peer.uri()));
+    }
+    var sample = new ArrayList<String>();
+    for (int i = 0; i < Math.min(MAX_ASKED, uris.size()); i++) {
+      turn = (turn + 1) % uris.size();
+      sample.add(uris.get(turn));
+    }
+    return sample;
+  }
+
+  /** Asks all peers before it acts, because a sample cannot show a majority. */
+  private CompletionStage<Void> confirm(StartEvidence sampled) {
+    return sampled.rivalAnswer().isEmpty()
+        ? CompletableFuture.completedStage(null)
+        : dependencies
+            .survey()
+            .ask(sampled, sampled.urisToAsk(), _ -> false)
+            .thenAccept(this::judge);
+  }
+
+  private void judge(StartEvidence evidence) {
+    var rule = StartRules.decide(evidence.facts(true));
+    if (rule == StartRule.FOLLOW) {
+      LOG.warn(
+          "The cluster at {} has replaced this peer's, so it rejects requests. Restart it to join",
+          evidence.rivalAnswer().orElseThrow().uri());
+      dependencies.leave().run();
+    } else if (rule == StartRule.NEWER_THAN_RIVAL) {
+      LOG.error("Rejecting requests, because {}", StartAdvice.of(rule, evidence).orElseThrow());
+      dependencies.leave().run();
+    }
+  }
+}

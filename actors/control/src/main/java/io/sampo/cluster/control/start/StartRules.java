@@ -1,0 +1,204 @@
+package io.sampo.cluster.control.start;
+
+import io.sampo.cluster.control.start.StartFacts.OwnCluster;
+import io.sampo.cluster.control.start.StartFacts.Rival;
+import io.sampo.cluster.control.start.StartFacts.Volume;
+import java.util.Optional;
+
+/**
+ * Decides every start of a node. Pure; {@link StartFacts} defines the terms.
+ *
+ * <p>A peer reads its disk, asks the peers that it knows, and repeats that while the result is
+ * {@link StartRule#WAIT}. The Raft leader has the last word on a join, in {@code AdmissionRules}.
+ *
+ * <p>Invariants, which {@code StartRulesTest} checks for all inputs:
+ *
+ * <ul>
+ *   <li>A member never parts from a cluster that has a majority with it, unless its original runs
+ *       there and it is a copy.
+ *   <li>No second process runs as a member that is heard.
+ *   <li>A peer gives up metadata for older ones only with {@code --discard-metadata}.
+ *   <li>Silence alone never stops a member that is started without {@code --reinit}.
+ *   <li>Waiting ends.
+ * </ul>
+ */
+public final class StartRules {
+  private StartRules() {}
+
+  public static StartRule decide(StartFacts facts) {
+    var volume = facts.volume();
+    if (volume == Volume.EMPTY || volume == Volume.ORPHAN) {
+      if (facts.isClustered() && facts.hasBootstrap()) {
+        return StartRule.JOIN;
+      }
+      return volume == Volume.EMPTY ? StartRule.FOUND : StartRule.NO_METADATA;
+    }
+    if (!facts.isClustered()) {
+      return standalone(facts);
+    }
+    if (isDetachedCopy(facts)) {
+      return StartRule.STAY_DETACHED;
+    }
+    boolean needsCluster = volume == Volume.BLANK || volume == Volume.DIVERGED || facts.isRemoved();
+    if (facts.hasBootstrap() && (facts.reinit() || needsCluster)) {
+      return join(facts);
+    }
+    if (facts.isRemoved()) {
+      return facts.reinit() ? StartRule.REINIT : StartRule.STAY_REMOVED;
+    }
+    return facts.reinit() ? reinit(facts) : resume(facts);
+  }
+
+  /** Decides a start without {@code cluster.enabled}. */
+  private static StartRule standalone(StartFacts facts) {
+    if (facts.volume() == Volume.REMOVED) {
+      return StartRule.DETACH;
+    }
+    if (facts.volume() != Volume.MEMBER) {
+      return StartRule.RESUME;
+    }
+    return switch (facts.own()) {
+      case TWIN, REMOVED -> StartRule.DETACH; // the cluster does not miss this disk
+      case HEARS_TWIN -> afterWaiting(facts, StartRule.DETACH);
+      case SILENT -> facts.rival() == Rival.NONE ? StartRule.DETACH : StartRule.CLUSTER_DISABLED;
+      case WORKING, CLAIMS_LEADER, NEEDS_VOTE, NEWER_MINORITY, MINORITY ->
+          StartRule.CLUSTER_DISABLED;
+    };
+  }
+
+  /** Returns true if a peer that has run standalone is at a new URI, and no cluster misses it. */
+  private static boolean isDetachedCopy(StartFacts facts) {
+    var own = facts.own();
+    return facts.volume() == Volume.DETACHED
+        && facts.hasMoved()
+        && !facts.hasBootstrap()
+        && facts.rival() == Rival.NONE
+        && (own == OwnCluster.SILENT || own == OwnCluster.TWIN || own == OwnCluster.REMOVED);
+  }
+
+  /** Decides for a peer that asks to become a new member of the bootstrap peer's cluster. */
+  private static StartRule join(StartFacts facts) {
+    boolean hasClusterToLose =
+        !facts.isRemoved() && facts.volume() != Volume.BLANK && facts.volume() != Volume.SOLE;
+    return switch (facts.bootstrap()) {
+      case FOREIGN ->
+          hasClusterToLose && !facts.discardsMetadata() ? resume(facts) : StartRule.JOIN;
+      case RELATED -> joinUnlessNewer(facts);
+      case OWN -> checkTwin(facts).orElseGet(() -> rejoin(facts));
+      case SILENT, NONE -> checkTwin(facts).orElseGet(() -> joinSilent(facts));
+    };
+  }
+
+  private static StartRule joinUnlessNewer(StartFacts facts) {
+    return facts.isNewerThanBootstrap() && !facts.discardsMetadata()
+        ? StartRule.NEWER_THAN_BOOTSTRAP
+        : StartRule.JOIN;
+  }
+
+  /** Decides for a peer that asks to join its own cluster again. */
+  private static StartRule rejoin(StartFacts facts) {
+    if (facts.isRemoved()) {
+      return StartRule.JOIN;
+    }
+    var rule = joinUnlessNewer(facts);
+    if (facts.own() == OwnCluster.NEEDS_VOTE) {
+      return StartRule.NEEDLESS_REINIT; // without its vote, nobody could admit it
+    }
+    if (!facts.own().hasMajority()) {
+      return afterWaiting(facts, StartRule.NO_CLUSTER);
+    }
+    // A claim of a leader may end, and members that seem older may only be catching up.
+    return facts.own() == OwnCluster.WORKING && rule == StartRule.JOIN
+        ? rule
+        : afterWaiting(facts, rule);
+  }
+
+  private static StartRule joinSilent(StartFacts facts) {
+    if (!facts.isRemoved() && facts.own().hasMajority()) {
+      return StartRule.NEEDLESS_REINIT;
+    }
+    return facts.rival() == Rival.SENIOR || facts.rival() == Rival.SUCCESSOR
+        ? StartRule.FOLLOW
+        : afterWaiting(facts, StartRule.NO_CLUSTER);
+  }
+
+  /** Decides for a peer that asks to go on as the only member. */
+  private static StartRule reinit(StartFacts facts) {
+    if (facts.rival() == Rival.SENIOR || facts.rival() == Rival.OLDER_SENIOR) {
+      return resume(facts);
+    }
+    if (!facts.volume().isMember()) {
+      return StartRule.REINIT;
+    }
+    var ofCopy = facts.hasMoved() ? StartRule.REINIT : StartRule.TWIN;
+    var withMajority = facts.hasMoved() ? StartRule.AMBIGUOUS_REINIT : StartRule.NEEDLESS_REINIT;
+    return switch (facts.own()) {
+      case TWIN -> ofCopy;
+      case HEARS_TWIN -> afterWaiting(facts, ofCopy);
+      case WORKING, NEEDS_VOTE -> withMajority;
+      case CLAIMS_LEADER -> afterWaiting(facts, withMajority);
+      case REMOVED, NEWER_MINORITY, MINORITY, SILENT -> reinitWithoutMajority(facts);
+    };
+  }
+
+  private static StartRule reinitWithoutMajority(StartFacts facts) {
+    if (facts.rival() == Rival.SUCCESSOR && !facts.hasMoved()) {
+      return StartRule.FOLLOW; // another survivor was faster
+    }
+    if (facts.own() == OwnCluster.NEWER_MINORITY && !facts.discardsMetadata()) {
+      return StartRule.NEWER_SURVIVOR;
+    }
+    // After an earlier recovery, the flag may be left over, and the others just slower to start.
+    return facts.wasReinitialized() ? afterWaiting(facts, StartRule.REINIT) : StartRule.REINIT;
+  }
+
+  /** Decides for a peer that is to go on as the member that it was. */
+  private static StartRule resume(StartFacts facts) {
+    return checkTwin(facts).or(() -> checkRival(facts)).orElseGet(() -> checkBootstrap(facts));
+  }
+
+  private static Optional<StartRule> checkTwin(StartFacts facts) {
+    return switch (facts.own()) {
+      case TWIN -> Optional.of(StartRule.TWIN);
+      case HEARS_TWIN -> Optional.of(afterWaiting(facts, StartRule.TWIN));
+      case REMOVED, WORKING, CLAIMS_LEADER, NEEDS_VOTE, NEWER_MINORITY, MINORITY, SILENT ->
+          Optional.empty();
+    };
+  }
+
+  private static Optional<StartRule> checkRival(StartFacts facts) {
+    boolean lacksMajority = facts.volume().isMember() && !facts.own().hasMajority();
+    var ifOlder = facts.discardsMetadata() ? StartRule.FOLLOW : StartRule.NEWER_THAN_RIVAL;
+    return switch (facts.rival()) {
+      case SENIOR -> Optional.of(StartRule.FOLLOW);
+      case OLDER_SENIOR -> Optional.of(ifOlder);
+      case SUCCESSOR -> Optional.of(StartRule.FOLLOW).filter(_ -> lacksMajority);
+      case OLDER_SUCCESSOR -> Optional.of(ifOlder).filter(_ -> lacksMajority);
+      case NONE -> Optional.empty();
+    };
+  }
+
+  private static StartRule checkBootstrap(StartFacts facts) {
+    boolean isSole = facts.volume() == Volume.SOLE;
+    return switch (facts.bootstrap()) {
+      case NONE -> StartRule.RESUME;
+      case SILENT -> isSole ? StartRule.IGNORED_BOOTSTRAP : StartRule.RESUME;
+      case RELATED, FOREIGN -> isSole ? StartRule.DATA_AND_BOOTSTRAP : StartRule.IGNORED_BOOTSTRAP;
+      case OWN -> predatesItsCluster(facts) ? StartRule.JOIN : StartRule.RESUME;
+    };
+  }
+
+  /**
+   * Returns true for a volume from a time when its peer was the only member. It would elect itself
+   * beside the leader of the peers that have joined since.
+   */
+  private static boolean predatesItsCluster(StartFacts facts) {
+    return !facts.volume().isMember()
+        && !facts.isNewerThanBootstrap()
+        && (facts.own().hasMajority() || facts.own() == OwnCluster.REMOVED);
+  }
+
+  private static StartRule afterWaiting(StartFacts facts, StartRule rule) {
+    return facts.hasWaited() ? rule : StartRule.WAIT;
+  }
+}

@@ -1,0 +1,191 @@
+package io.sampo.cluster.control.start;
+
+import io.sampo.cluster.control.membership.MembershipMessages;
+import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
+import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.Lineage;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.StoredMembership;
+import io.sampo.cluster.control.start.PeerStanding.Phase;
+import io.sampo.cluster.control.start.StartEvidence.Answer;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus.Condition;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerClient;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.cluster.wire.PeerRequestException;
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.runtime.Futures;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Asks whoever runs at some URIs for its {@link PeerStanding}, and answers that question for this
+ * peer. It works across clusters, and before Raft runs. Thread-safe and non-blocking.
+ */
+public final class Survey {
+  /** A peer that takes longer counts as silent. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  static final PeerCall<Question, PeerStanding> CALL =
+      PeerCall.json(PeerRpcService.SURVEY, Question.class, PeerStanding.class)
+          .since(PeerProtocolVersions.RELEASE_0_5);
+
+  /** The request, with the value of the sender's {@link MemberId}. */
+  record Question(long asker) {}
+
+  private final PeerNetwork network;
+  private final PeerClient client;
+
+  public Survey(PeerNetwork network, PeerClient client) {
+    this.network = network;
+    this.client = client;
+  }
+
+  /** Returns the id of this process. */
+  public UUID run() {
+    return network.run();
+  }
+
+  /** Answers from the stored metadata, while this peer's start is undecided. */
+  public void serveStarting(StoredMembership self, boolean mayResume) {
+    var phase = mayResume ? Phase.RESUMING : Phase.OUT;
+    serve(asker -> standing(self, asker, phase, false, List.of(), false));
+  }
+
+  /** Answers from the running Raft member. */
+  public void serveRunning(RaftGroup group, ClusterStateHolder metadata, Lineage lineage) {
+    serve(asker -> {
+      var view = group.view();
+      var self = new StoredMembership(view.self(), lineage, metadata.state());
+      boolean works = view.condition() instanceof Condition.Working;
+      return standing(
+          self,
+          asker,
+          works ? Phase.RUNNING : Phase.OUT,
+          works && view.leader().isPresent(),
+          view.voters().stream().map(MemberId::value).toList(),
+          view.mayVote(asker::equals));
+    });
+  }
+
+  private void serve(Function<MemberId, PeerStanding> answer) {
+    client.serve(
+        CALL,
+        question -> CompletableFuture.completedStage(answer.apply(new MemberId(question.asker()))));
+  }
+
+  /** Until Raft has loaded its log there are no {@code voters}, and all members stand in. */
+  private PeerStanding standing(
+      StoredMembership self,
+      MemberId asker,
+      Phase phase,
+      boolean hasLeader,
+      List<Long> voters,
+      boolean askerMayVote) {
+    var peers = self.state().peers();
+    var listed = peers.of(asker.peer());
+    return new PeerStanding(
+        run(),
+        self.member().value(),
+        self.lineage(),
+        self.index(),
+        phase,
+        hasLeader,
+        voters.isEmpty() ? members(peers) : voters,
+        listed.orElse(null),
+        listed.flatMap(peer -> network.liveRunOf(peer.member())).orElse(null),
+        peers.wasRemoved(asker) && !askerMayVote);
+  }
+
+  private static List<Long> members(PeerRegistry peers) {
+    return peers.known().values().stream().map(PeerRegistry.Peer::member).toList();
+  }
+
+  /**
+   * Returns the evidence with the answers from these URIs. The stage never fails. A member that
+   * answers from another address than its registered one is tried there from then on.
+   *
+   * @param isEnough ends the wait for further answers
+   */
+  public CompletionStage<StartEvidence> ask(
+      StartEvidence evidence, Collection<String> uris, Predicate<StartEvidence> isEnough) {
+    var answers = new CopyOnWriteArrayList<Answer>();
+    var result = new CompletableFuture<StartEvidence>();
+    var asked =
+        uris.stream()
+            .map(uri ->
+                ask(evidence.self(), uri)
+                    .thenAccept(standing -> {
+                      noteAddress(evidence.self(), uri, standing);
+                      answers.add(new Answer(uri, standing));
+                      var partial = evidence.with(List.copyOf(answers));
+                      if (isEnough.test(partial)) {
+                        result.complete(partial);
+                      }
+                    }))
+            .toList();
+    Futures.all(asked).whenComplete((_, _) -> result.complete(evidence.with(List.copyOf(answers))));
+    return result;
+  }
+
+  private void noteAddress(StoredMembership self, String uri, PeerStanding standing) {
+    boolean isOtherMember =
+        standing.knownCluster().filter(self.cluster()::equals).isPresent()
+            && standing.member() != self.member().value();
+    if (isOtherMember) {
+      network.suggestAddress(standing.member(), PeerAddress.of(uri));
+    }
+  }
+
+  private CompletionStage<PeerStanding> ask(StoredMembership self, String uri) {
+    var address = PeerAddress.of(uri);
+    long member = self.member().value();
+    return client
+        .ask(address, CALL, new Question(member), TIMEOUT)
+        .exceptionallyCompose(failure ->
+            isEarlierRelease(failure)
+                ? client
+                    .ask(address, MembershipMessages.STATUS, new StatusRequest(member, 0), TIMEOUT)
+                    .thenApply(report -> ofEarlierRelease(self, uri, report))
+                : CompletableFuture.failedStage(failure));
+  }
+
+  private static boolean isEarlierRelease(Throwable failure) {
+    return Futures.cause(failure) instanceof PeerRequestException refused
+        && String.valueOf(refused.getMessage()).endsWith(PeerRequestException.EARLIER_RELEASE);
+  }
+
+  /**
+   * Infers the standing of a peer of release 0.4.0, which tells neither its cluster nor its member.
+   * If it knows this peer, it counts as the member that is registered at its URI.
+   */
+  private static PeerStanding ofEarlierRelease(
+      StoredMembership self, String uri, StatusReport report) {
+    var peers = self.state().peers();
+    boolean showsRemoval = report.showsRemovalOf(self.member());
+    boolean works = !report.stopped() && report.error() == null;
+    return new PeerStanding(
+        PeerStanding.UNKNOWN,
+        peers.at(uri).flatMap(peers::of).map(PeerRegistry.Peer::member).orElse(0L),
+        report.knowsAsker() || showsRemoval ? self.lineage() : Lineage.of(PeerStanding.UNKNOWN),
+        self.index(),
+        works ? Phase.RUNNING : Phase.OUT,
+        works && report.leader() != null,
+        members(peers),
+        report.knowsAsker() ? peers.of(self.member().peer()).orElse(null) : null,
+        null,
+        showsRemoval && !report.askerMayVote());
+  }
+}

@@ -1,0 +1,213 @@
+package io.sampo.cluster.control.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.membership.JoinDecision.Admit;
+import io.sampo.cluster.control.membership.JoinDecision.Refuse;
+import io.sampo.cluster.control.membership.JoinDecision.Retry;
+import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateTransitions;
+import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Peers 1 to 3 are registered. Peer 3 is down, and applies in various ways. */
+class AdmissionRulesTest {
+  private static final UUID CLUSTER = new UUID(1, 1);
+  private static final UUID TOKEN = new UUID(2, 2);
+  private static final PeerId THIRD = new PeerId(3);
+  private static final ShardId SHARD = new ShardId(0);
+
+  private final Set<PeerId> alive = new HashSet<>(List.of(new PeerId(1), new PeerId(2)));
+  private ClusterState state = ClusterState.EMPTY;
+  private Optional<UUID> liveRun = Optional.empty();
+  private boolean isUpgraded = true;
+
+  @BeforeEach
+  void register() {
+    for (long peer = 1; peer <= 3; peer++) {
+      announce(new PeerRegistry.Peer(peer, uri(peer), "1", new UUID(0, peer)));
+    }
+  }
+
+  private void announce(PeerRegistry.Peer peer) {
+    state = ClusterStateTransitions.apply(state, new RaftLogOperation.Announce(peer)).state();
+  }
+
+  private static String uri(long peer) {
+    return "http://p" + peer;
+  }
+
+  private static UUID uuid(String collection) {
+    return new UUID(7, collection.hashCode());
+  }
+
+  private void create(String name, long... peers) {
+    var command =
+        new CatalogCommand.CreateCollection(
+            name,
+            uuid(name),
+            MetadataFixtures.collection(name, null).config(),
+            Map.of(SHARD, LongStream.of(peers).mapToObj(PeerId::new).toList()),
+            ReplicaState.ACTIVE);
+    var catalog = state.catalog();
+    var change = CatalogStateMachine.decide(catalog, command, Long.MAX_VALUE).change(uuid(name));
+    state =
+        new ClusterState(
+            CatalogStateMachine.evolve(catalog, change),
+            state.peers(),
+            state.formation(),
+            state.journal());
+  }
+
+  private static StoredReplica stored(String name) {
+    return new StoredReplica(name, uuid(name), 0, 0);
+  }
+
+  private JoinDecision join(long peer, String uri, StoredReplica... replicas) {
+    return decide(peer, uri, null, CLUSTER, List.of(replicas));
+  }
+
+  private JoinDecision move(String uri) {
+    return decide(3, uri, 3L, CLUSTER, null);
+  }
+
+  private JoinDecision decide(
+      long peer,
+      String uri,
+      @Nullable Long member,
+      UUID cluster,
+      @Nullable List<StoredReplica> replicas) {
+    return AdmissionRules.decide(
+        new JoinRequest(
+            peer, uri, "1", member, TOKEN, PeerProtocolVersions.CURRENT, cluster, replicas),
+        state,
+        new AdmissionRules.LeaderView(CLUSTER, alive::contains, _ -> liveRun, isUpgraded));
+  }
+
+  private static CatalogCommand dead(String name) {
+    return new CatalogCommand.SetReplicaStates(
+        uuid(name), List.of(SHARD), THIRD, ReplicaState.ACTIVE, ReplicaState.DEAD);
+  }
+
+  @Test
+  void aJoinerIsInSyncOnlyForTheReplicasThatItLists() {
+    for (var name : List.of("kept", "unmarked", "wiped", "recreated", "restored")) {
+      create(name, 1, 3);
+    }
+
+    var admit =
+        (Admit)
+            join(
+                3,
+                uri(3),
+                stored("kept"),
+                new StoredReplica("unmarked", null, 0, 0),
+                new StoredReplica("recreated", uuid("other"), 0, 0),
+                new StoredReplica("restored", uuid("restored"), 0, 99));
+
+    assertThat(admit.commands())
+        .containsExactlyInAnyOrder(dead("wiped"), dead("recreated"), dead("restored"));
+    assertThat(admit.keepsReplicas()).isTrue();
+    assertThat(admit.peer().memberId()).isEqualTo(MemberId.of(THIRD, 1));
+  }
+
+  @Test
+  void anEmptyVolumeCannotTakeTheIdOrAddressOfALastReplica() {
+    create("c", 3);
+
+    assertThat(List.of(join(3, uri(3)), join(3, uri(9)), join(9, uri(3))))
+        .allSatisfy(decision ->
+            assertThat(((Refuse) decision).reason()).endsWith("/cluster/peer/3?force=true"));
+  }
+
+  @Test
+  void aVolumeWithSomeOfItsLastReplicasIsAdmittedAndToldOfTheOthers() {
+    create("kept", 3);
+    create("lost", 3);
+
+    var admit = (Admit) join(3, uri(3), stored("kept"));
+
+    assertThat(admit.lost()).containsExactly(new ReplicaId(uuid("lost"), SHARD));
+    assertThat(admit.commands()).isEmpty();
+  }
+
+  @Test
+  void noReplicaIsGivenUpWhileAllOthersAreDown() {
+    create("c", 2, 3);
+    alive.remove(new PeerId(2));
+
+    assertThat(List.of(join(3, uri(3)), join(9, uri(3))))
+        .allSatisfy(decision -> assertThat(((Retry) decision).reason()).contains("Start peer 2"));
+  }
+
+  @Test
+  void aRunningMemberIsNotDisplaced() {
+    alive.add(THIRD);
+
+    assertThat(List.of(join(3, uri(9)), join(9, uri(3))))
+        .allSatisfy(decision ->
+            assertThat(((Retry) decision).reason()).contains("Stop that process first"));
+  }
+
+  @Test
+  void aRepeatedRequestGetsTheSameMember() {
+    var first = (Admit) join(3, uri(3));
+    announce(first.peer());
+    alive.add(THIRD);
+
+    assertThat(join(3, uri(3))).isEqualTo(first);
+  }
+
+  @Test
+  void aMoverDisplacesNobody() {
+    create("c", 2);
+    alive.remove(new PeerId(2));
+
+    var admit = (Admit) move(uri(2));
+
+    assertThat(admit.evicted()).isEmpty();
+    assertThat(admit.peer().memberId()).isEqualTo(MemberId.of(THIRD, 0));
+  }
+
+  @Test
+  void twoMembersShareNoUriWhileAPeerTellsThemApartByAddress() {
+    isUpgraded = false;
+
+    assertThat(move(uri(2))).isInstanceOf(Retry.class);
+    assertThat(move(uri(9))).isInstanceOf(Admit.class);
+  }
+
+  @Test
+  void onlyTheProcessThatIsHeardMovesAMember() {
+    liveRun = Optional.of(new UUID(9, 9));
+    assertThat(move(uri(9))).isInstanceOf(Retry.class);
+
+    liveRun = Optional.of(TOKEN);
+    assertThat(move(uri(9))).isInstanceOf(Admit.class);
+  }
+
+  @Test
+  void aRequestForAnotherClusterIsRefused() {
+    assertThat(decide(3, uri(9), 3L, new UUID(5, 5), null)).isInstanceOf(Refuse.class);
+  }
+}

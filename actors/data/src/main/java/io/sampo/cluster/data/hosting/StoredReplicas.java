@@ -1,0 +1,57 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.membership.StoredReplica;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.PortableFileNames;
+import io.sampo.storage.model.PeerId;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The replicas in a storage folder, for a peer that joins and so has no catalog to go by. */
+public final class StoredReplicas {
+  private final ShardFolders folders;
+  private final ReplicaMarkers markers;
+  private final ShardFolderOwnerMarker owners;
+
+  public StoredReplicas(Disk disk, ShardFolders folders, PeerId self) {
+    this.folders = folders;
+    this.markers = new ReplicaMarkers(disk, folders, self, () -> CatalogState.EMPTY);
+    this.owners = new ShardFolderOwnerMarker(disk, folders);
+  }
+
+  /** Lists the folders that hold a shard. Changes nothing. */
+  public List<StoredReplica> list() {
+    var replicas = new ArrayList<StoredReplica>();
+    for (var collection : children(folders.collections())) {
+      var name = PortableFileNames.name(collection);
+      // An old release has used the collection's name, which is migrated after the join.
+      var folder = PortableFileNames.isHashed(name) ? name : PortableFileNames.portable(name);
+      for (var shard : children(collection)) {
+        if (PortableFileNames.name(shard).matches("\\d{1,9}") && markers.hasShard(shard)) {
+          replicas.add(
+              new StoredReplica(
+                  folder,
+                  owners.owner(shard).orElse(null),
+                  ShardFolders.shardOf(shard).value(),
+                  markers.stored(shard)));
+        }
+      }
+    }
+    return replicas;
+  }
+
+  /** Records that these replicas have lost their files, so that they do not open as empty ones. */
+  public void markLost(List<ReplicaId> lost) {
+    lost.forEach(markers::remember);
+  }
+
+  private static List<Path> children(Path folder) {
+    return ImmutableFileOperations.isFolder(folder)
+        ? PortableFileNames.children(folder)
+        : List.of();
+  }
+}

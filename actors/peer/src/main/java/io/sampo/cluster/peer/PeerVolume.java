@@ -1,0 +1,118 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.control.membership.JoinClient;
+import io.sampo.cluster.control.membership.StoredReplica;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.MembershipStore;
+import io.sampo.cluster.control.metadata.PeerRemovedMarkerFile;
+import io.sampo.cluster.control.metadata.StoredMembership;
+import io.sampo.cluster.control.start.StoredVolume;
+import io.sampo.cluster.data.hosting.ShardFolders;
+import io.sampo.cluster.data.hosting.StoredReplicas;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.runtime.Scheduler;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.keyvalue.LevelDbStore;
+import io.sampo.storage.model.PeerId;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A storage folder before Raft runs on it: what it holds, and the changes that a start can make.
+ * Each change returns the resulting membership, and can be repeated after a crash.
+ */
+record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
+  Path raftFolder() {
+    return MembershipStore.folder(storage);
+  }
+
+  PeerIdFile peerId() {
+    return new PeerIdFile(disk, storage);
+  }
+
+  PeerRemovedMarkerFile removal() {
+    return PeerRemovedMarkerFile.in(disk, storage);
+  }
+
+  /** Reads the folder, and creates nothing in it. */
+  StoredVolume read() {
+    var collections = storage.resolve("collections");
+    boolean hasShards = disk.exists(collections) && !disk.list(collections).isEmpty();
+    return disk.exists(raftFolder())
+        ? open(store ->
+            new StoredVolume(store.read(), store.readSaved(), removal().isSet(), hasShards))
+        : new StoredVolume(Optional.empty(), Optional.empty(), false, hasShards);
+  }
+
+  List<StoredReplica> listReplicas(PeerId self) {
+    return replicas(self).list();
+  }
+
+  StoredMembership found(PeerId self, UUID cluster) {
+    peerId().write(self);
+    removal().clear();
+    return change(store -> store.found(MemberId.of(self, 0), cluster));
+  }
+
+  StoredMembership reinit(UUID cluster) {
+    var membership = change(store -> store.reinit(cluster, scratchMetadata()));
+    removal().clear();
+    return membership;
+  }
+
+  StoredMembership detach(UUID successor) {
+    return change(store -> store.detach(successor, scratchMetadata()));
+  }
+
+  StoredMembership restoreSaved() {
+    return change(MembershipStore::restoreSaved);
+  }
+
+  StoredMembership dropSaved() {
+    return change(MembershipStore::dropSaved);
+  }
+
+  /** Takes on the membership that a cluster has granted. The Raft state changes last. */
+  StoredMembership join(JoinClient.Admitted admitted) {
+    var self = admitted.member().peer();
+    peerId().write(self);
+    if (!admitted.keepsReplicas()) {
+      new StaleShardArchiver(disk, storage).setAside();
+    }
+    replicas(self).markLost(admitted.lost());
+    removal().clear();
+    return change(store ->
+        store.join(admitted.member(), admitted.leader(), admitted.lineage(), admitted.peers()));
+  }
+
+  private StoredReplicas replicas(PeerId self) {
+    return new StoredReplicas(disk, new ShardFolders(storage), self);
+  }
+
+  private ClusterStateHolder scratchMetadata() {
+    return new ClusterStateHolder(ClusterState.EMPTY, scheduler);
+  }
+
+  private StoredMembership change(Consumer<MembershipStore> change) {
+    return open(store -> {
+      change.accept(store);
+      return store.read().orElseThrow();
+    });
+  }
+
+  private <T> T open(Function<MembershipStore, T> task) {
+    try (var store = LevelDbStore.open(raftFolder())) {
+      return task.apply(new MembershipStore(store));
+    } catch (UncheckedIOException e) {
+      throw new StorageException(new StorageFailure.Corrupt(raftFolder(), 0, e.toString()), e);
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.sampo.node.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.node.config.PeerUri;
+import io.sampo.runtime.settings.NodeConfig;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterJoinSettingsTest {
+  private static final Optional<PeerUri> BOOTSTRAP =
+      Optional.of(PeerUri.parse("http://127.0.0.1:1"));
+
+  @TempDir Path storage = Path.of(".");
+
+  private PeerUri self(Optional<PeerUri> uri, Optional<PeerUri> bootstrap) throws StartFailure {
+    var config = NodeConfig.DEFAULTS.with(StorageKeys.STORAGE_PATH, storage.toString());
+    return ClusterJoinSettings.of(ClusterArguments.of(uri, bootstrap), config).self();
+  }
+
+  @Test
+  void theFirstPeerMustSayWhereItIs() {
+    var failure =
+        catchThrowableOfType(StartFailure.class, () -> self(Optional.empty(), Optional.empty()));
+
+    assertThat(failure.reason())
+        .isEqualTo("Can't initialize consensus: First peer should specify its uri.");
+    assertThat(failure.exitCode().number()).isEqualTo(101);
+  }
+
+  @Test
+  void aNewPeerJoinsWithOrWithoutSayingWhereItIs() throws StartFailure {
+    var given = PeerUri.parse("http://a:6335");
+
+    assertThat(self(Optional.of(given), BOOTSTRAP)).isEqualTo(given);
+    assertThat(self(Optional.empty(), BOOTSTRAP).host()).isEqualTo("127.0.0.1");
+  }
+}
