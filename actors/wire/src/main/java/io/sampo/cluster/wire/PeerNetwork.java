@@ -53,11 +53,19 @@ public final class PeerNetwork implements AutoCloseable {
   private final ServiceRegistry services = new ServiceRegistry();
   private final FailureDetector failureDetector;
   private final Map<Destination, OutboundPeerConnection> links = new ConcurrentHashMap<>();
+  private final Map<Target, Visit> visits = new ConcurrentHashMap<>();
   private final Map<Long, CompletableFuture<ByteBuffer>> waiting = new ConcurrentHashMap<>();
   private final Map<Long, ByteBuffer> places = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
   private record Destination(long member, PeerRpcService.Lane lane) {}
+
+  /** A connection to a plain address, and the number of its pending requests. */
+  private record Visit(OutboundPeerConnection link, int requests) {
+    @Nullable Visit withoutOne() {
+      return requests == 1 ? null : new Visit(link, requests - 1);
+    }
+  }
 
   private PeerNetwork(NetworkSettings settings, Duration silenceLimit, LongSupplier nanoTime) {
     this.silenceLimit = silenceLimit;
@@ -286,8 +294,9 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Sends a request to whoever has an address, as a stranger. Each request has a connection of its
-   * own, so that a retry resolves the name again.
+   * Sends a request to whoever has an address, as a stranger. The connection lasts only while
+   * requests are pending, so that a retry resolves the name again. Overlapping requests share it,
+   * because a handshake for each would slow down a peer that already answers late.
    *
    * @param minProtocol the request is not sent to a peer with an earlier protocol version
    */
@@ -300,14 +309,24 @@ public final class PeerNetwork implements AutoCloseable {
     var response = new CompletableFuture<ByteBuffer>();
     waiting.put(number, response);
     CoarseTimeoutScheduler.limit(response, limit);
-    var link = newLink(new StrangerRoute(at, minProtocol));
+    var target = new Target(Hello.NOBODY, at, minProtocol);
+    var link = visits.compute(target, (_, open) -> joinVisit(target, open)).link();
     link.send(question(service, number, body), List.of(number));
     return response
         .whenComplete((_, _) -> {
           waiting.remove(number);
-          link.close();
+          link.forget(number);
+          if (visits.computeIfPresent(target, (_, open) -> open.withoutOne()) == null) {
+            link.close();
+          }
         })
         .thenApply(Frame::array);
+  }
+
+  private Visit joinVisit(Target target, @Nullable Visit open) {
+    return open == null
+        ? new Visit(newLink(new StrangerRoute(target)), 1)
+        : new Visit(open.link(), open.requests() + 1);
   }
 
   private CompletionStage<byte[]> askRemotely(
@@ -475,8 +494,8 @@ public final class PeerNetwork implements AutoCloseable {
   private final class StrangerRoute implements OutboundPeerConnection.Route {
     private final Target target;
 
-    StrangerRoute(PeerAddress address, int minProtocol) {
-      this.target = new Target(Hello.NOBODY, address, minProtocol);
+    StrangerRoute(Target target) {
+      this.target = target;
     }
 
     @Override
@@ -589,6 +608,7 @@ public final class PeerNetwork implements AutoCloseable {
   @Override
   public void close() {
     links.values().forEach(OutboundPeerConnection::close);
+    visits.values().forEach(visit -> visit.link().close());
     sockets.close();
   }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,6 +173,26 @@ class IdentityCheckTest {
           .withMessageContaining("not a member");
     }
     assertThat(first.liveRunOf(2)).isEmpty();
+  }
+
+  @Test
+  void overlappingRequestsToAnAddressShareAConnectionThatEndsWithThem() throws IOException {
+    try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var at = new PeerAddress("127.0.0.1", port.getLocalPort());
+      first.ask(at, PeerRpcService.JOIN, new byte[0], PATIENCE, 0);
+      first.ask(at, PeerRpcService.JOIN, new byte[0], PATIENCE, 0);
+      try (var old = port.accept()) {
+        read(old);
+        write(old, new Frame(Frame.Kind.ECHO, (byte) 0, 12, 0, 1, new byte[0]));
+        var requests = List.of(read(old), read(old));
+        for (var request : requests) {
+          write(old, new Frame(Frame.Kind.ANSWER, (byte) 0, request.number(), 0, 1, new byte[0]));
+        }
+
+        // A connection that stayed open would send keep-alive requests.
+        assertThat(old.getInputStream().read()).isNegative();
+      }
+    }
   }
 
   private static CompletionStage<byte[]> askAt(
@@ -370,7 +391,14 @@ class IdentityCheckTest {
   private static Frame read(Socket socket) throws IOException {
     var in = new DataInputStream(socket.getInputStream());
     var bytes = in.readNBytes(in.readInt());
-    var frame = new Frame(Frame.Kind.of(bytes[0]), bytes[1], 0, 0, 1, new byte[0]);
+    var frame =
+        new Frame(
+            Frame.Kind.of(bytes[0]),
+            bytes[1],
+            ByteBuffer.wrap(bytes).getLong(2),
+            0,
+            1,
+            new byte[0]);
     return frame.kind() == Frame.Kind.PROBE ? read(socket) : frame;
   }
 }
